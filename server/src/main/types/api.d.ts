@@ -97,7 +97,7 @@ declare namespace Api {
     durable: boolean;
     paused: boolean;
     "in-flight": number;
-    "dead-letters": { stream: string | null; waiting: number | null };
+    "dead-letters": { kept?: boolean; stream: string | null; waiting: number | null };
     scale: { "oldest-job-seconds": number; "job-seconds": number | null; "useful-workers": number };
     problems: Problem[];
     strategy: string;

@@ -227,8 +227,9 @@ components:
           required: [topic, stream, waiting]
           properties:
             topic: {type: [string, "null"]}
-            stream: {type: [string, "null"], description: The stream that keeps them}
-            waiting: {type: [integer, "null"], description: Those that await a decision; null if they are not kept or cannot be counted now}
+            kept: {type: boolean, description: Whether new ones are stored}
+            stream: {type: [string, "null"], description: The stream that keeps them; the default one is created for its first letter}
+            waiting: {type: [integer, "null"], description: Those that await a decision; null without a stream or if they cannot be counted now}
         scale:
           type: object
           required: [oldest-job-seconds, longest-running-seconds, job-seconds, useful-workers]

@@ -60,7 +60,7 @@ export class DeadLetters {
   /** @param {Api.Group} group @param {Api.List<Api.DeadLetter>} list */
   #draw(group, list) {
     const ids = list.items.map((letter) => letter.id).filter((id) => this.#selected.has(id));
-    const kept = group["dead-letters"].stream !== null;
+    const kept = group["dead-letters"].kept ?? group["dead-letters"].stream !== null;
     this.#selected = new Set(ids);
     patch(
       this.#toolbar,

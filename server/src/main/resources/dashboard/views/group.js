@@ -108,7 +108,8 @@ function groupHeading(group, page) {
 function groupStats(group, rate) {
   const { waiting, scale } = group;
   const dropped = sum(Object.values(group.dropped));
-  const dead = group["dead-letters"].waiting;
+  const { kept, stream, waiting: letters } = group["dead-letters"];
+  const dead = kept && stream === null ? 0 : letters;
   const [oldest, jobTime] = [scale["oldest-job-seconds"], scale["job-seconds"]];
   const inFlight = `${number(group["in-flight"])} in flight`;
   return h(

@@ -1,5 +1,6 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.job.ExplicitDeliveries;
 import io.rotamq.core.job.JobResult;
 import io.rotamq.core.latency.Latency;
 import io.rotamq.core.latency.LatencyRecorder;
@@ -87,12 +88,25 @@ public final class AckHandler {
      */
     public static void settleExplicitly(Session session, boolean all, long wallMillis) {
         long token = wallMillis << Short.SIZE ^ session.window().epoch();
-        session.outbox.sender.explicit = all ? new ExplicitDeliveries(session, token) : null;
+        session.outbox.sender.explicit =
+                all
+                        ? new ExplicitDeliveries(
+                                token,
+                                session.port::now,
+                                ack ->
+                                        puback(
+                                                session,
+                                                ack.packetId(),
+                                                ack.reasonCode(),
+                                                ack.details()))
+                        : null;
     }
 
     /** The client wants to know the attempt of each delivery from a plain group. */
     public static void numberAttempts(Session session) {
-        session.outbox.sender.numberAttempts();
+        if (session.isOnline()) {
+            session.outbox.failures().numberAttempts();
+        }
     }
 
     /**
@@ -141,7 +155,7 @@ public final class AckHandler {
         } else {
             delivery.listener.settled(DeliveryListener.Outcome.ACKNOWLEDGED);
         }
-        outbox.sender.deliveryEnded();
+        outbox.deliveryEnded();
         if (outbox.sender.isWronglyBlocked()) {
             session.writable();
         }

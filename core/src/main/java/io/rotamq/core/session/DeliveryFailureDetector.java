@@ -1,6 +1,8 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.job.ExplicitDeliveries;
 import io.rotamq.core.job.JobResult;
+import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.GroupOption;
@@ -11,10 +13,14 @@ import io.rotamq.core.retry.Failure;
 import io.rotamq.core.retry.FailureCounts;
 import io.rotamq.core.retry.FailureReason;
 import io.rotamq.core.retry.LikeliestCause;
+import io.rotamq.core.retry.SuspectQueue;
 import io.rotamq.core.retry.Suspicion;
 import io.rotamq.core.share.DispatchFence;
 import io.rotamq.core.share.Member;
+import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.UserProperties;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * poison message ({@link LikeliestCause}). All of them become suspects, and a lost connection gives
  * up only a message that ran alone ({@link Suspicion}).
  */
-final class DeliveryFailureDetector {
+final class DeliveryFailureDetector implements SuspectQueue.Jobs<DeliveryFailureDetector.Pending> {
+    private static final String ATTEMPT = "rotamq-attempt";
     private static final EventType FAILING = EventType.warning("delivery_keeps_failing");
 
     /** From this failure on a message is logged. */
@@ -50,12 +57,97 @@ final class DeliveryFailureDetector {
     private boolean givenBack;
     private long withdrawnEpoch = DispatchFence.NO_EPOCH;
 
+    /** Whether the current connection has asked to be told each delivery's attempt. */
+    private boolean numbersAttempts;
+
+    /** Null until the current connection gets a suspect. */
+    private @Nullable SuspectQueue<Pending> suspects;
+
+    /**
+     * A delivery that is in flight, but may be held back from the wire.
+     *
+     * @param dup whether an earlier connection has had it
+     */
+    record Pending(Connection to, InflightDelivery delivery, boolean dup, int failures) {}
+
     DeliveryFailureDetector(
             Session session, SessionPort port, InflightTable inflight, FailureCounts counts) {
         this.session = session;
         this.port = port;
         this.inflight = inflight;
         this.counts = counts;
+    }
+
+    void numberAttempts() {
+        numbersAttempts = true;
+    }
+
+    /** Sends a group's delivery, now or when the connection's suspects allow it. */
+    void send(Connection to, InflightDelivery delivery, Member member) {
+        int limit = member.group().settings().retry().maximumAttempts();
+        String group = member.group().toString();
+        int failures = limit > 0 || numbersAttempts ? counts.failures(group, delivery.message) : 0;
+        boolean suspected = limit > 0 && counts.isSuspect(group, delivery.message);
+        if (!suspected && (suspects == null || suspects.isIdle())) {
+            transmit(to, delivery, delivery.sent, failures);
+            return;
+        }
+        Pending pending = new Pending(to, delivery, delivery.sent, failures);
+        delivery.sent = false;
+        if (suspects == null) {
+            suspects = new SuspectQueue<>(this);
+        }
+        // Resends keep their order [MQTT-4.6.0-1], and so do a publisher's messages.
+        suspects.offer(pending, Suspicion.of(suspected, failures, limit), false);
+    }
+
+    void deliveryEnded() {
+        if (suspects != null) {
+            suspects.advance();
+        }
+    }
+
+    @Override
+    public void start(Pending pending) {
+        if (!isRunning(pending)) {
+            return;
+        }
+        InflightDelivery delivery = pending.delivery();
+        Member member = Objects.requireNonNull(delivery.member);
+        if (delivery.qos == 1 && member.hasLeft() && !member.group().hasEnded()) {
+            session.outbox.unfinished().giveBack(member, delivery);
+            session.outbox.returnCredit();
+        } else {
+            transmit(pending.to(), delivery, pending.dup(), pending.failures());
+        }
+    }
+
+    @Override
+    public boolean isRunning(Pending pending) {
+        return inflight.get(pending.delivery().packetId) == pending.delivery();
+    }
+
+    @Override
+    public boolean isAnyRunning() {
+        return inflight.sharedOnWire() > 0;
+    }
+
+    private void transmit(Connection to, InflightDelivery delivery, boolean dup, int failures) {
+        Publish publish = delivery.message.publish();
+        if (numbersAttempts && failures > 0) {
+            Publish numbered =
+                    publish.withProperties(
+                            UserProperties.append(
+                                    publish.properties(), ATTEMPT, Integer.toString(failures + 1)));
+            if (to.fits(
+                    numbered,
+                    delivery.qos,
+                    publish.messageExpiry(),
+                    delivery.grant.identifiers())) {
+                publish = numbered;
+            }
+        }
+        session.outbox.sender.transmit(to, delivery, publish, dup);
     }
 
     /**
@@ -92,7 +184,7 @@ final class DeliveryFailureDetector {
 
     private boolean isExtended(InflightDelivery delivery) {
         ExplicitDeliveries explicit = session.outbox.sender.explicit;
-        return explicit != null && explicit.isExtended(delivery);
+        return explicit != null && explicit.isExtended(delivery.packetId);
     }
 
     private static long ackTimeout(InflightDelivery delivery) {
@@ -111,6 +203,15 @@ final class DeliveryFailureDetector {
      * Counts the failed attempt, and withdraws its message from the session if it keeps failing.
      */
     void connectionEnded(UnfinishedDeliveries unfinished) {
+        blame(unfinished);
+        if (suspects != null) {
+            suspects.removeAll().forEach(held -> held.delivery().sent = held.dup());
+        }
+        suspects = null;
+        numbersAttempts = false;
+    }
+
+    private void blame(UnfinishedDeliveries unfinished) {
         FailureReason reason = timedOut ? FailureReason.ACK_TIMEOUT : FailureReason.DISCONNECTED;
         InflightDelivery failed = timedOut ? timed : likeliestCause();
         timed = null;
@@ -257,8 +358,10 @@ final class DeliveryFailureDetector {
             cause.consider(o, suspect ? counts.countUnacknowledged(subscription(o), o.message) : 0);
         }
         InflightDelivery likeliest = cause.result();
-        InflightDelivery known = session.outbox.sender.runningSuspect();
-        return likeliest == null || likeliest.member == null || known == null ? likeliest : known;
+        Pending known = suspects == null ? null : suspects.runningSuspect();
+        return likeliest == null || likeliest.member == null || known == null
+                ? likeliest
+                : known.delivery();
     }
 
     private boolean hasSharedInFlight() {

@@ -3,6 +3,7 @@ package io.rotamq.core.session;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.flow.SendQuota;
 import io.rotamq.core.flow.Window;
+import io.rotamq.core.job.ExplicitDeliveries;
 import io.rotamq.core.latency.Latency;
 import io.rotamq.core.latency.LatencyRecorder;
 import io.rotamq.core.port.Connection;
@@ -54,9 +55,6 @@ final class DeliverySender {
     private @Nullable Connection connection;
     private boolean blocked;
 
-    /** Null until a delivery on the current connection needs it. */
-    private @Nullable FailedDeliveries failed;
-
     /** Null unless the current connection settles all its jobs explicitly. */
     @Nullable ExplicitDeliveries explicit;
 
@@ -78,7 +76,7 @@ final class DeliverySender {
         awaitingCommit = new ArrayDeque<>(0);
         connection = to;
         if (explicit != null) {
-            numberAttempts();
+            session.outbox.failures().numberAttempts();
         }
         traceConnection(TraceEvent.Step.CONNECT);
     }
@@ -88,40 +86,6 @@ final class DeliverySender {
         explicit = null;
         awaitingCommit = OFFLINE;
         traceConnection(TraceEvent.Step.DISCONNECT);
-    }
-
-    /** Call once the blame for the connection's end has been decided. */
-    void releaseHeld() {
-        if (failed != null) {
-            failed.connectionEnded();
-            failed = null;
-        }
-    }
-
-    /** From now on this connection is told the attempt of plain groups' deliveries. */
-    void numberAttempts() {
-        Connection to = connection;
-        if (to != null) {
-            failed(to).numberAttempts();
-        }
-    }
-
-    /** Sends the deliveries that were held back for one that has ended. */
-    void deliveryEnded() {
-        if (failed != null) {
-            failed.deliveryEnded();
-        }
-    }
-
-    @Nullable InflightDelivery runningSuspect() {
-        return failed == null ? null : failed.runningSuspect();
-    }
-
-    private FailedDeliveries failed(Connection to) {
-        if (failed == null) {
-            failed = new FailedDeliveries(session, to);
-        }
-        return failed;
     }
 
     private void traceConnection(TraceEvent.Step type) {
@@ -311,16 +275,11 @@ final class DeliverySender {
 
     private void transmitUnlessHeld(Connection to, InflightDelivery delivery) {
         Member member = delivery.member;
-        if (member != null && (failed != null || mayHaveSuspects(member))) {
-            failed(to).send(delivery, member);
+        if (member != null) {
+            session.outbox.failures().send(to, delivery, member);
         } else {
             transmit(to, delivery, delivery.sent);
         }
-    }
-
-    private boolean mayHaveSuspects(Member member) {
-        return member.group().settings().retry().maximumAttempts() > 0
-                && !session.failureCounts().isEmpty();
     }
 
     /**
@@ -402,7 +361,13 @@ final class DeliverySender {
         to.publish(
                 explicit == null || member == null
                         ? publish
-                        : explicit.register(to, delivery, member, publish),
+                        : explicit.register(
+                                to,
+                                delivery.packetId,
+                                delivery.qos,
+                                delivery.grant,
+                                member,
+                                publish),
                 delivery.packetId,
                 delivery.qos,
                 dup,

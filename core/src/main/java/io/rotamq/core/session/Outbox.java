@@ -88,6 +88,13 @@ final class Outbox {
         return failures;
     }
 
+    /** Sends the deliveries that were held back for one that has ended. */
+    void deliveryEnded() {
+        if (failures != null) {
+            failures.deliveryEnded();
+        }
+    }
+
     /** See {@link DeliveryFailureDetector#wasWithdrawn}. */
     boolean wasWithdrawn(long epoch) {
         return failures != null && failures.wasWithdrawn(epoch);
@@ -158,7 +165,7 @@ final class Outbox {
         if (failures != null || inflight.size() > 0) {
             failures().connectionEnded(unfinished());
         }
-        sender.releaseHeld();
+
         SourceDeliveries.connectionEnded(state, this);
         replays = hasReplays() ? replays : null;
         queue.compact();

@@ -1,6 +1,7 @@
 package io.rotamq.core.session;
 
 import io.rotamq.core.job.ConnectionJobs;
+import io.rotamq.core.job.ExplicitDeliveries;
 import io.rotamq.core.job.UnsettledJob;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Connection;

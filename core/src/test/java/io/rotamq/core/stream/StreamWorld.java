@@ -114,7 +114,7 @@ class StreamWorld {
                         new Ports(
                                 clock(),
                                 shard -> awake[shard] = true,
-                                Authenticator.ACCEPT_ALL,
+                                authenticator(),
                                 Authorizer.ALLOW_ALL,
                                 store),
                         1);
@@ -141,6 +141,11 @@ class StreamWorld {
     /** Called by the constructor. */
     boolean hasPresence() {
         return false;
+    }
+
+    /** Called by the constructor. */
+    Authenticator authenticator() {
+        return Authenticator.ACCEPT_ALL;
     }
 
     long wall() {

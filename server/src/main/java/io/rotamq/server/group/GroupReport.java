@@ -187,9 +187,15 @@ final class GroupReport {
     /** Returns how many await a decision. */
     private long deadLetters(ObjectNode view, GroupState group) {
         TopicName topic = group.retry().deadLetterTopic();
-        String stream = groups.streams().deadLetters().streamOf(group.name().subscription());
+        String planned = groups.streams().deadLetters().streamOf(group.name().subscription());
+        // The default stream is created for its first letter.
+        String stream =
+                planned != null && groups.node().streams().catalog().find(planned).isPresent()
+                        ? planned
+                        : null;
         long waiting = deadLetters.byGroup().getOrDefault(group.name().toString(), 0L);
         view.put("topic", Objects.toString(topic, null))
+                .put("kept", planned != null)
                 .put("stream", stream)
                 .put(
                         "waiting",

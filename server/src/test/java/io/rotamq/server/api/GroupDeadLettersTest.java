@@ -109,9 +109,9 @@ class GroupDeadLettersTest {
         assertThat(group.cli("groups set NAME --max-attempts 3 --on-reject discard").err())
                 .contains("negative PUBACK are discarded", "Set on-reject")
                 .doesNotContain("No failed job");
+        assertThat(group.view().at("/dead-letters/kept").asBoolean()).isTrue();
         assertThat(group.output("groups show NAME"))
-                .contains(kind.equals("plain") ? "in stream rotamq-dead-letters" : "-dead")
-                .doesNotContain("nothing stores or subscribes");
+                .doesNotContain("nothing stores or subscribes", "not stored");
         assertThat(group.output("groups dead-letters NAME --store"))
                 .contains("on-reject is discard", "is not kept");
         assertThat(group.problems()).isEmpty();

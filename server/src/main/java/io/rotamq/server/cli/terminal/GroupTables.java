@@ -138,7 +138,12 @@ public final class GroupTables {
                                     .formatted(
                                             orDash(letters.path("waiting")),
                                             text(letters, "stream"))
-                            : "published to " + text(letters, "topic") + ", not stored");
+                            : "published to "
+                                    + text(letters, "topic")
+                                    + (letters.path("kept").asBoolean(false)
+                                            ? ", which nobody reads, so the default stream keeps"
+                                                    + " them"
+                                            : ", not stored"));
         }
         JsonNode scale = group.path("scale");
         facts.add("in flight", text(group, "in-flight"));

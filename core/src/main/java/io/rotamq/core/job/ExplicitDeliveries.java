@@ -1,13 +1,12 @@
-package io.rotamq.core.session;
+package io.rotamq.core.job;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.core.job.ConnectionJobs;
-import io.rotamq.core.job.JobResult;
-import io.rotamq.core.job.Settlement;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.share.Member;
+import io.rotamq.core.strategy.Grant;
 import io.rotamq.mqtt.Details;
+import io.rotamq.mqtt.Puback;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.UserProperties;
@@ -17,6 +16,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,19 +25,20 @@ import org.jspecify.annotations.Nullable;
  * receipt. A delivery stays in flight until both its PUBACK and its settlement have come, and then
  * ends as if the PUBACK had carried that result. Owned by the session's shard.
  */
-final class ExplicitDeliveries {
+public final class ExplicitDeliveries {
     private static final String ACK_TIMEOUT = "ack-timeout-ms";
     private static final byte[] ACK_TIMEOUT_NAME = ACK_TIMEOUT.getBytes(UTF_8);
     private static final byte[] SETTLE_NAME = ConnectionJobs.PROPERTY.getBytes(UTF_8);
 
-    private final Session session;
+    private final LongSupplier clock;
+    private final Consumer<Puback> session;
     private final String prefix;
-    private final Map<TopicName, Job> unsettled = new HashMap<>();
-    private final Map<Integer, Job> byPacketId = new HashMap<>();
+    private final Map<TopicName, PlainJob> unsettled = new HashMap<>();
+    private final Map<Integer, PlainJob> byPacketId = new HashMap<>();
     private long sequence;
 
-    private static final class Job {
-        final InflightDelivery delivery;
+    private static final class PlainJob {
+        final int packetId;
         final Member member;
         final TopicName topic;
         boolean received;
@@ -45,8 +47,8 @@ final class ExplicitDeliveries {
         /** Set if the settlement has overtaken the PUBACK. */
         @Nullable Runnable finish;
 
-        Job(InflightDelivery delivery, Member member, TopicName topic) {
-            this.delivery = delivery;
+        PlainJob(int packetId, Member member, TopicName topic) {
+            this.packetId = packetId;
             this.member = member;
             this.topic = topic;
         }
@@ -54,8 +56,10 @@ final class ExplicitDeliveries {
 
     /**
      * @param token differs between the session's connections
+     * @param session takes the PUBACK that a settled delivery ends with
      */
-    ExplicitDeliveries(Session session, long token) {
+    public ExplicitDeliveries(long token, LongSupplier clock, Consumer<Puback> session) {
+        this.clock = clock;
         this.session = session;
         prefix = "$SYS/settle/g" + Long.toUnsignedString(token, Character.MAX_RADIX) + "/";
     }
@@ -64,7 +68,8 @@ final class ExplicitDeliveries {
      * Returns the message with its settle topic. It has none at QoS 0 or 2, or if the client's
      * Maximum Packet Size leaves no room.
      */
-    Publish register(Connection to, InflightDelivery delivery, Member member, Publish publish) {
+    public Publish register(
+            Connection to, int packetId, int qos, Grant grant, Member member, Publish publish) {
         byte[] properties =
                 UserProperties.without(
                         UserProperties.without(publish.properties(), SETTLE_NAME),
@@ -78,23 +83,22 @@ final class ExplicitDeliveries {
         Publish labelled =
                 publish.withProperties(
                         UserProperties.append(timed, ConnectionJobs.PROPERTY, topic));
-        if (delivery.qos != 1
-                || !to.fits(labelled, 1, publish.messageExpiry(), delivery.grant.identifiers())) {
+        if (qos != 1 || !to.fits(labelled, 1, publish.messageExpiry(), grant.identifiers())) {
             return publish.withProperties(properties);
         }
-        Job job =
-                new Job(
-                        delivery,
+        PlainJob job =
+                new PlainJob(
+                        packetId,
                         member,
                         Objects.requireNonNull(TopicName.parse(topic.getBytes(UTF_8))));
         unsettled.put(job.topic, job);
-        byPacketId.put(delivery.packetId, job);
+        byPacketId.put(packetId, job);
         return labelled;
     }
 
     /** Takes a PUBACK; false if that is to end its delivery as usual. */
-    boolean acknowledged(int packetId, ReasonCode code) {
-        Job job = byPacketId.get(packetId);
+    public boolean acknowledged(int packetId, ReasonCode code) {
+        PlainJob job = byPacketId.get(packetId);
         if (job == null) {
             return false;
         }
@@ -109,13 +113,13 @@ final class ExplicitDeliveries {
         return true;
     }
 
-    boolean isUnsettled(TopicName topic) {
+    public boolean isUnsettled(TopicName topic) {
         return unsettled.containsKey(topic);
     }
 
     /** Applies a worker's settlement; null if it took effect. */
-    ConnectionJobs.@Nullable Refusal settle(TopicName topic, byte[] payload) {
-        Job job = unsettled.get(topic);
+    public ConnectionJobs.@Nullable Refusal settle(TopicName topic, byte[] payload) {
+        PlainJob job = unsettled.get(topic);
         if (job == null) {
             return ConnectionJobs.NO_SUCH_JOB;
         }
@@ -125,7 +129,7 @@ final class ExplicitDeliveries {
             }
             case Settlement.Extend(long millis) ->
                     job.extendedUntil =
-                            session.port.now() + (millis > 0 ? millis : ackTimeout(job.member));
+                            clock.getAsLong() + (millis > 0 ? millis : ackTimeout(job.member));
             case Settlement.End(_, JobResult result) -> {
                 unsettled.remove(topic);
                 boolean done = result.kind() == JobResult.Kind.ACKNOWLEDGED;
@@ -139,24 +143,24 @@ final class ExplicitDeliveries {
     }
 
     /** Whether the worker has asked for more time than has passed. */
-    boolean isExtended(InflightDelivery delivery) {
-        Job job = byPacketId.get(delivery.packetId);
-        return job != null && session.port.now() < job.extendedUntil;
+    public boolean isExtended(int packetId) {
+        PlainJob job = byPacketId.get(packetId);
+        return job != null && clock.getAsLong() < job.extendedUntil;
     }
 
-    private void finish(Job job, boolean done, byte[] payload) {
-        int packetId = job.delivery.packetId;
+    private void finish(PlainJob job, boolean done, byte[] payload) {
+        int packetId = job.packetId;
         byPacketId.remove(packetId);
         if (done) {
-            AckHandler.puback(session, packetId, ReasonCode.SUCCESS, Details.NONE);
+            session.accept(new Puback(packetId, ReasonCode.SUCCESS, Details.NONE));
         } else {
             UserProperty result =
                     new UserProperty(ConnectionJobs.PROPERTY, new String(payload, UTF_8));
-            AckHandler.puback(
-                    session,
-                    packetId,
-                    ReasonCode.UNSPECIFIED_ERROR,
-                    new Details(null, List.of(result)));
+            session.accept(
+                    new Puback(
+                            packetId,
+                            ReasonCode.UNSPECIFIED_ERROR,
+                            new Details(null, List.of(result))));
         }
     }
 
