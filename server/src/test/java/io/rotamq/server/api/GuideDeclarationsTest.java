@@ -23,12 +23,9 @@ class GuideDeclarationsTest {
                                 .filter(
                                         line ->
                                                 line.matches(
-                                                        "(\\./)?rotamq streams (create|subscribe)"
-                                                                + " .*"))
-                                .map(
-                                        line ->
-                                                line.substring(line.indexOf("streams"))
-                                                        .replace("'", ""))
+                                                        "(\\./)?rotamq (streams|groups)"
+                                                                + " (create|subscribe) .*"))
+                                .map(line -> line.substring(line.indexOf(' ') + 1).replace("'", ""))
                                 .toList();
                 assertThat(commands).isNotEmpty();
                 for (String command : commands) {
