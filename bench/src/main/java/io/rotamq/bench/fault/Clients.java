@@ -118,6 +118,25 @@ final class Clients implements AutoCloseable {
         publishers.forEach(each -> run(() -> each.burst(BURST)));
     }
 
+    /**
+     * Takes a group alone offline, and publishes so many messages for it; false if there is none.
+     */
+    boolean buildBacklog(Subscription group, int messages) {
+        List<RecordingSubscriber> members = subscribers.get(group);
+        if (members == null) {
+            return false;
+        }
+        verify();
+        members.forEach(each -> run(each::goOffline));
+        publishers.stream()
+                .filter(each -> each.topic.equals(group.topic()))
+                .forEach(each -> run(() -> each.burst(messages / nodeCount())));
+        Wait.until(
+                "a backlog of " + messages,
+                () -> checker.missing(group, Integer.MAX_VALUE).size() >= messages);
+        return true;
+    }
+
     /** Takes all subscribers offline until the count of messages on disk is positive. */
     void verifyPaging(LongSupplier pagedMessages) {
         subscribers.values().stream().flatMap(List::stream).forEach(each -> run(each::goOffline));

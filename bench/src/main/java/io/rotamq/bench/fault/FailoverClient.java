@@ -121,7 +121,13 @@ abstract class FailoverClient {
         silentTicks = 0;
         try {
             connection = Connection.open(context.sockets(), endpoint, new Inbound());
-            send(Packets.connect(endpoint, id, !persistent, persistent ? 86_400 : 0, 100));
+            send(
+                    Packets.connect(
+                            endpoint,
+                            id,
+                            !persistent,
+                            persistent ? (int) FaultWorkload.LIFETIME.toSeconds() : 0,
+                            100));
         } catch (IOException e) {
             drop(String.valueOf(e.getMessage()));
         }

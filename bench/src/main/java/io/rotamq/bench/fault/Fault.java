@@ -35,7 +35,15 @@ enum Fault {
     /** All disks are lost. The cluster is restored from the backup of one node, or of each. */
     RESTORE_BACKUP,
     /** One bit flips in the Raft log of a stopped node. */
-    LOG_DAMAGE;
+    LOG_DAMAGE,
+    /** Another program takes every free byte of one node's disk for a while. */
+    DISK_FULL,
+    /** The same on all nodes. */
+    ALL_DISKS_FULL,
+    /** One node's clock is days ahead or behind for a while, and the node may restart meanwhile. */
+    CLOCK_JUMP,
+    /** The owner of a long key_shared backlog restarts, and stops again while that returns. */
+    REPEATED_HAND_OVER;
 
     @Override
     public String toString() {

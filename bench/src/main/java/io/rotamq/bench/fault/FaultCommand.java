@@ -135,7 +135,8 @@ public final class FaultCommand implements Callable<Integer> {
                     new Testbed(
                             workspace,
                             broker == null ? image.build(plantEarlyAck) : BrokerLauncher.in(broker),
-                            Commands.of("--config=" + file, settings));
+                            Commands.of("--config=" + file, settings),
+                            faults);
             try {
                 testbed.start();
                 runRounds(testbed, image, workspace.directory());

@@ -1,5 +1,6 @@
 package io.rotamq.bench.fault;
 
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -16,6 +17,12 @@ enum FaultWorkload {
     static final Subscription REPLAY =
             new Subscription("replay", "stream", 3, 1, Subscription.Order.STREAM);
 
+    static final Subscription KEYED =
+            new Subscription("keyed", "group", 3, 1, Subscription.Order.PER_CONNECTION);
+
+    /** Of sessions, messages and the stream's records: longer than a run, shorter than a jump. */
+    static final Duration LIFETIME = Duration.ofDays(1);
+
     static final String CONFIGURATION =
             """
             sharing:
@@ -29,6 +36,7 @@ enum FaultWorkload {
               - name: stream
                 topics: [stream/#]
                 partitions: 6
+                retention: {max-age: 1d}
                 key: topic
                 subscriptions:
                   - {share: live, filter: stream/#, type: key_shared, max-retry-delay: 1s}
@@ -45,11 +53,7 @@ enum FaultWorkload {
                     List.of(
                             unordered("plain-a", "plain", 1, 1),
                             unordered("plain-b", "plain", 1, 1));
-            case GROUPS ->
-                    List.of(
-                            unordered("balanced", "group", 2, 1),
-                            new Subscription(
-                                    "keyed", "group", 3, 1, Subscription.Order.PER_CONNECTION));
+            case GROUPS -> List.of(unordered("balanced", "group", 2, 1), KEYED);
             case QOS2 ->
                     List.of(
                             unordered("qos2-plain", "qos2", 1, 2),

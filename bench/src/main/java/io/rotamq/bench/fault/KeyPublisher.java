@@ -7,6 +7,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.mqtt.MqttFixedHeader;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
 import io.netty.handler.codec.mqtt.MqttQoS;
@@ -27,6 +28,7 @@ import java.util.stream.IntStream;
 final class KeyPublisher extends FailoverClient {
     static final int KEYS = 6;
 
+    final String topic;
     private final int qos;
     private final Duration interval;
     private final Queue<MessageId> ready = new ArrayDeque<>();
@@ -37,6 +39,7 @@ final class KeyPublisher extends FailoverClient {
 
     KeyPublisher(ClientContext context, String topic, int node, int qos, Duration interval) {
         super(context, topic + "-publisher-" + node, qos == 2, node);
+        this.topic = topic;
         this.qos = qos;
         this.interval = interval;
         IntStream.range(0, KEYS)
@@ -111,11 +114,16 @@ final class KeyPublisher extends FailoverClient {
 
     private void publish(int identifier, MessageId message, boolean duplicate) {
         record(new Event.Sent(message, connectionNumber()));
+        MqttProperties properties = new MqttProperties();
+        properties.add(
+                new MqttProperties.IntegerProperty(
+                        MqttProperties.PUBLICATION_EXPIRY_INTERVAL,
+                        (int) FaultWorkload.LIFETIME.toSeconds()));
         send(
                 new MqttPublishMessage(
                         new MqttFixedHeader(
                                 MqttMessageType.PUBLISH, duplicate, MqttQoS.valueOf(qos), false, 0),
-                        new MqttPublishVariableHeader(message.key(), identifier),
+                        new MqttPublishVariableHeader(message.key(), identifier, properties),
                         Unpooled.wrappedBuffer(Long.toString(message.sequence()).getBytes(UTF_8))));
     }
 

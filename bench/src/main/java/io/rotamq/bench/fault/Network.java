@@ -14,8 +14,8 @@ import java.util.List;
  * silently drops all packets between two hosts, on any port. Clients reach every host throughout.
  */
 final class Network {
-    /** Runs a command in a private namespace, without needing root. */
-    static final List<String> ISOLATE = List.of("unshare", "--net", "--map-root-user");
+    /** Runs a command in private network and mount namespaces, without needing root. */
+    static final List<String> ISOLATE = List.of("unshare", "--net", "--mount", "--map-root-user");
 
     private final Workspace workspace;
     private final List<String> rules = new ArrayList<>();

@@ -21,6 +21,8 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
     /** Lets queues build up for the subscribers that went offline. */
     private static final Duration LEAD_IN = Duration.ofMillis(700);
 
+    private static final Duration REFILL_INTERVAL = Duration.ofMillis(100);
+
     /** Shuffles the faults anew for each pass, so that all occur equally often. */
     static List<Round> schedule(long seed, List<Fault> faults, int count) {
         SplittableRandom random = new SplittableRandom(seed);
@@ -35,10 +37,11 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
             // From shorter than an election to longer than the lease and the adoption delay. After
             // a longer outage the running nodes retry etcd slowly, so an empty node can beat them.
             int longest = fault == Fault.ETCD_AND_DISK_WIPE ? 16_000 : 7_000;
+            int victim = random.nextInt(Testbed.NODES);
             rounds.add(
                     new Round(
                             fault,
-                            random.nextInt(Testbed.NODES),
+                            fault == Fault.REPEATED_HAND_OVER ? RepeatedHandOver.owner() : victim,
                             Duration.ofMillis(random.nextInt(500, longest)),
                             random.nextLong()));
         }
@@ -53,8 +56,15 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
         StartPlan plan =
                 StartPlan.shuffled(
                         switch (fault) {
-                            case PAUSE, PARTITION, PARTIAL_PARTITION, ROLLING_RESTART -> List.of();
-                            case KILL, WIPE, LOG_DAMAGE -> List.of(victim);
+                            case PAUSE,
+                                    PARTITION,
+                                    PARTIAL_PARTITION,
+                                    ROLLING_RESTART,
+                                    DISK_FULL,
+                                    ALL_DISKS_FULL,
+                                    CLOCK_JUMP ->
+                                    List.of();
+                            case KILL, WIPE, LOG_DAMAGE, REPEATED_HAND_OVER -> List.of(victim);
                             case ETCD_OUTAGE, ETCD_WIPE -> List.of(Testbed.ETCD);
                             case ETCD_AND_DISK_WIPE -> List.of(victim, Testbed.ETCD);
                             case KILL_ALL -> nodes;
@@ -76,9 +86,15 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
         String time = " for " + hold.toMillis() + " ms";
         return fault
                 + switch (fault) {
-                    case KILL, PAUSE, PARTITION, PARTIAL_PARTITION, ETCD_AND_DISK_WIPE ->
+                    case KILL,
+                            PAUSE,
+                            PARTITION,
+                            PARTIAL_PARTITION,
+                            ETCD_AND_DISK_WIPE,
+                            DISK_FULL,
+                            CLOCK_JUMP ->
                             node + time;
-                    case ETCD_OUTAGE, ETCD_WIPE -> time;
+                    case ETCD_OUTAGE, ETCD_WIPE, ALL_DISKS_FULL -> time;
                     case KILL_ALL, KILL_ALL_ETCD_WIPE, NEW_PREFIX -> "";
                     default -> node;
                 }
@@ -103,23 +119,54 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
                     PARTIAL_PARTITION,
                     ETCD_OUTAGE,
                     ETCD_WIPE,
-                    ETCD_AND_DISK_WIPE -> {
-                Wait.pause(hold.dividedBy(2));
+                    ETCD_AND_DISK_WIPE,
+                    DISK_FULL,
+                    ALL_DISKS_FULL,
+                    CLOCK_JUMP -> {
+                maintain(testbed, hold.dividedBy(2));
                 clients.reconnectAll();
-                Wait.pause(hold.dividedBy(2));
+                maintain(testbed, hold.dividedBy(2));
             }
             default -> clients.reconnectAll();
         }
         clients.note("REPAIR " + describe());
-        if (fault == Fault.PAUSE) {
-            testbed.node(victim).process().signal("CONT");
-        }
-        testbed.healNetwork();
+        repair(testbed);
         testbed.start(starts(), process -> clients.note("START " + process));
         testbed.nodes().forEach(Node::awaitReady);
         clients.verify();
         testbed.awaitHealthy();
         return paged;
+    }
+
+    private List<SmallDisk> fullDisks(Testbed testbed) {
+        return switch (fault) {
+            case DISK_FULL -> List.of(testbed.disks().get(victim));
+            case ALL_DISKS_FULL -> testbed.disks();
+            default -> List.of();
+        };
+    }
+
+    /** Lets the fault last. A full disk stays full, although its node deletes files. */
+    private void maintain(Testbed testbed, Duration time) throws IOException {
+        long end = System.nanoTime() + time.toNanos();
+        do {
+            for (SmallDisk disk : fullDisks(testbed)) {
+                disk.fill();
+            }
+            Wait.pause(REFILL_INTERVAL);
+        } while (System.nanoTime() - end < 0);
+    }
+
+    private void repair(Testbed testbed) throws IOException {
+        if (fault == Fault.PAUSE) {
+            testbed.node(victim).process().signal("CONT");
+        } else if (fault == Fault.CLOCK_JUMP) {
+            testbed.setClock(victim, Duration.ZERO);
+        }
+        for (SmallDisk disk : fullDisks(testbed)) {
+            disk.release();
+        }
+        testbed.healNetwork();
     }
 
     private void inject(Testbed testbed, Clients clients, Random random) throws IOException {
@@ -159,6 +206,22 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
                 stopOrKill(testbed, List.of(node), clients, random);
                 clients.note("FLIPPED " + LogDamage.flipBit(node.data(), random));
             }
+            case DISK_FULL, ALL_DISKS_FULL -> maintain(testbed, Duration.ZERO);
+            case CLOCK_JUMP -> moveClock(testbed, clients, random);
+            case REPEATED_HAND_OVER -> {
+                new RepeatedHandOver(testbed, clients).begin();
+                stopOrKill(testbed, List.of(node), clients, random);
+            }
+        }
+    }
+
+    private void moveClock(Testbed testbed, Clients clients, Random random) throws IOException {
+        Duration jump = FaultWorkload.LIFETIME.multipliedBy(random.nextInt(3) == 0 ? -2 : 2);
+        clients.note("CLOCK by " + jump);
+        testbed.setClock(victim, jump);
+        if (random.nextBoolean()) {
+            stopOrKill(testbed, List.of(testbed.node(victim)), clients, random);
+            testbed.node(victim).start();
         }
     }
 

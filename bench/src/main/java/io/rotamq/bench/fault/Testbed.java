@@ -5,6 +5,7 @@ import io.rotamq.bench.process.Node;
 import io.rotamq.launcher.BrokerLauncher;
 import io.rotamq.launcher.Commands;
 import io.rotamq.launcher.EtcdProcess;
+import io.rotamq.launcher.FakeClock;
 import io.rotamq.launcher.Wait;
 import io.rotamq.launcher.Workspace;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
@@ -43,8 +45,6 @@ final class Testbed {
     /** Longer than a leader's heartbeat, which tells its followers what to apply. */
     private static final Duration APPLY_TIME = Duration.ofSeconds(1);
 
-    private static final Pattern PAGED = Pattern.compile("(?m)^rotamq_queue_disk_messages (\\S+)$");
-
     private static final List<String> SETTINGS =
             List.of(
                     "cluster.replicas=3",
@@ -62,12 +62,16 @@ final class Testbed {
     private final Workspace workspace;
     private final Network network;
     private final List<Network.Host> hosts = new ArrayList<>();
+    private final List<SmallDisk> disks = new ArrayList<>();
+    private final List<FakeClock> clocks = new ArrayList<>();
     private final Network.Host etcdHost;
     private final Cluster cluster;
     private int prefixes;
 
-    /** Prepares the processes without starting them. */
-    Testbed(Workspace workspace, BrokerLauncher launcher, List<String> settings)
+    /**
+     * Prepares the processes without starting them, with the disks and clocks that the faults need.
+     */
+    Testbed(Workspace workspace, BrokerLauncher launcher, List<String> settings, List<Fault> faults)
             throws IOException {
         this.workspace = workspace;
         network = new Network(workspace);
@@ -75,10 +79,12 @@ final class Testbed {
             hosts.add(network.addHost());
         }
         etcdHost = network.addHost();
+        prepareFor(faults);
         EtcdProcess etcd = EtcdProcess.prepare(workspace, etcdHost.wrapper(), etcdHost.address());
         List<Node> nodes = new ArrayList<>();
         for (Network.Host host : hosts) {
-            String name = nameOf(nodes.size());
+            int index = nodes.size();
+            String name = nameOf(index);
             List<String> listeners =
                     Stream.of("mqtt", "admin", "cluster.link")
                             .map(each -> each + ".host=" + host.address())
@@ -89,6 +95,10 @@ final class Testbed {
                             workspace,
                             name,
                             launcher.withJavaOptions(Commands.words(JAVA_OPTIONS))
+                                    .through(
+                                            clocks.isEmpty()
+                                                    ? List.of()
+                                                    : clocks.get(index).wrapper())
                                     .through(host.wrapper()),
                             Commands.of(
                                     SETTINGS,
@@ -96,9 +106,28 @@ final class Testbed {
                                     listeners,
                                     "mqtt.port=1883",
                                     "admin.port=8080",
-                                    settings)));
+                                    settings),
+                            disks.isEmpty()
+                                    ? workspace.directory()
+                                    : disks.get(index).directory()));
         }
         cluster = new Cluster("faults", etcd, nodes);
+    }
+
+    /** Call after the network has made sure that the namespaces are the run's own. */
+    private void prepareFor(List<Fault> faults) throws IOException {
+        if (faults.contains(Fault.DISK_FULL) || faults.contains(Fault.ALL_DISKS_FULL)) {
+            for (String name : names()) {
+                disks.add(new SmallDisk(workspace, name + "-disk"));
+            }
+        }
+        if (faults.contains(Fault.CLOCK_JUMP)) {
+            // libfaketime leaves files there when its process is killed.
+            workspace.run(Commands.words("mount -t tmpfs -o size=16m tmpfs /dev/shm"));
+            for (String name : names()) {
+                clocks.add(new FakeClock(workspace.directory().resolve(name + "-clock")));
+            }
+        }
     }
 
     void start() throws IOException {
@@ -154,6 +183,26 @@ final class Testbed {
 
     static String nameOf(int process) {
         return process == ETCD ? "etcd" : "N" + (process + 1);
+    }
+
+    static List<String> names() {
+        return IntStream.range(0, NODES).mapToObj(Testbed::nameOf).toList();
+    }
+
+    List<SmallDisk> disks() {
+        return disks;
+    }
+
+    /** Sets a node's system clock, and waits until the node reports the difference. */
+    void setClock(int node, Duration ahead) throws IOException {
+        clocks.get(node).set(ahead);
+        Wait.until(
+                nameOf(node) + " to notice its clock",
+                Wait.LIMIT,
+                Duration.ofMillis(100),
+                () ->
+                        Math.abs(gauge(node(node), "rotamq_clock_jump_seconds") - ahead.toSeconds())
+                                <= 1);
     }
 
     List<Node> nodes() {
@@ -231,13 +280,19 @@ final class Testbed {
         return nodes().stream().mapToLong(Testbed::pagedMessages).sum();
     }
 
-    private static long pagedMessages(Node node) {
+    static long pagedMessages(Node node) {
         try {
-            Matcher gauge = PAGED.matcher(node.text("GET", "/metrics", null));
-            return gauge.find() ? (long) Double.parseDouble(gauge.group(1)) : 0;
+            return gauge(node, "rotamq_queue_disk_messages");
         } catch (IOException _) {
             return 0; // a fenced node closes its listeners for a while
         }
+    }
+
+    private static long gauge(Node node, String name) throws IOException {
+        Matcher gauge =
+                Pattern.compile("(?m)^" + name + " (\\S+)$")
+                        .matcher(node.text("GET", "/metrics", null));
+        return gauge.find() ? Math.round(Double.parseDouble(gauge.group(1))) : 0;
     }
 
     /** Saves each node's own view and thread dump, for diagnosis only. */
@@ -265,6 +320,9 @@ final class Testbed {
                 }
             }
             Files.write(workspace.directory().resolve(node.name() + "-state.txt"), answers);
+        }
+        for (SmallDisk disk : disks) {
+            disk.save();
         }
     }
 }

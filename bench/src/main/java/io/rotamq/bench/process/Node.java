@@ -42,9 +42,20 @@ public final class Node implements Target {
      */
     public Node(Workspace workspace, String name, BrokerLauncher launcher, List<String> settings)
             throws IOException {
+        this(workspace, name, launcher, settings, workspace.directory());
+    }
+
+    /** The same with its data under another directory. */
+    public Node(
+            Workspace workspace,
+            String name,
+            BrokerLauncher launcher,
+            List<String> settings,
+            Path disk)
+            throws IOException {
         this.workspace = workspace;
         this.name = name;
-        data = Files.createTempDirectory(workspace.directory(), name.replaceAll("\\W+", "-") + "-");
+        data = Files.createTempDirectory(disk, name.replaceAll("\\W+", "-") + "-");
         this.launcher = launcher;
         options =
                 Commands.of(
