@@ -23,6 +23,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A runner without options on a group that nobody has set up. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -233,11 +235,30 @@ class PlainGroupTest {
             Pool pool = new Pool(broker, Pool.Kind.PLAIN);
             try (var work = pool.work("--", "true")) {
                 assertThat(work.log()).hasLineCount(1);
-                assertThat(pool.rotamq("groups", "show", pool.filter))
-                        .doesNotContainIgnoringCase("warning");
+                assertThat(problems(pool)).isEmpty();
                 assertThat(pool.rotamq("clients", "show", work.clientId())).doesNotContain("0x83");
             }
         }
+    }
+
+    @Test
+    void aDurableGroupWithADeadLetterTopicWarnsOfNothingBeforeOrAfterItsRunnerJoins() {
+        Pool pool = new Pool(brokers.broker(), Pool.Kind.DURABLE);
+        pool.set(
+                "--type=key_shared",
+                "--ack-timeout=30s",
+                "--max-attempts=5",
+                "--dead-letter-topic=dead/" + pool.name);
+        assertThat(problems(pool)).isEmpty();
+        try (var _ = pool.work("--", "true")) {
+            assertThat(problems(pool)).isEmpty();
+        }
+    }
+
+    private static JsonNode problems(Pool pool) {
+        return JsonMapper.shared()
+                .readTree(pool.rotamq("groups", "show", pool.filter, "--json"))
+                .required("problems");
     }
 
     private TestBroker administered() {
