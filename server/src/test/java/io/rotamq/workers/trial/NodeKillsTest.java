@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,10 +29,19 @@ class NodeKillsTest {
 
     @ParameterizedTest
     @MethodSource("workers")
+    void aPlainGroupPassesFromAKilledWorkerToOneAtAnotherNode(ShippedWorker worker)
+            throws IOException {
+        brokers.restore();
+        ReplacementTrial.run(brokers, worker, directory, false);
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @MethodSource("workers")
     void aPlainGroupLosesNothingWithItsOnlyWorkerAndThatWorkersNode(ShippedWorker worker)
             throws IOException {
         brokers.restore();
-        ReplacementTrial.run(brokers, worker, directory, brokers::killLastNode);
+        ReplacementTrial.run(brokers, worker, directory, true);
     }
 
     @ParameterizedTest

@@ -63,17 +63,16 @@ final class ReplacementTrial implements AutoCloseable {
     }
 
     /**
-     * @param beforeSuccessor what else happens while no worker runs
+     * @param nodeLoss whether the first worker's node is killed after it
      */
-    static void run(
-            TrialBrokers brokers, WorkerProgram program, Path directory, Runnable beforeSuccessor)
+    static void run(TrialBrokers brokers, WorkerProgram program, Path directory, boolean nodeLoss)
             throws IOException {
         try (var trial = new ReplacementTrial(brokers, program, directory)) {
-            trial.run(beforeSuccessor);
+            trial.run(nodeLoss);
         }
     }
 
-    private void run(Runnable beforeSuccessor) throws IOException {
+    private void run(boolean nodeLoss) throws IOException {
         Child first = start(brokers.ports(0).getLast());
         try {
             first.await("the group", () -> members() == 1);
@@ -83,12 +82,16 @@ final class ReplacementTrial implements AutoCloseable {
             first.kill();
         }
         publish(JOBS - 10, JOBS);
-        beforeSuccessor.run();
+        if (nodeLoss) {
+            brokers.killLastNode();
+        }
         answering = true;
         Child second = start(brokers.ports(1).getFirst());
         try {
             second.await("all jobs", () -> done.size() == JOBS);
-            second.await("the end of the first worker's session", () -> members() == 1);
+            // A lost node's session may register after its successor, and then waits for the next.
+            int sessions = nodeLoss ? 2 : 1;
+            second.await("the end of redundant sessions", () -> members() <= sessions);
         } finally {
             second.kill();
         }

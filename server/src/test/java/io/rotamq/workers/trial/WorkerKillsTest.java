@@ -49,7 +49,7 @@ class WorkerKillsTest {
     @ParameterizedTest
     @EnumSource(names = {"PYTHON", "NODE", "RUNNER_HTTP"})
     void aPlainGroupLosesNothingWhenItsOnlyWorkerIsKilled(ShippedWorker worker) throws IOException {
-        ReplacementTrial.run(brokers, worker, directory, () -> {});
+        ReplacementTrial.run(brokers, worker, directory, false);
     }
 
     @Tag("full")
