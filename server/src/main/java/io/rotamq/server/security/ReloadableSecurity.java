@@ -13,6 +13,7 @@ import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
+import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.config.settings.RateSettings;
 import io.rotamq.server.config.settings.SecuritySettings;
 import io.rotamq.server.net.ConnectPrecheck;
@@ -195,7 +196,7 @@ public final class ReloadableSecurity
     private static Result.@Nullable Refused certificateRefusal(Identity client) {
         PeerCertificate certificate = client.connection().certificate();
         long until = certificate == null ? Long.MAX_VALUE : certificate.validUntil().getAsLong();
-        if (until > System.currentTimeMillis()) {
+        if (until > SteadyClock.SYSTEM.latestMillis()) {
             return null;
         }
         return new Result.Refused(
