@@ -4,16 +4,21 @@ import io.rotamq.launcher.Commands;
 import io.rotamq.launcher.Wait;
 import io.rotamq.launcher.Workspace;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 
 /** A file system in memory, which exists only in the run's own mount namespace. */
 final class SmallDisk {
     private static final String SIZE = "768m";
+    private static final int BLOCK_BYTES = 1 << 20;
 
     private final Workspace workspace;
     private final Path directory;
     private final Path filler;
+    private final ByteBuffer block = ByteBuffer.allocateDirect(BLOCK_BYTES);
 
     SmallDisk(Workspace workspace, String name) throws IOException {
         this.workspace = workspace;
@@ -29,17 +34,18 @@ final class SmallDisk {
 
     /** Takes every free byte, as another program would. Repeat it to take what the node frees. */
     void fill() throws IOException {
-        for (long free = free(); free > 0; free = free()) {
-            long size = (Files.exists(filler) ? Files.size(filler) : 0) + Math.ceilDiv(free, 2);
-            // It fails if the node has taken that space meanwhile.
-            workspace
-                    .spawn("commands", Commands.of("fallocate", "--length", size, filler))
-                    .awaitStatus(Wait.LIMIT);
-        }
-    }
 
-    private long free() throws IOException {
-        return Files.getFileStore(directory).getUsableSpace();
+        try (FileChannel out =
+                FileChannel.open(filler, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+            try {
+                // A short write has taken the last bytes.
+                do {
+                    out.write(block.clear());
+                } while (!block.hasRemaining());
+            } catch (IOException _) {
+                // No space is left.
+            }
+        }
     }
 
     void release() throws IOException {
