@@ -215,13 +215,8 @@ class GivenUpJobsContractTest extends GroupCases {
                 group -> {
                     group.create("on-reject", "dead_letter");
                     group.worker(_ -> Worker.Answer.REJECT);
-                    JsonNode started =
-                            group.brokers.call(
-                                    0,
-                                    "POST",
-                                    "/api/v1/traces",
-                                    Map.of("filter", group.name + "/#", "seconds", 600));
-                    String trace = "/api/v1/traces/" + started.path("id").asString();
+                    String trace =
+                            await().until(() -> traceOnAllNodes(group), path -> !path.isEmpty());
 
                     group.publish("job");
 
@@ -246,6 +241,22 @@ class GivenUpJobsContractTest extends GroupCases {
                                                                     + " (rejected by "));
                     group.brokers.call(0, "DELETE", trace, null);
                 });
+    }
+
+    /** The trace's path; empty if a node has missed its start. */
+    private static String traceOnAllNodes(TestGroup group) {
+        JsonNode started =
+                group.brokers.call(
+                        0,
+                        "POST",
+                        "/api/v1/traces",
+                        Map.of("filter", group.name + "/#", "seconds", 600));
+        String trace = "/api/v1/traces/" + started.path("id").asString();
+        if (started.path("unreachable").isEmpty()) {
+            return trace;
+        }
+        group.brokers.call(0, "DELETE", trace, null);
+        return "";
     }
 
     private static void say(RawClient member, Received job, String result) {
