@@ -2,6 +2,15 @@
 groups:
   - name: rotamq-delivery
     rules:
+      # Fires until `rotamq status --dismiss-losses`, or for an hour after the last loss.
+      - alert: RotaMQMessagesLost
+        expr: sum by (job, reason, group, cause, fix) (rotamq_recently_lost_messages) > 0
+        labels:
+          # Any subscriber with a clean session can leave with messages in flight.
+          severity: '{{ if eq $labels.reason "session_ended" }}warning{{ else }}critical{{ end }}'
+        annotations:
+          summary: 'Acknowledged messages lost{{ with $labels.group }} in group {{ . }}{{ end }}: {{ $value | printf "%.0f" }}.'
+          description: '{{ $labels.cause }} {{ $labels.fix }} `rotamq status` names the groups and clients.'
       - alert: RotaMQMessagesDropped
         expr: sum by (job, reason) (increase(rotamq_messages_dropped_total{reason!="offline",reason!="purged"}[5m])) > 0
         labels: {severity: warning}

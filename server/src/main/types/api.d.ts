@@ -41,7 +41,19 @@ declare namespace Api {
     "uptime-seconds": number;
     health: string;
   }
+  interface Loss {
+    reason: string;
+    kind: string;
+    name: string | null;
+    messages: number;
+    "last-at": number;
+    cause: string;
+    fix: string;
+  }
+
   interface Overview extends Totals {
+    time: number;
+    losses: Loss[];
     groups: number;
     retained: number;
     nodes: Node[];

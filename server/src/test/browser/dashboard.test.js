@@ -1,5 +1,6 @@
 // Started by DashboardBrowserTest. The suites share a broker and a tab: the first logs in, the last logs out.
 import "./suites/first-visit.js";
+import "./suites/losses.js";
 import "./suites/workers.js";
 import "./suites/operations.js";
 import "./suites/clients.js";

@@ -79,6 +79,10 @@ components:
         disk-limit: {type: [integer, "null"], description: The current value of storage.queues.max-bytes.}
         counters: {$ref: "#/components/schemas/Counts"}
         dropped: {$ref: "#/components/schemas/Counts"}
+        losses:
+          type: [array, "null"]
+          description: Groups first, then the largest. Null for a node of an older release.
+          items: {$ref: "#/components/schemas/Loss"}
     NodeStatus:
       allOf: [{$ref: "#/components/schemas/NodeTotals"}]
       type: object

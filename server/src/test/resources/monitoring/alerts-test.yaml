@@ -84,3 +84,23 @@ tests:
         exp_alerts:
           - exp_labels: {job: mqtt, share: p, filter: t, severity: critical}
             exp_annotations: {summary: The backlog of $share/p/t uses 90% of its disk quota.}
+  - name: a loss before the first scrape fires with its cause and fix, summed over nodes, until it is dismissed
+    interval: 1m
+    input_series:
+      - {series: 'rotamq_recently_lost_messages{job="mqtt", instance="a", reason="group_ended", group="$share/g/t", cause="Why.", fix="How."}', values: 90x5 stale}
+      - {series: 'rotamq_recently_lost_messages{job="mqtt", instance="b", reason="group_ended", group="$share/g/t", cause="Why.", fix="How."}', values: 3x5 stale}
+      - {series: 'rotamq_recently_lost_messages{job="mqtt", instance="a", reason="session_ended", cause="Why.", fix="How."}', values: 2000000x5 0x5}
+      - {series: 'rotamq_recently_lost_messages{job="mqtt", instance="a", reason="memory", cause="Why.", fix="How."}', values: 0x10}
+    alert_rule_test:
+      - eval_time: 0m
+        alertname: RotaMQMessagesLost
+        exp_alerts:
+          - exp_labels: {job: mqtt, reason: group_ended, group: $share/g/t, cause: Why., fix: How., severity: critical}
+            exp_annotations:
+              summary: "Acknowledged messages lost in group $share/g/t: 93."
+              description: Why. How. `rotamq status` names the groups and clients.
+          - exp_labels: {job: mqtt, reason: session_ended, cause: Why., fix: How., severity: warning}
+            exp_annotations:
+              summary: "Acknowledged messages lost: 2000000."
+              description: Why. How. `rotamq status` names the groups and clients.
+      - {eval_time: 8m, alertname: RotaMQMessagesLost}

@@ -2,6 +2,7 @@
 /** @import { Get } from "../lib/page.js" */
 import { h } from "../lib/dom.js";
 import { plural } from "../lib/format.js";
+import { dismissButton, lossRow } from "./losses.js";
 import { groupLink, groupProblems, growthProblem, problemBadge, urgency } from "./problems.js";
 import { table } from "./table.js";
 import { badge, card, link, notice } from "./widgets.js";
@@ -14,8 +15,10 @@ const MAX_GROUPS = 8;
  * Loads and draws everything that needs an operator, the most urgent first.
  * @param {Get} get
  * @param {Api.GroupSummary[]} largest the groups with the largest backlogs, which may be slowing or dropping
+ * @param {Api.Overview} overview
+ * @param {() => void} refresh
  */
-export async function attention(get, largest) {
+export async function attention(get, largest, overview, refresh) {
   /** @type {[Api.Cluster, Api.GroupList, { items: Api.GrowingGroup[] }]} */
   const [cluster, troubled, growing] = await Promise.all([
     get("/cluster"),
@@ -34,7 +37,9 @@ export async function attention(get, largest) {
     badge: problemBadge(problem),
     where: group ? groupLink(group) : link("Settings", "settings"),
   }));
-  const rows = [...new Map([...clusterRows(cluster), ...groupRows].map((row) => [row.key, row])).values()];
+  /** @type {Row[]} */
+  const all = [...clusterRows(cluster), ...overview.losses.map(lossRow), ...groupRows];
+  const rows = [...new Map(all.map((row) => [row.key, row])).values()];
   if (!rows.length) return notice("good", "Nothing needs attention.");
   return card(
     "Needs attention",
@@ -43,6 +48,7 @@ export async function attention(get, largest) {
       Where: (row) => row.where,
       Details: (row) => [row.text, h("small", row.fix)],
     }),
+    overview.losses.length > 0 && h("div.pager", dismissButton(overview, refresh)),
     troubled.total > MAX_GROUPS &&
       h("div.pager", link(`All ${plural(troubled.total, "group")} with problems`, "groups", { problems: "true" })),
   );

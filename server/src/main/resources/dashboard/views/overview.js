@@ -21,6 +21,10 @@ export function overviewView(page) {
   const backlog = new Chart("Backlog of all groups", page.signal);
   const [problems, stats, drops, groups] = [h("div.stack"), h("div.stats"), h("div"), h("div")];
   let rankedAt = -Infinity;
+  const refresh = () => {
+    rankedAt = -Infinity;
+    page.refresh();
+  };
 
   page.poll(1000, async (get) => {
     if (messages.needsHistory) {
@@ -59,7 +63,7 @@ export function overviewView(page) {
       /** @type {Api.GroupList} */
       const largest = await get("/groups", { sort: "backlog", limit: 5 });
       patch(groups, largestBacklogs(largest));
-      patch(problems, await attention(get, largest.items));
+      patch(problems, await attention(get, largest.items, overview, refresh));
       rankedAt = performance.now();
     }
   });

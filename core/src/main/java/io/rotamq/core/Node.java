@@ -7,6 +7,7 @@ import io.rotamq.core.latency.Histogram;
 import io.rotamq.core.latency.Latency;
 import io.rotamq.core.latency.LatencyRecorder;
 import io.rotamq.core.link.MessageIds;
+import io.rotamq.core.loss.RecentLosses;
 import io.rotamq.core.memory.MemoryReclaimer;
 import io.rotamq.core.migration.MigrationRouter;
 import io.rotamq.core.paging.PageBudget;
@@ -42,6 +43,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +68,7 @@ public final class Node {
     private final Streams streams;
     private final DeadLetterStore deadLetterStore;
     private final Tracer tracer;
+    private final List<RecentLosses> losses;
 
     /**
      * @param seed of the hash tables; secret, so that clients cannot choose colliding topics
@@ -94,8 +97,13 @@ public final class Node {
         }
         this.streams = new Streams(port, seed);
         this.deadLetterStore = new DeadLetterStore(streams);
+        this.losses =
+                Stream.generate(() -> new RecentLosses(ports.clock()))
+                        .limit(shards.length)
+                        .toList();
         for (int i = 0; i < shards.length; i++) {
             shards[i] = new Shard(this, i, seed);
+            shards[i].meter().reportLossesTo(losses.get(i));
         }
         this.reclaimer =
                 new MemoryReclaimer(
@@ -279,6 +287,12 @@ public final class Node {
     /** Messages discarded for a reason, over all shards. */
     public long dropped(DropReason reason) {
         return sum(meter -> meter.dropped(reason));
+    }
+
+    /** The recent losses of each shard. */
+    @Internal
+    public List<RecentLosses> losses() {
+        return losses;
     }
 
     /** Refusals of an operation with a reason code, over all shards. */

@@ -27,6 +27,8 @@ import io.rotamq.server.group.GroupRoutes;
 import io.rotamq.server.group.PoolRoutes;
 import io.rotamq.server.group.SharingRoutes;
 import io.rotamq.server.history.HistoryRoutes;
+import io.rotamq.server.loss.LossMetrics;
+import io.rotamq.server.loss.LossRoutes;
 import io.rotamq.server.metrics.MetricsSource;
 import io.rotamq.server.metrics.NodeMetrics;
 import io.rotamq.server.metrics.TransportMetrics;
@@ -142,6 +144,7 @@ final class AdminWiring {
                         services.membership(),
                         health,
                         configuration.limits().memory()));
+        all.add(new LossRoutes(node, nodes));
         all.add(new DashboardRoutes());
         all.add(new HistoryRoutes(node, nodes));
         all.add(new GroupRoutes(groups, nodes));
@@ -157,6 +160,7 @@ final class AdminWiring {
     private List<MetricsSource> metrics(StreamService streams, GroupDirectory groups) {
         List<MetricsSource> sources = new ArrayList<>();
         sources.add(new NodeMetrics(node));
+        sources.add(new LossMetrics(node));
         sources.add(new GroupMetrics(groups));
         sources.add(new TransportMetrics(loops));
         sources.add(

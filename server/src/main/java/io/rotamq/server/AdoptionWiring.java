@@ -5,6 +5,7 @@ import io.rotamq.core.Shard;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.Ports;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.replica.NodeStores;
@@ -129,6 +130,9 @@ final class AdoptionWiring implements Adoptions.Survivor, AdoptedNode.Starter {
                         own,
                         new SecureRandom().nextLong(),
                         membership.ports());
+        for (int i = 0; i < node.shards(); i++) {
+            node.shard(i).meter().reportLossesTo(adopter.losses().get(i));
+        }
         Running running = new Running(node, loops, membership);
         try {
             running.followRules();
@@ -204,7 +208,10 @@ final class AdoptionWiring implements Adoptions.Survivor, AdoptedNode.Starter {
                         INHERITED.forEach(
                                 counter -> first.meter().add(counter, node.total(counter)));
                         for (DropReason reason : DropReason.values()) {
-                            first.meter().drop(reason, node.dropped(reason));
+                            // Its losses were reported as they happened.
+                            first.meter()
+                                    .dropWithoutLoss(
+                                            reason, node.dropped(reason), LogSubject.NODE, null);
                         }
                     });
         }

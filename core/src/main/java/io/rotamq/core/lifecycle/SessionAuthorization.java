@@ -130,7 +130,7 @@ public final class SessionAuthorization {
                                         authorizer.publish(
                                                 who, will.topic(), will.qos(), will.retain()))
                         != null) {
-            meter.drop(DropReason.NOT_AUTHORIZED, 1, client, "will for " + will.topic());
+            meter.dropWithoutLoss(DropReason.NOT_AUTHORIZED, 1, client, "will for " + will.topic());
             return false;
         }
         return true;

@@ -131,7 +131,8 @@ public final class WillScheduler {
         loop.meter().count(Counter.WILLS_PUBLISHED);
         PublishResult result = pipeline.publishUnacknowledged(publish, publisher);
         if (result instanceof Refused refused) {
-            loop.meter().drop(refused.dropReason(), 1, client, "will for " + will.topic());
+            loop.meter()
+                    .dropWithoutLoss(refused.dropReason(), 1, client, "will for " + will.topic());
         }
         return result;
     }

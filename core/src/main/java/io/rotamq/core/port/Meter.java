@@ -40,6 +40,14 @@ public final class Meter {
     private final Tracer tracer;
     private final LatencyRecorder latencies = new LatencyRecorder();
     private @Nullable ClientObserver clients;
+    private LossObserver losses = (_, _, _) -> {};
+
+    /** Told of dropped messages that were acknowledged to their publishers, on the shard. */
+    @Internal
+    @FunctionalInterface
+    public interface LossObserver {
+        void dropped(DropReason reason, long messages, LogSubject subject);
+    }
 
     /** Told of what concerns single clients, on the shard. */
     @Internal
@@ -106,6 +114,16 @@ public final class Meter {
      */
     public void drop(DropReason reason, long n, LogSubject subject, @Nullable Object detail) {
         if (n > 0) {
+            losses.dropped(reason, n, subject);
+            dropWithoutLoss(reason, n, subject, detail);
+        }
+    }
+
+    /** The same for messages that no publisher was promised, such as wills and QoS 0. */
+    @Internal
+    public void dropWithoutLoss(
+            DropReason reason, long n, LogSubject subject, @Nullable Object detail) {
+        if (n > 0) {
             countDrop(reason, n, subject, detail);
             if (tracer.isOn()) {
                 traceDrop(reason, n, subject, detail).record();
@@ -131,6 +149,9 @@ public final class Meter {
             @Nullable String client,
             Object detail) {
         countDrop(reason, 1, subject, detail);
+        if (message.publish().qos() > 0) {
+            losses.dropped(reason, 1, subject);
+        }
         if (client != null && clients != null) {
             clients.dropped(client, reason);
         }
@@ -147,6 +168,10 @@ public final class Meter {
             @Nullable String detail) {
         if (!messages.isEmpty()) {
             countDrop(reason, messages.size(), subject, detail);
+            long acknowledged = messages.stream().filter(each -> each.publish().qos() > 0).count();
+            if (acknowledged > 0) {
+                losses.dropped(reason, acknowledged, subject);
+            }
         }
         for (int i = 0; i < messages.size() && tracer.isOn(); i++) {
             traceDrop(reason, 1, subject, detail).message(messages.get(i)).record();
@@ -159,6 +184,7 @@ public final class Meter {
      */
     public void dropRecord(DropReason reason, LogSubject subject, Consumer<EventBuilder> traced) {
         countDrop(reason, 1, subject, null);
+        losses.dropped(reason, 1, subject);
         if (tracer.isOn()) {
             EventBuilder event = traceDrop(reason, 1, subject, null);
             traced.accept(event);
@@ -264,5 +290,11 @@ public final class Meter {
     /** Before the shard runs. */
     public void observe(ClientObserver observer) {
         clients = observer;
+    }
+
+    /** Before the shard runs. */
+    @Internal
+    public void reportLossesTo(LossObserver observer) {
+        losses = observer;
     }
 }

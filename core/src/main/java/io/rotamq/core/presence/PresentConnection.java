@@ -97,7 +97,7 @@ public final class PresentConnection {
     private void countDropped(DropReason why) {
         shard.loop
                 .meter()
-                .drop(
+                .dropWithoutLoss(
                         why,
                         2,
                         LogSubject.of("client", event.clientId()),

@@ -52,7 +52,7 @@ final class ImportGate {
     private void refuse(Append append) {
         AppendListener then = append.then();
         if (then == null) {
-            loop.meter().drop(DropReason.STORAGE, subject);
+            loop.meter().dropWithoutLoss(DropReason.STORAGE, 1, subject, null);
         } else {
             loop.execute(() -> then.appended(false));
         }

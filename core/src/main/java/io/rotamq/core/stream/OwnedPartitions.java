@@ -417,7 +417,7 @@ public final class OwnedPartitions {
         @Override
         public void failed(int unawaited, StreamException problem) {
             if (unawaited > 0) {
-                loop.meter().drop(DropReason.STORAGE, unawaited, subject, null);
+                loop.meter().dropWithoutLoss(DropReason.STORAGE, unawaited, subject, null);
             }
             failed(problem);
         }

@@ -215,7 +215,7 @@ final class AppendForwarder implements PartitionWriter {
     private void report(String problem, int unawaited) {
         loop.meter().event(REFUSED, subject, "partition " + partition + ": " + problem);
         if (unawaited > 0) {
-            loop.meter().drop(DropReason.STORAGE, unawaited, subject, null);
+            loop.meter().dropWithoutLoss(DropReason.STORAGE, unawaited, subject, null);
         }
     }
 }

@@ -11,6 +11,7 @@ import io.rotamq.server.api.NodeQuery;
 import io.rotamq.server.api.Nodes;
 import io.rotamq.server.api.Route;
 import io.rotamq.server.history.GroupLoad;
+import io.rotamq.server.loss.LossView;
 import io.rotamq.server.status.Membership;
 import java.time.Duration;
 import java.util.Collection;
@@ -36,7 +37,7 @@ public final class OverviewRoutes implements ApiModule {
     private final long memoryLimit;
     private final NodeQuery<Boolean, NodeStatus> status;
 
-    /** A node of an older release reports nothing about its disk. */
+    /** A node of an older release reports nothing about its disk or its losses. */
     record NodeStatus(
             String node,
             String version,
@@ -51,7 +52,8 @@ public final class OverviewRoutes implements ApiModule {
             @Nullable Long diskBytes,
             @Nullable Long diskLimit,
             Map<String, Long> counters,
-            Map<String, Long> dropped) {}
+            Map<String, Long> dropped,
+            @Nullable List<LossView> losses) {}
 
     record Login(String name, String role, boolean tokens, String node, String version) {}
 
@@ -106,6 +108,13 @@ public final class OverviewRoutes implements ApiModule {
         view.put("disk-limit", sumKnown(all.stream().map(NodeStatus::diskLimit)));
         view.put("counters", sum(all.stream().map(NodeStatus::counters)));
         view.put("dropped", sum(all.stream().map(NodeStatus::dropped)));
+        view.put(
+                "losses",
+                LossView.total(
+                        all.stream()
+                                .map(NodeStatus::losses)
+                                .filter(Objects::nonNull)
+                                .flatMap(List::stream)));
         view.put("nodes", all);
         view.put("unreachable", answers.unreachable());
         return view;
@@ -162,6 +171,7 @@ public final class OverviewRoutes implements ApiModule {
                 node.pageBudget().used(),
                 node.pageBudget().limit(),
                 counters,
-                dropped);
+                dropped,
+                LossView.of(node));
     }
 }
