@@ -87,6 +87,12 @@ class CaveatsTest {
                     storage.cold: {directory: c, s3.region: eu-west-1} → without storage.cold.s3.bucket
                     tls: {certificate: a, private-key: b} → without tls.enabled: true or wss.enabled: true
                     tls.client-ca: a → without tls.client-certificate: required
+                    mqtt.dual-stack: false → without mqtt.host: 0.0.0.0 or tls.host: 0.0.0.0
+                    storage.queues: {max-bytes: 0, resident-messages: 64} → resident-messages: has no effect with storage.queues.max-bytes: 0
+                    storage: {enabled: false, queues.resident-messages: 64} → without storage.enabled: true
+                    mqtt.retain-available: false, retained: {max-messages: 5, max-bytes: 1MiB} → without mqtt.retain-available: true; the same holds for retained.max-bytes
+                    sharing.key: topic → sharing.key: has no effect without sharing.default-strategy: key_shared or a rule with strategy: key_shared
+                    sharing: {initial-pick: local, rules: [{share: a, strategy: random}]} → without sharing.default-strategy: sticky
                     wss.port: 443 → without wss.enabled: true
                     mqtt.proxy-certificate: true → without mqtt.proxy-protocol: true
                     admin.tls.certificate: a → without admin.tls.enabled: true
@@ -116,6 +122,13 @@ class CaveatsTest {
                 "streams: [{name: s, topics: [a/x, b/y], retention: {max-age: 7s, max-bytes: 0}}]",
                 "session.max-expiry: 4294967295, retained.max-bytes: 10%, storage.queues.max-bytes:"
                         + " auto",
+                "mqtt.dual-stack: false, websocket.host: 0.0.0.0, security.allow-anonymous: true",
+                "storage.queues.resident-messages: 64, retained.max-messages: 5",
+                "sharing: {default-strategy: sticky, initial-pick: local}",
+                // Sessions that joined earlier stay members, and a rule can admit others.
+                "sharing: {enabled: false, max-attempts: 3}",
+                "sharing: {backlog: {overflow: reject_new, high-water: 5}, rules: [{share: a,"
+                        + " backlog.overflow: slow}]}",
                 "websocket: {enabled: false, port: 8083}, cluster.replicas: 1",
                 "sharing: {default-strategy: key_shared, rules: [{share: a, key: topic}]}",
                 "sharing: {key: topic, rules: [{share: a, strategy: key_shared}, {share: 'a*',"
@@ -151,6 +164,7 @@ class CaveatsTest {
                                 caveat ->
                                         switch (caveat) {
                                             case Caveat.Needs(List<String> anyOf) -> anyOf.stream();
+                                            case Caveat.IgnoredWith(String line) -> Stream.of(line);
                                             case Caveat.CappedBy(String key) -> Stream.of(key);
                                             default -> Stream.empty();
                                         })

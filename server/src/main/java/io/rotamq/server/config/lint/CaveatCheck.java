@@ -32,6 +32,11 @@ final class CaveatCheck {
     private final Consumer<String> warnings;
     private final Map<String, Setting<?>> byKey = new HashMap<>();
 
+    /** What a rule of this scope may set, by key. */
+    private final Map<String, RuleOption> ruleOptions = new HashMap<>();
+
+    private record RuleOption(Setting<?> rules, Setting<?> setting) {}
+
     /** The settings that switch on the keys with a prefix, the shortest prefix first. */
     private final Map<String, List<Setting<?>>> switches = new TreeMap<>();
 
@@ -41,6 +46,12 @@ final class CaveatCheck {
         this.warnings = warnings;
         for (Setting<?> setting : settings) {
             byKey.put(setting.key(), setting);
+            if (setting.type() instanceof EntryListType list
+                    && setting.caveats().contains(Caveat.FIRST_MATCH)) {
+                for (Setting<?> option : list.entry().settings().values()) {
+                    ruleOptions.put(option.key(), new RuleOption(setting, option));
+                }
+            }
             for (Caveat caveat : setting.caveats()) {
                 if (caveat instanceof Caveat.Enables(String prefix)) {
                     switches.computeIfAbsent(prefix, _ -> new ArrayList<>()).add(setting);
@@ -83,8 +94,20 @@ final class CaveatCheck {
         warn(
                 unused.getFirst(),
                 "has no effect without "
-                        + String.join(" or ", anyOf)
+                        + anyOf.stream()
+                                .map(this::asWrittenHere)
+                                .collect(Collectors.joining(" or "))
                         + (others.isEmpty() ? "" : "; the same holds for " + others));
+    }
+
+    /** An option may have another key in a rule than as the default of all rules. */
+    private String asWrittenHere(String line) {
+        String key = line.split(": ", 2)[0];
+        RuleOption option = ruleOptions.get(key);
+        Setting<?> general = option == null ? null : option.setting().fallback();
+        return general == null
+                ? line
+                : general.key() + line.substring(key.length()) + " or a rule with " + line;
     }
 
     private Stream<List<String>> requirements(Setting<?> setting) {
@@ -115,9 +138,30 @@ final class CaveatCheck {
     /** A line about a key of another scope is not known to be missing. */
     private boolean holds(String line) {
         String[] parts = line.split(": ", 2);
-        Setting<?> other = byKey.get(parts[0]);
-        return other == null
-                || (parts.length == 1 ? !isDefault(other) : shown(other).equals(parts[1]));
+        RuleOption option = ruleOptions.get(parts[0]);
+        Setting<?> other = option == null ? byKey.get(parts[0]) : option.setting();
+        if (other == null) {
+            return true;
+        }
+        if (parts.length == 1) {
+            return !isDefault(other);
+        }
+        return shown(values, other).equals(parts[1])
+                || (option != null && someRuleHas(option, parts[1]));
+    }
+
+    private boolean someRuleHas(RuleOption option, String value) {
+        try {
+            for (Object rule : (List<?>) values.get(option.rules())) {
+                Values scope = values.with(((RawValue.Entry) rule).assigned());
+                if (shown(scope, option.setting()).equals(value)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (ConfigurationException impossible) { // the rules have been read before
+            throw new IllegalStateException(impossible);
+        }
     }
 
     private Stream<String> problems(Setting<?> setting) {
@@ -131,6 +175,9 @@ final class CaveatCheck {
                                                     bareNumber(setting, typed, bare);
                                             case Caveat.CappedBy(String key) ->
                                                     capped(setting, key);
+                                            case Caveat.IgnoredWith(String line) ->
+                                                    Optional.of("has no effect with " + line)
+                                                            .filter(_ -> holds(line));
                                             case Caveat.NotAList() -> PatternWarnings.list(typed);
                                             case Caveat.Needs _,
                                                     Caveat.Enables _,
@@ -143,7 +190,7 @@ final class CaveatCheck {
     }
 
     private Optional<String> bareNumber(Setting<?> setting, String typed, Caveat.BareNumber bare) {
-        String same = shown(setting);
+        String same = shown(values, setting);
         if (!Numbers.isBare(typed) || same.matches("0\\D*")) {
             return Optional.empty();
         }
@@ -161,7 +208,7 @@ final class CaveatCheck {
         return ((Number) values.get(setting)).longValue() > ((Number) values.get(cap)).longValue()
                 ? Optional.of(
                         "counts as %s, the value of %s; raise that too, or write %1$s"
-                                .formatted(shown(cap), key))
+                                .formatted(shown(values, cap), key))
                 : Optional.empty();
     }
 
@@ -193,8 +240,8 @@ final class CaveatCheck {
         return !values.isSet(setting) || values.get(setting).equals(values.fallbackOf(setting));
     }
 
-    private <T> String shown(Setting<T> setting) {
-        return setting.type().show(values.get(setting));
+    private static <T> String shown(Values scope, Setting<T> setting) {
+        return setting.type().show(scope.get(setting));
     }
 
     private void warn(Setting<?> setting, String problem) {

@@ -20,7 +20,8 @@ public sealed interface Caveat {
 
     /**
      * The setting has an effect only with one of these lines: {@code key: value}, or {@code key}
-     * for any value but the default. The keys of a list entry count only within such an entry.
+     * for any value but the default. A line also counts if it stands in a rule that inherits the
+     * setting.
      */
     static Caveat needs(String... anyOf) {
         return new Needs(List.of(anyOf));
@@ -32,6 +33,11 @@ public sealed interface Caveat {
      */
     static Caveat enables(String prefix) {
         return new Enables(prefix);
+    }
+
+    /** The setting has no effect with this line, {@code key: value}. */
+    static Caveat ignoredWith(String line) {
+        return new IgnoredWith(line);
     }
 
     /** A value above that of the other setting counts as that value. */
@@ -46,6 +52,8 @@ public sealed interface Caveat {
     record FirstMatch() implements Caveat {}
 
     record Needs(List<String> anyOf) implements Caveat {}
+
+    record IgnoredWith(String line) implements Caveat {}
 
     record Enables(String prefix) implements Caveat {}
 

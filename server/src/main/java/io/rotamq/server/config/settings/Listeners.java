@@ -44,10 +44,16 @@ public record Listeners(
                             + " every address; read [Security](#security) first.");
     private static final Setting<Boolean> DUAL_STACK =
             Setting.of(
-                    "mqtt.dual-stack",
-                    FLAG,
-                    "true",
-                    "Whether MQTT and WebSocket listeners on `0.0.0.0` accept IPv6 too.");
+                            "mqtt.dual-stack",
+                            FLAG,
+                            "true",
+                            "Whether MQTT and WebSocket listeners on `0.0.0.0` accept IPv6 too.")
+                    .with(
+                            Caveat.needs(
+                                    "mqtt.host: 0.0.0.0",
+                                    "tls.host: 0.0.0.0",
+                                    "websocket.host: 0.0.0.0",
+                                    "wss.host: 0.0.0.0"));
     public static final Setting<Integer> MQTT_PORT =
             Setting.of(
                             "mqtt.port",

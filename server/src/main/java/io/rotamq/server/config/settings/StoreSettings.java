@@ -124,11 +124,12 @@ public record StoreSettings(
                     .with(Caveat.BARE_BYTES);
     static final Setting<Integer> RESIDENT_MESSAGES =
             Setting.of(
-                    "storage.queues.resident-messages",
-                    NumericTypes.integer(2, CoreSettings.Paging.RESIDENT_MESSAGES),
-                    Integer.toString(CoreSettings.Paging.RESIDENT_MESSAGES),
-                    "The length from which a queue continues on disk. Lower it to save memory and"
-                            + " restart time with many long queues.");
+                            "storage.queues.resident-messages",
+                            NumericTypes.integer(2, CoreSettings.Paging.RESIDENT_MESSAGES),
+                            Integer.toString(CoreSettings.Paging.RESIDENT_MESSAGES),
+                            "The length from which a queue continues on disk. Lower it to save"
+                                    + " memory and restart time with many long queues.")
+                    .with(Caveat.ignoredWith("storage.queues.max-bytes: 0"));
     static final Setting<Long> WRITE_BUFFERS =
             Setting.of(
                     "storage.write-buffers",
