@@ -11,6 +11,9 @@ import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.SubscribePacket;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,7 +46,12 @@ class DeviceTlsTest {
                 openssl ecparam -genkey -name prime256v1 | openssl ec -aes128 -passout file:password -out device.key
                 openssl req -x509 -key device.key -passin file:password -out device.pem -subj /CN=d
                 """);
-        open = start("tls.client-certificate=none");
+        open =
+                start(
+                        "tls.client-certificate=none",
+                        BrokerProcess.ADMINISTERED,
+                        "admin.port=0",
+                        "admin.tls.enabled=true");
         mutual =
                 start(
                         "tls.client-certificate=required",
@@ -105,11 +113,40 @@ class DeviceTlsTest {
     @Test
     void theListOfCiphersNarrowsTheOffer() throws Exception {
         try (BrokerProcess narrow =
-                start("tls.ciphers=ECDHE-RSA-AES256-GCM-SHA384:TLS_AES_128_GCM_SHA256")) {
+                start(
+                        "tls.ciphers=ECDHE-RSA-AES256-GCM-SHA384:TLS_AES_128_GCM_SHA256:AES256-SHA",
+                        BrokerProcess.ADMINISTERED,
+                        "admin.port=0",
+                        "admin.tls.enabled=true")) {
+            assertThat(echoes(narrow, "-tls1_2 -cipher AES256-SHA")).isTrue();
+            assertThat(adminAccepts(narrow, "-cipher AES256-SHA")).isFalse();
             assertThat(echoes(narrow, "-tls1_2")).isTrue();
             assertThat(echoes(narrow, "-tls1_3")).isTrue();
             assertThat(echoes(narrow, "-tls1_2 -cipher AES128-SHA")).isFalse();
             assertThat(echoes(narrow, "-tls1_3 -ciphersuites TLS_AES_256_GCM_SHA384")).isFalse();
+        }
+    }
+
+    @Test
+    void theAdminPortMakesNoAllowanceForOldDevices() throws Exception {
+        assertThat(adminAccepts(open, "-cipher ECDHE:@SECLEVEL=0 -sigalgs RSA+SHA256")).isTrue();
+        assertThat(adminAccepts(open, "-cipher ECDHE:@SECLEVEL=0 -sigalgs RSA+SHA1")).isFalse();
+        assertThat(adminAccepts(open, "-cipher kRSA")).isFalse();
+    }
+
+    /** This JVM has the runtime's own policy, which is the measure. */
+    @Test
+    void outgoingConnectionsMakeNoAllowanceForOldDevices() throws Exception {
+        try (ServerSocket keys = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+                BrokerProcess _ =
+                        start("security.jwt.jwks-url=https://127.0.0.1:" + keys.getLocalPort())) {
+            keys.setSoTimeout(60_000);
+            try (Socket connection = keys.accept()) {
+                ClientHello sent = ClientHello.read(connection.getInputStream());
+                ClientHello usual = ClientHello.ofThisRuntime();
+                assertThat(sent.suites()).isEqualTo(usual.suites());
+                assertThat(sent.signatures()).isNotEmpty().isEqualTo(usual.signatures());
+            }
         }
     }
 
@@ -120,6 +157,13 @@ class DeviceTlsTest {
                         .formatted(mutual.port("tls"), directory);
         Cli result = Cli.run(line.split(" "));
         assertThat(result.status()).as(result.err()).isZero();
+    }
+
+    private static boolean adminAccepts(BrokerProcess broker, String options) throws IOException {
+        return shell(
+                        "openssl s_client -tls1_2 -connect 127.0.0.1:%d %s </dev/null && echo ACCEPTED || true"
+                                .formatted(broker.port("admin"), options))
+                .contains("ACCEPTED");
     }
 
     private static String client(BrokerProcess broker, String options) {

@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.SslHandler;
+import io.rotamq.formats.tls.TlsRuntime;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,7 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
         if (contexts != null) {
             channel.attr(PeerCertificates.AUTHORITIES).set(contexts.authorities());
             SslHandler handler = contexts.current().newHandler(channel.alloc());
+            TlsRuntime.allowSha1(handler.engine());
             handler.setHandshakeTimeoutMillis(0); // the time-out of CONNECT covers it
             pipeline.addLast(handler);
         }

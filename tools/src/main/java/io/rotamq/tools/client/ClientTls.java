@@ -1,5 +1,6 @@
 package io.rotamq.tools.client;
 
+import io.netty.handler.ssl.DelegatingSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -8,9 +9,10 @@ import io.rotamq.formats.tls.TlsRuntime;
 import io.rotamq.worker.annotation.Internal;
 import java.io.IOException;
 import java.nio.file.Path;
+import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
-/** The TLS of the tools' connections, which verify the server's name. */
+/** The TLS of the tools' connections, which verify the server's name and accept old servers. */
 @Internal
 public final class ClientTls {
     private ClientTls() {}
@@ -31,6 +33,14 @@ public final class ClientTls {
         if (caFile != null) {
             builder.trustManager(PemReader.certificates(caFile));
         }
-        return (own == null ? builder : builder.keyManager(own.key(), own.chain())).build();
+        if (own != null) {
+            builder.keyManager(own.key(), own.chain());
+        }
+        return new DelegatingSslContext(builder.build()) {
+            @Override
+            protected void initEngine(SSLEngine engine) {
+                TlsRuntime.allowSha1(engine);
+            }
+        };
     }
 }

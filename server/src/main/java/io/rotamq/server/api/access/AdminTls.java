@@ -41,12 +41,9 @@ public final class AdminTls implements AutoCloseable {
                 .privateKeyCertChain(own.chain())
                 .enabledProtocols(
                         settings.versions().stream().map(TlsSettings.TlsVersion::spelling).toList())
+                // An empty list means the defaults, which have no RSA key exchange either.
                 .enabledCipherSuites(
-                        settings.ciphers().isEmpty()
-                                ? TlsRuntime.cipherSuites().stream()
-                                        .filter(TlsRuntime::hasForwardSecrecy)
-                                        .toList()
-                                : settings.ciphers())
+                        settings.ciphers().stream().filter(TlsRuntime::hasForwardSecrecy).toList())
                 .build();
     }
 
