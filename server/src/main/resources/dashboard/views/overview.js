@@ -49,11 +49,7 @@ export function overviewView(page) {
       stat("Dropped / s", dropRate, `${number(sum(Object.values(dropped)))} since start`, dropRate ? "bad" : "neutral"),
       stat("Backlog", overview.backlog, `in ${plural(overview.groups, "group")}`),
       stat("Connections", overview.connections, plural(overview.sessions, "session")),
-      stat(
-        "Queue memory",
-        bytes(overview["memory-bytes"]),
-        overview["disk-limit"] ? `and ${bytes(overview["disk-bytes"])} on disk` : `on ${plural(nodes.length, "node")}`,
-      ),
+      queueMemory(overview),
     );
     const [sent, redispatched] = [rate("publishes_sent"), rate("shared_redispatched")];
     messages.add(messageRates({ received: incoming, sent, redispatched, dropped: dropRate }));
@@ -75,6 +71,14 @@ export function overviewView(page) {
     h("div.columns", messages.element, backlog.element),
     h("div.columns", card("Groups by backlog", groups), card("Drops by reason", drops)),
   ];
+}
+
+/** @param {Api.Overview} overview */
+function queueMemory(overview) {
+  const detail = overview["disk-limit"]
+    ? `and ${bytes(overview["disk-bytes"])} on disk`
+    : `on ${plural(overview.nodes.length, "node")}`;
+  return stat("Queue memory", bytes(overview["memory-bytes"]), detail);
 }
 
 /**
