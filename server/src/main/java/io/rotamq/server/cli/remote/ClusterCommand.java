@@ -11,6 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -18,16 +19,20 @@ import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 /** {@code rotamq cluster}. */
-@Command(name = "cluster", description = "Shows the cluster of a running broker, or drains a node.")
-final class ClusterCommand implements Callable<Integer> {
+@Command(
+        name = "cluster",
+        description = "Shows the cluster of a running broker, or drains a node.",
+        addMethodSubcommands = false)
+final class ClusterCommand extends RemoteCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
 
-    private ClusterCommand() {}
+    private ClusterCommand(CommandContext context) {
+        super(context);
+    }
 
     static CommandLine commandLine(CommandContext context) {
-        return new CommandLine(new ClusterCommand())
-                .addSubcommand(new Status(context))
-                .addSubcommand(new Remove(context));
+        ClusterCommand command = new ClusterCommand(context);
+        return command.withSubcommands("status", new Remove(context));
     }
 
     @Override
@@ -39,20 +44,11 @@ final class ClusterCommand implements Callable<Integer> {
     @Command(
             name = "status",
             description = "Shows nodes, links, etcd and replicas, as the broker sees them.")
-    static final class Status extends GroupsCommand.JsonApiCommand {
-        Status(CommandContext context) {
-            super(context);
-        }
-
-        @Override
-        void execute(AdminClient broker) throws AdminClient.Failed {
-            print(broker.get("/cluster", Map.of()));
-        }
-
-        @Override
-        void table(JsonNode answer) {
-            show(answer, context.out());
-        }
+    int status(@Mixin JsonOptions api) {
+        return run(
+                api,
+                broker -> broker.get("/cluster", Map.of()),
+                answer -> show(answer, context.out()));
     }
 
     @Command(

@@ -2,10 +2,12 @@ package io.rotamq.server.cli.remote;
 
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
+import io.rotamq.core.stream.model.Position;
 import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.cli.terminal.GroupTables;
-import io.rotamq.server.cli.terminal.Table;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -14,40 +16,42 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 /** {@code rotamq groups}, for plain and durable groups alike. */
 @Command(
         name = "groups",
-        description = "Shows and changes the plain and durable groups of a running broker.")
-final class GroupsCommand implements Callable<Integer> {
+        description = "Shows and changes the plain and durable groups of a running broker.",
+        addMethodSubcommands = false)
+final class GroupsCommand extends RemoteCommand implements Callable<Integer> {
     static final String RULES = "/sharing/rules";
     static final String GROUP = "/api/v1/group";
 
     @Spec private CommandSpec spec = CommandSpec.create();
 
-    private GroupsCommand() {}
+    private GroupsCommand(CommandContext context) {
+        super(context);
+    }
 
     static CommandLine commandLine(CommandContext context) {
-        return new CommandLine(new GroupsCommand())
-                .addSubcommand(
-                        OptionFlags.add(
-                                new PoolCommands.Create(context),
-                                GroupOption.ALL,
-                                GroupOptions.POOL))
-                .addSubcommand(new Listing(context))
-                .addSubcommand(new Show(context))
-                .addSubcommand(OptionFlags.add(new SetGroupCommand(context), GroupOption.ALL, null))
-                .addSubcommand(new GroupActions.Pause(context))
-                .addSubcommand(new GroupActions.Resume(context))
-                .addSubcommand(new GroupActions.Seek(context))
-                .addSubcommand(new DeadLettersCommand(context))
-                .addSubcommand(new GroupActions.MakeDurable(context))
-                .addSubcommand(new GroupActions.Purge(context))
-                .addSubcommand(new PoolCommands.Delete(context))
-                .addSubcommand(new Rules(context))
-                .addSubcommand(new SetGroupCommand.Reset(context));
+        GroupsCommand command = new GroupsCommand(context);
+        return command.withSubcommands(
+                OptionFlags.add(
+                        new PoolCommands.Create(context), GroupOption.ALL, GroupOptions.POOL),
+                new Listing(context),
+                new Show(context),
+                OptionFlags.add(new SetGroupCommand(context), GroupOption.ALL, null),
+                "pause",
+                "resume",
+                "seek",
+                new DeadLettersCommand(context),
+                new PoolCommands.MakeDurable(context),
+                "purge",
+                "delete",
+                "rules",
+                "reset");
     }
 
     @Override
@@ -56,14 +60,12 @@ final class GroupsCommand implements Callable<Integer> {
         return ExitStatus.USAGE;
     }
 
-    /** A subcommand that calls the admin API of a running broker. */
-    abstract static class ApiCommand implements Callable<Integer> {
-        final CommandContext context;
-
+    /** A command with so many options, or so much output, that it is a class and not a method. */
+    abstract static class ApiCommand extends RemoteCommand implements Callable<Integer> {
         @Mixin private AdminOptions admin = new AdminOptions();
 
         ApiCommand(CommandContext context) {
-            this.context = context;
+            super(context);
         }
 
         /** Sends the requests and prints the result. */
@@ -71,23 +73,13 @@ final class GroupsCommand implements Callable<Integer> {
 
         @Override
         public Integer call() {
-            try (AdminClient broker = admin.client(context.environment())) {
-                execute(broker);
-                broker.warnings().forEach(context::warn);
-                return ExitStatus.OK;
-            } catch (AdminOptions.BadAddress e) {
-                context.printError(e);
-                return ExitStatus.USAGE;
-            } catch (AdminClient.Failed e) {
-                context.printError(e);
-                return e.status();
-            }
+            return run(admin, this::execute);
         }
     }
 
     /** One whose result is a table or, with {@code --json}, JSON. */
     abstract static class JsonApiCommand extends ApiCommand {
-        @Option(names = "--json", description = "Print JSON, for programs.")
+        @Option(names = "--json", description = JsonOptions.JSON)
         private boolean json;
 
         JsonApiCommand(CommandContext context) {
@@ -99,22 +91,10 @@ final class GroupsCommand implements Callable<Integer> {
         }
 
         void print(JsonNode answer) {
-            if (json) {
-                // JSON escapes only the ASCII controls; the escapes added here are JSON too.
-                answer.toPrettyString()
-                        .lines()
-                        .map(Table::escapeControls)
-                        .forEach(context.out()::println);
-            } else {
-                table(answer);
-            }
+            print(answer, json, this::table);
         }
 
         abstract void table(JsonNode answer);
-
-        void printLine(String line) {
-            context.out().println(Table.escapeControls(line));
-        }
     }
 
     /** Reads the figures of all nodes, or of the one that is asked. */
@@ -214,6 +194,98 @@ final class GroupsCommand implements Callable<Integer> {
         }
     }
 
+    @Command(name = "pause", description = "Stops a group's deliveries; its messages wait.")
+    int pause(@Mixin JsonOptions api, @Mixin GroupArguments group) {
+        return run(api, broker -> broker.post(group.path("/pause"), Map.of()), this::printState);
+    }
+
+    @Command(name = "resume", description = "Lets a paused group deliver again.")
+    int resume(@Mixin JsonOptions api, @Mixin GroupArguments group) {
+        return run(api, broker -> broker.post(group.path("/resume"), Map.of()), this::printState);
+    }
+
+    @Command(
+            name = "seek",
+            description = {
+                "Moves a group, to replay or to skip messages.",
+                "A plain group can only move to latest, which drops its backlog."
+            })
+    int seek(
+            @Mixin JsonOptions api,
+            @Parameters(index = "0", paramLabel = "SHARE", description = GroupArguments.NAME)
+                    String share,
+            @Parameters(
+                            index = "1..2",
+                            arity = "1..2",
+                            hideParamSyntax = true,
+                            paramLabel = "[FILTER] POSITION",
+                            description = Position.ALLOWED + ".")
+                    List<String> rest,
+            @Option(names = "--partition", paramLabel = "N", description = "Default: all.")
+                    @Nullable String partition) {
+        return run(
+                api,
+                broker -> {
+                    String path =
+                            GROUP
+                                    + "/seek"
+                                    + AdminClient.query(
+                                            GroupArguments.query(
+                                                    share,
+                                                    rest.size() > 1 ? rest.getFirst() : null));
+                    return broker.post(path, seekRequest(rest.getLast(), partition));
+                },
+                answer -> {
+                    printLine("Moved to " + answer.path("to").asString("") + ".");
+                    printState(answer);
+                });
+    }
+
+    static Map<String, String> seekRequest(String position, @Nullable String partition) {
+        return partition == null
+                ? Map.of("to", position)
+                : Map.of("to", position, "partition", partition);
+    }
+
+    private void printState(JsonNode answer) {
+        printLine(GroupTables.state(answer));
+    }
+
+    @Command(name = "purge", description = "Drops a plain group's backlog, on all nodes.")
+    int purge(@Mixin JsonOptions api, @Mixin GroupArguments group) {
+        return run(
+                api,
+                broker -> broker.delete(GROUP + "/backlog", group.query()),
+                answer -> printLine("Messages purged: " + answer.path("purged").asLong(0)));
+    }
+
+    @Command(
+            name = "delete",
+            description = {
+                "Deletes a durable group that has finished its jobs. Its dead letters stay.",
+                "A stream that keeps jobs until they are acknowledged goes with its last group."
+            })
+    int delete(
+            @Mixin JsonOptions api,
+            @Mixin GroupArguments group,
+            @Option(names = "--discard", description = "Give up its unfinished jobs.")
+                    boolean discard) {
+        return run(
+                api,
+                broker -> {
+                    Map<String, String> query = new HashMap<>(group.query());
+                    query.put("discard", Boolean.toString(discard));
+                    return broker.delete(GROUP, query);
+                },
+                answer -> {
+                    String stream = answer.path("deleted-stream").asString("");
+                    printLine(
+                            "Deleted "
+                                    + answer.path("deleted").asString("")
+                                    + (stream.isEmpty() ? "." : " and the stream " + stream + "."));
+                });
+    }
+
     @Command(
             name = "rules",
             description = {
@@ -221,19 +293,36 @@ final class GroupsCommand implements Callable<Integer> {
                 "A plain group takes each option from the newest runtime rule that sets it, else"
                         + " from the first matching rule of the file."
             })
-    static final class Rules extends JsonApiCommand {
-        Rules(CommandContext context) {
-            super(context);
-        }
+    int rules(@Mixin JsonOptions api) {
+        return run(
+                api,
+                broker -> broker.get(RULES, Map.of()),
+                answer -> GroupTables.rules(answer, context.out()));
+    }
 
-        @Override
-        void execute(AdminClient broker) throws AdminClient.Failed {
-            print(broker.get(RULES, Map.of()));
-        }
-
-        @Override
-        void table(JsonNode answer) {
-            GroupTables.rules(answer, context.out());
-        }
+    @Command(
+            name = "reset",
+            description = {
+                "Removes the rule that was set at run time for the named plain group, or for"
+                        + " exactly these patterns.",
+                "The groups then use the configuration file, or another matching rule."
+            })
+    int reset(
+            @Mixin JsonOptions api,
+            @Mixin GroupArguments group,
+            @Mixin SetGroupCommand.Patterns patterns) {
+        return run(
+                api,
+                broker -> {
+                    Map<String, String> rule = patterns.of(group);
+                    if (group.isSet()) {
+                        rule.putAll(group.query());
+                        if (!rule.containsKey("filter")) {
+                            rule.put("filter", broker.get(GROUP, rule).path("filter").asString(""));
+                        }
+                    }
+                    return broker.delete(RULES, rule);
+                },
+                answer -> GroupTables.changed("reset", answer, context.out()));
     }
 }

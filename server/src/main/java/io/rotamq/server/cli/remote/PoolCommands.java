@@ -3,7 +3,9 @@ package io.rotamq.server.cli.remote;
 import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.GroupTables;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -12,10 +14,32 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
-/** {@code rotamq groups create} and {@code delete}. */
+/** {@code rotamq groups create} and {@code make-durable}. */
 final class PoolCommands {
     private PoolCommands() {}
+
+    /** A command that leaves a group durable. */
+    abstract static class Action extends GroupsCommand.JsonApiCommand {
+        final Map<String, @Nullable String> body = new HashMap<>();
+
+        Action(CommandContext context) {
+            super(context);
+        }
+
+        /** Repeats a request that makes a group durable until its backlog is in the stream. */
+        void postUntilMoved(AdminClient broker, String path, String... repeatedKeys)
+                throws AdminClient.Failed {
+            body.values().removeIf(Objects::isNull);
+            ObjectNode first = (ObjectNode) broker.post(path, body);
+            body.keySet().retainAll(List.of(repeatedKeys));
+            for (JsonNode last = first; last.has("moving"); last = broker.post(path, body)) {
+                context.printError(last.path("moving").asString());
+            }
+            print(first.without("moving"));
+        }
+    }
 
     @Command(
             name = "create",
@@ -27,7 +51,7 @@ final class PoolCommands {
                     + " retried, and then kept as dead letters. A plain group of that name keeps"
                     + " its backlog. Repeating the command changes nothing."
             })
-    static final class Create extends GroupActions.Action {
+    static final class Create extends Action {
         @Spec private CommandSpec spec = CommandSpec.create();
 
         @Parameters(
@@ -98,35 +122,86 @@ final class PoolCommands {
     }
 
     @Command(
-            name = "delete",
+            name = "make-durable",
             description = {
-                "Deletes a durable group that has finished its jobs. Its dead letters stay.",
-                "A stream that keeps jobs until they are acknowledged goes with its last group."
+                "Serves a plain group from a stream from now on, and creates the stream if it is"
+                        + " needed.",
+                "The group keeps its options, and its workers stay connected. Waits until its"
+                        + " backlog is in the stream; interrupting or repeating it does no harm."
             })
-    static final class Delete extends GroupsCommand.JsonApiCommand {
+    static final class MakeDurable extends Action {
         @Mixin private GroupArguments group = new GroupArguments();
 
-        @Option(names = "--discard", description = "Give up its unfinished jobs.")
-        private boolean discard;
+        @Option(
+                names = "--stream",
+                paramLabel = "NAME",
+                description = "The name of a new stream (default: the share name).")
+        private @Nullable String stream;
 
-        Delete(CommandContext context) {
+        @Option(names = "--partitions", paramLabel = "N", description = "Of a new stream.")
+        private @Nullable String partitions;
+
+        @Option(
+                names = "--key",
+                paramLabel = "K",
+                description = "The routing key of a new stream (default: the group's).")
+        private @Nullable String key;
+
+        @Option(
+                names = {"--type", "--strategy"},
+                paramLabel = "TYPE",
+                description =
+                        "shared, key_shared, failover or exclusive (default: the nearest to the"
+                                + " group's strategy).")
+        private @Nullable String type;
+
+        @Option(
+                names = "--max-age",
+                paramLabel = "TIME",
+                description = "A new stream removes older messages.")
+        private @Nullable String maxAge;
+
+        @Option(
+                names = "--max-bytes",
+                paramLabel = "SIZE",
+                description = "A new stream keeps at most this much.")
+        private @Nullable String maxBytes;
+
+        @Option(names = "--dry-run", description = "Show what would be done, and change nothing.")
+        private boolean dryRun;
+
+        MakeDurable(CommandContext context) {
             super(context);
         }
 
         @Override
         void execute(AdminClient broker) throws AdminClient.Failed {
-            Map<String, String> query = new HashMap<>(group.query());
-            query.put("discard", Boolean.toString(discard));
-            print(broker.delete(GroupsCommand.GROUP, query));
+            body.put("stream", stream);
+            body.put("partitions", partitions);
+            body.put("key", key);
+            body.put("type", type);
+            body.put("retention.max-age", maxAge);
+            body.put("retention.max-bytes", maxBytes);
+            body.put("dry-run", dryRun ? "true" : null);
+            postUntilMoved(broker, group.path("/make-durable"));
         }
 
         @Override
         void table(JsonNode answer) {
-            String stream = answer.path("deleted-stream").asString("");
+            JsonNode options = answer.path("subscription");
             printLine(
-                    "Deleted "
-                            + answer.path("deleted").asString("")
-                            + (stream.isEmpty() ? "." : " and the stream " + stream + "."));
+                    "$share/%s/%s %s durable, as %s, in the %s stream %s."
+                            .formatted(
+                                    options.path("share").asString(""),
+                                    options.path("filter").asString(""),
+                                    dryRun ? "would be" : "is now",
+                                    options.path("type").asString(""),
+                                    answer.path("stream-created").asBoolean(false)
+                                            ? "new"
+                                            : "existing",
+                                    answer.at("/stream/name").asString("")));
+            printLine("stream: " + GroupTables.assignments(answer.path("stream")));
+            printLine("group: " + GroupTables.assignments(options));
         }
     }
 }

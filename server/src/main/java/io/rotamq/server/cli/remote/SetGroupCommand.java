@@ -92,39 +92,4 @@ final class SetGroupCommand extends GroupsCommand.JsonApiCommand {
             return texts;
         }
     }
-
-    @Command(
-            name = "reset",
-            description = {
-                "Removes the rule that was set at run time for the named plain group, or for"
-                        + " exactly these patterns.",
-                "The groups then use the configuration file, or another matching rule."
-            })
-    static final class Reset extends GroupsCommand.JsonApiCommand {
-        @Mixin private GroupArguments group = new GroupArguments();
-        @Mixin private Patterns patterns = new Patterns();
-
-        Reset(CommandContext context) {
-            super(context);
-        }
-
-        @Override
-        void execute(AdminClient broker) throws AdminClient.Failed {
-            Map<String, String> rule = patterns.of(group);
-            if (group.isSet()) {
-                rule.putAll(group.query());
-                if (!rule.containsKey("filter")) {
-                    rule.put(
-                            "filter",
-                            broker.get(GroupsCommand.GROUP, rule).path("filter").asString(""));
-                }
-            }
-            print(broker.delete(GroupsCommand.RULES, rule));
-        }
-
-        @Override
-        void table(JsonNode answer) {
-            GroupTables.changed("reset", answer, context.out());
-        }
-    }
 }

@@ -5,8 +5,10 @@ import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.cli.terminal.StreamTables;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
@@ -19,10 +21,12 @@ import tools.jackson.databind.JsonNode;
             "Each line has partition, offset, time, topic and payload; --json prints an object"
                     + " each."
         })
-final class StreamFindCommand extends StreamsCommand.OfStream {
+final class StreamFindCommand extends GroupsCommand.JsonApiCommand {
     private static final long PAGE = 1_000;
     private static final long STEP = 100_000;
     private static final long PROGRESS_NANOS = 1_000_000_000;
+
+    @Mixin private StreamArguments stream = new StreamArguments();
 
     @Option(
             names = "--key",
@@ -81,13 +85,8 @@ final class StreamFindCommand extends StreamsCommand.OfStream {
             throw new AdminClient.Failed(
                     "--limit and --max-scanned must be at least 1", ExitStatus.USAGE);
         }
-        explainTime(from);
-        explainTime(to);
-        put("key", key);
-        put("topic", topic);
-        put("publisher", publisher);
-        put("from", from);
-        put("to", to);
+        StreamsCommand.explainTime(context, from);
+        StreamsCommand.explainTime(context, to);
         long found = 0;
         long scanned = 0;
         long reportedAt = System.nanoTime();
@@ -131,16 +130,21 @@ final class StreamFindCommand extends StreamsCommand.OfStream {
 
     private JsonNode step(AdminClient broker, long matches, long messages)
             throws AdminClient.Failed {
-        put("cursor", cursor);
-        put("limit", Math.min(matches, PAGE));
-        put("max-scanned", Math.min(messages, STEP));
         Map<String, String> query = new LinkedHashMap<>();
-        request.forEach((name, value) -> query.put(name, value.toString()));
-        return broker.get(streamPath() + "/search", query);
+        query.put("key", key);
+        query.put("topic", topic);
+        query.put("publisher", publisher);
+        query.put("from", from);
+        query.put("to", to);
+        query.put("cursor", cursor);
+        query.put("limit", Long.toString(Math.min(matches, PAGE)));
+        query.put("max-scanned", Long.toString(Math.min(messages, STEP)));
+        query.values().removeIf(Objects::isNull);
+        return broker.get(stream.path() + "/search", query);
     }
 
     @Override
     void table(JsonNode message) {
-        say(StreamTables.message(message));
+        printLine(StreamTables.message(message));
     }
 }

@@ -1,13 +1,13 @@
 package io.rotamq.server.cli.remote;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.cli.terminal.StreamTables;
 import io.rotamq.server.cli.terminal.Table;
-import java.net.URLEncoder;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,26 +26,37 @@ import tools.jackson.databind.JsonNode;
 /** Declares, shows and reads the streams of a running broker. */
 @Command(
         name = "streams",
-        description = "Manages the streams and durable subscriptions of a running broker.")
-final class StreamsCommand implements Callable<Integer> {
-    private static final String STREAMS = "/api/v1/streams";
+        description = "Manages the streams and durable subscriptions of a running broker.",
+        addMethodSubcommands = false)
+final class StreamsCommand extends RemoteCommand implements Callable<Integer> {
 
     @Spec private CommandSpec spec = CommandSpec.create();
 
-    private StreamsCommand() {}
+    private StreamsCommand(CommandContext context) {
+        super(context);
+    }
 
     static CommandLine commandLine(CommandContext context) {
-        CommandLine streams =
-                new CommandLine(new StreamsCommand())
-                        .addSubcommand(new Create(context))
-                        .addSubcommand(new Listing(context))
-                        .addSubcommand(new Show(context))
-                        .addSubcommand(new Update(context))
-                        .addSubcommand(new Delete(context))
-                        .addSubcommand(new Read(context))
-                        .addSubcommand(new StreamFindCommand(context));
-        StreamSubscriptionCommands.all(context).forEach(streams::addSubcommand);
-        return streams;
+        StreamsCommand command = new StreamsCommand(context);
+        return command.withSubcommands(
+                "create",
+                "list",
+                "show",
+                "update",
+                "delete",
+                new Read(context),
+                new StreamFindCommand(context),
+                OptionFlags.add(
+                        command.method("subscribe"),
+                        GroupOption.OF_SUBSCRIPTIONS,
+                        GroupOptions.DEFAULTS),
+                OptionFlags.add(
+                        command.method("updateSubscription"), GroupOption.OF_SUBSCRIPTIONS, null),
+                "unsubscribe",
+                "seek",
+                "pause",
+                "resume",
+                new SendBack(context));
     }
 
     @Override
@@ -54,59 +65,25 @@ final class StreamsCommand implements Callable<Integer> {
         return ExitStatus.USAGE;
     }
 
-    static String encoded(String text) {
-        return URLEncoder.encode(text, UTF_8).replace("+", "%20");
+    /** Names the zone in which a time is understood, unless it is given in UTC. */
+    static void explainTime(CommandContext context, @Nullable String position) {
+        if (position != null
+                && Position.parse(position).orElse(null) instanceof Position.Time time
+                && !position.endsWith("Z")) {
+            context.err().println(Table.escapeControls(position) + " is " + time + " (UTC).");
+        }
+    }
+
+    private static void put(Map<String, Object> request, String key, @Nullable Object value) {
+        if (value != null) {
+            request.put(key, value);
+        }
     }
 
     /**
-     * A subcommand about one stream. The broker checks the options, as it does those of the API.
+     * The options that can be changed later. The broker checks them, as it does those of the API.
      */
-    abstract static class OfStream extends GroupsCommand.JsonApiCommand {
-        final Map<String, Object> request = new LinkedHashMap<>();
-
-        @Parameters(index = "0", paramLabel = "STREAM", description = "The name of the stream.")
-        String stream = "";
-
-        OfStream(CommandContext context) {
-            super(context);
-        }
-
-        String streamPath() throws AdminClient.Failed {
-            return STREAMS + segment("STREAM", stream);
-        }
-
-        /** Refuses what would address another resource. */
-        static String segment(String label, String name) throws AdminClient.Failed {
-            if (name.contains("/") || name.matches("\\.{0,2}")) {
-                throw new AdminClient.Failed(
-                        label + ": \"" + name + "\" is not a name; see rotamq streams list",
-                        ExitStatus.USAGE);
-            }
-            return "/" + encoded(name);
-        }
-
-        void put(String key, @Nullable Object value) {
-            if (value != null) {
-                request.put(key, value);
-            }
-        }
-
-        /** Names the zone in which a time is understood, unless it is given in UTC. */
-        void explainTime(@Nullable String position) {
-            if (position != null
-                    && Position.parse(position).orElse(null) instanceof Position.Time time
-                    && !position.endsWith("Z")) {
-                context.err().println(Table.escapeControls(position) + " is " + time + " (UTC).");
-            }
-        }
-
-        void say(String line) {
-            context.out().println(Table.escapeControls(line));
-        }
-    }
-
-    /** With the options that can be changed later. */
-    abstract static class Declaring extends OfStream {
+    static final class StreamFlags {
         @Option(
                 names = {"--topic", "--topics"},
                 paramLabel = "FILTER",
@@ -143,129 +120,88 @@ final class StreamsCommand implements Callable<Integer> {
                 description = "Let SUBSCRIBE declare durable subscriptions.")
         private @Nullable Boolean clientSubscriptions;
 
-        Declaring(CommandContext context) {
-            super(context);
-        }
-
-        Map<String, Object> options() {
-            put("topics", topics);
-            put("retention.max-age", maxAge);
-            put("retention.max-bytes", maxBytes);
-            put("retention.max-messages", maxMessages);
-            put("retention.until-acknowledged", untilAcknowledged);
-            put("client-subscriptions", clientSubscriptions);
+        Map<String, Object> request() {
+            Map<String, Object> request = new LinkedHashMap<>();
+            put(request, "topics", topics);
+            put(request, "retention.max-age", maxAge);
+            put(request, "retention.max-bytes", maxBytes);
+            put(request, "retention.max-messages", maxMessages);
+            put(request, "retention.until-acknowledged", untilAcknowledged);
+            put(request, "client-subscriptions", clientSubscriptions);
             return request;
         }
     }
 
     @Command(name = "create", description = "Creates a stream.")
-    static final class Create extends Declaring {
-        @Option(names = "--partitions", paramLabel = "N", description = "Default: 1.")
-        private @Nullable String partitions;
-
-        @Option(
-                names = "--key",
-                paramLabel = "RULE",
-                description = "client-id (default), topic, topic-level:N or user-property:NAME.")
-        private @Nullable String key;
-
-        Create(CommandContext context) {
-            super(context);
-        }
-
-        @Override
-        void execute(AdminClient broker) throws AdminClient.Failed {
-            put("name", stream);
-            put("partitions", partitions);
-            put("key", key);
-            print(broker.post(STREAMS, options()));
-        }
-
-        @Override
-        void table(JsonNode answer) {
-            say("Created stream " + stream + ".");
-        }
+    int create(
+            @Mixin JsonOptions api,
+            @Mixin StreamArguments stream,
+            @Mixin StreamFlags flags,
+            @Option(names = "--partitions", paramLabel = "N", description = "Default: 1.")
+                    @Nullable String partitions,
+            @Option(
+                            names = "--key",
+                            paramLabel = "RULE",
+                            description =
+                                    "client-id (default), topic, topic-level:N or"
+                                            + " user-property:NAME.")
+                    @Nullable String key) {
+        return run(
+                api,
+                broker -> {
+                    Map<String, Object> request = flags.request();
+                    put(request, "name", stream.name);
+                    put(request, "partitions", partitions);
+                    put(request, "key", key);
+                    return broker.post(StreamArguments.STREAMS, request);
+                },
+                _ -> printLine("Created stream " + stream.name + "."));
     }
 
     @Command(name = "update", description = "Changes the given options of a stream.")
-    static final class Update extends Declaring {
-        Update(CommandContext context) {
-            super(context);
-        }
-
-        @Override
-        void execute(AdminClient broker) throws AdminClient.Failed {
-            print(broker.patch(streamPath(), options()));
-        }
-
-        @Override
-        void table(JsonNode answer) {
-            StreamTables.stream(answer, context.out());
-        }
+    int update(@Mixin JsonOptions api, @Mixin StreamArguments stream, @Mixin StreamFlags flags) {
+        return run(
+                api,
+                broker -> broker.patch(stream.path(), flags.request()),
+                answer -> StreamTables.stream(answer, context.out()));
     }
 
     @Command(name = "list", description = "Lists all streams.")
-    static final class Listing extends GroupsCommand.JsonApiCommand {
-        @Mixin private ListOptions list = new ListOptions();
-
-        Listing(CommandContext context) {
-            super(context);
-        }
-
-        @Override
-        void execute(AdminClient broker) throws AdminClient.Failed {
-            print(
-                    list.isSet()
-                            ? list.fetch(broker, STREAMS, Map.of(), "streams")
-                            : broker.get(STREAMS, Map.of()));
-        }
-
-        @Override
-        void table(JsonNode answer) {
-            JsonNode streams = answer.path("streams");
-            if (!list.isSet() || !streams.isEmpty()) {
-                StreamTables.list(streams, context.out());
-            }
-            if (list.isSet()) {
-                context.out().println(streams.size() + " of " + answer.path("total").asLong(0));
-            }
-        }
+    int list(@Mixin JsonOptions api, @Mixin ListOptions list) {
+        return run(
+                api,
+                broker ->
+                        list.isSet()
+                                ? list.fetch(broker, StreamArguments.STREAMS, Map.of(), "streams")
+                                : broker.get(StreamArguments.STREAMS, Map.of()),
+                answer -> {
+                    JsonNode streams = answer.path("streams");
+                    if (!list.isSet() || !streams.isEmpty()) {
+                        StreamTables.list(streams, context.out());
+                    }
+                    if (list.isSet()) {
+                        context.out()
+                                .println(streams.size() + " of " + answer.path("total").asLong(0));
+                    }
+                });
     }
 
     @Command(
             name = "show",
             description = "Shows a stream, and the lag and blocked keys of its subscriptions.")
-    static final class Show extends OfStream {
-        Show(CommandContext context) {
-            super(context);
-        }
-
-        @Override
-        void execute(AdminClient broker) throws AdminClient.Failed {
-            print(broker.get(streamPath(), Map.of()));
-        }
-
-        @Override
-        void table(JsonNode answer) {
-            StreamTables.stream(answer, context.out());
-        }
+    int show(@Mixin JsonOptions api, @Mixin StreamArguments stream) {
+        return run(
+                api,
+                broker -> broker.get(stream.path(), Map.of()),
+                answer -> StreamTables.stream(answer, context.out()));
     }
 
     @Command(name = "delete", description = "Deletes a stream with its messages and subscriptions.")
-    static final class Delete extends OfStream {
-        Delete(CommandContext context) {
-            super(context);
-        }
-
-        @Override
-        void execute(AdminClient broker) throws AdminClient.Failed {
-            print(broker.delete(streamPath(), Map.of()));
-        }
-
-        @Override
-        void table(JsonNode answer) {
-            say("Deleted stream " + stream + ".");
-        }
+    int delete(@Mixin JsonOptions api, @Mixin StreamArguments stream) {
+        return run(
+                api,
+                broker -> broker.delete(stream.path(), Map.of()),
+                _ -> printLine("Deleted stream " + stream.name + "."));
     }
 
     @Command(
@@ -275,8 +211,10 @@ final class StreamsCommand implements Callable<Integer> {
                 "Each line has partition, offset, time, topic and payload; --json prints an object"
                         + " each."
             })
-    static final class Read extends OfStream {
+    static final class Read extends GroupsCommand.JsonApiCommand {
         private static final long PAGE = 1_000;
+
+        @Mixin private StreamArguments stream = new StreamArguments();
 
         @Option(names = "--partition", paramLabel = "N", description = "Default: all.")
         private @Nullable Integer partition;
@@ -299,8 +237,8 @@ final class StreamsCommand implements Callable<Integer> {
             if (limit < 1) {
                 throw new AdminClient.Failed("--limit must be at least 1", ExitStatus.USAGE);
             }
-            explainTime(from);
-            JsonNode offsets = broker.get(streamPath(), Map.of()).path("offsets");
+            explainTime(context, from);
+            JsonNode offsets = broker.get(stream.path(), Map.of()).path("offsets");
             for (int index :
                     partition == null
                             ? IntStream.range(0, offsets.size()).toArray()
@@ -317,7 +255,7 @@ final class StreamsCommand implements Callable<Integer> {
             while (limit > 0 && !context.out().checkError()) {
                 JsonNode page =
                         broker.get(
-                                        streamPath() + "/messages",
+                                        stream.path() + "/messages",
                                         Map.of(
                                                 "partition",
                                                 Integer.toString(index),
@@ -341,7 +279,131 @@ final class StreamsCommand implements Callable<Integer> {
 
         @Override
         void table(JsonNode message) {
-            say(StreamTables.message(message));
+            printLine(StreamTables.message(message));
+        }
+    }
+
+    @Command(name = "subscribe", description = "Creates a durable subscription.")
+    int subscribe(
+            @Mixin JsonOptions api,
+            @Mixin StreamArguments.OfSubscription subscription,
+            @Option(
+                            names = "--start",
+                            paramLabel = "POSITION",
+                            description = Position.ALLOWED + ". Default: earliest.")
+                    @Nullable String start) {
+        return run(
+                api,
+                broker -> {
+                    explainTime(context, start);
+                    Map<String, Object> request = new LinkedHashMap<>(api.groupOptions());
+                    put(request, "share", subscription.share);
+                    put(request, "filter", subscription.filter);
+                    put(request, "start", start);
+                    return broker.post(subscription.path() + "/subscriptions", request);
+                },
+                this::printSummary);
+    }
+
+    @Command(
+            name = "update-subscription",
+            description = "Changes the given options of a subscription.")
+    int updateSubscription(
+            @Mixin JsonOptions api, @Mixin StreamArguments.OfSubscription subscription) {
+        return run(
+                api,
+                broker -> broker.patch(subscription.path(""), api.groupOptions()),
+                this::printSummary);
+    }
+
+    @Command(
+            name = "unsubscribe",
+            description = "Deletes a subscription; its consumers become an ordinary share group.")
+    int unsubscribe(@Mixin JsonOptions api, @Mixin StreamArguments.OfSubscription subscription) {
+        return run(
+                api,
+                broker -> broker.delete(subscription.path(""), Map.of()),
+                answer ->
+                        printLine(
+                                "Deleted subscription " + answer.path("deleted").asString() + "."));
+    }
+
+    @Command(name = "seek", description = "Moves a subscription, to replay or to skip messages.")
+    int seek(
+            @Mixin JsonOptions api,
+            @Mixin StreamArguments.OfSubscription subscription,
+            @Parameters(index = "2", paramLabel = "POSITION", description = Position.ALLOWED + ".")
+                    String position,
+            @Option(names = "--partition", paramLabel = "N", description = "Default: all.")
+                    @Nullable String partition) {
+        return run(
+                api,
+                broker -> {
+                    explainTime(context, position);
+                    return broker.post(
+                            subscription.path("/seek"),
+                            GroupsCommand.seekRequest(position, partition));
+                },
+                this::printSummary);
+    }
+
+    @Command(name = "pause", description = "Stops the deliveries of a subscription.")
+    int pause(@Mixin JsonOptions api, @Mixin StreamArguments.OfSubscription subscription) {
+        return run(
+                api,
+                broker -> broker.post(subscription.path("/pause"), Map.of()),
+                this::printSummary);
+    }
+
+    @Command(name = "resume", description = "Lets a paused subscription deliver again.")
+    int resume(@Mixin JsonOptions api, @Mixin StreamArguments.OfSubscription subscription) {
+        return run(
+                api,
+                broker -> broker.post(subscription.path("/resume"), Map.of()),
+                this::printSummary);
+    }
+
+    private void printSummary(JsonNode answer) {
+        printLine(StreamTables.summary(answer));
+    }
+
+    @Command(name = "redrive", description = "Sends the dead letters of a subscription back to it.")
+    static final class SendBack extends GroupsCommand.JsonApiCommand {
+        private static final int MAX_LIMIT = 10_000;
+
+        @Mixin
+        private StreamArguments.OfSubscription subscription = new StreamArguments.OfSubscription();
+
+        private long sent;
+        private long left = Long.MAX_VALUE;
+
+        SendBack(CommandContext context) {
+            super(context);
+        }
+
+        /**
+         * Examines no more letters than there were at the start, though some may fail again
+         * meanwhile.
+         */
+        @Override
+        void execute(AdminClient broker) throws AdminClient.Failed {
+            Map<String, Object> request = new HashMap<>();
+            while (left > 0) {
+                JsonNode answer = broker.post(subscription.path("/redrive"), request);
+                long examined = answer.path("examined").asLong();
+                sent += answer.path("sent").asLong();
+                left = Math.min(left - examined, answer.path("remaining").asLong());
+                request.put("limit", Math.clamp(left, 1, MAX_LIMIT));
+                print(answer);
+            }
+        }
+
+        @Override
+        void table(JsonNode answer) {
+            printLine(
+                    "Dead letters sent back: "
+                            + sent
+                            + (left > 0 ? " (" + left + " left to examine)" : ""));
         }
     }
 }

@@ -122,7 +122,7 @@ final class TraceCommand extends GroupsCommand.ApiCommand {
                                 payloads));
         String id = trace.path("id").asString("");
         if (detach) {
-            println(json ? trace.toString() : id);
+            printLine(json ? trace.toString() : id);
             return;
         }
         String path = TRACES + "/" + id;
@@ -176,7 +176,7 @@ final class TraceCommand extends GroupsCommand.ApiCommand {
         String cursor = "";
         while (!context.out().checkError()) {
             JsonNode page = broker.get(path, Map.of("cursor", cursor));
-            page.path("events").forEach(event -> println(json ? event.toString() : line(event)));
+            page.path("events").forEach(event -> printLine(json ? event.toString() : line(event)));
             cursor = page.path("next-cursor").asString("");
             if (page.path("more").asBoolean(false)) {
                 continue;
@@ -204,7 +204,7 @@ final class TraceCommand extends GroupsCommand.ApiCommand {
 
     private void printTraces(Collection<JsonNode> traces) {
         if (json) {
-            traces.forEach(each -> println(each.toString()));
+            traces.forEach(each -> printLine(each.toString()));
             return;
         }
         Table table = new Table("ID", "STARTED", "CLIENT", "FILTER", "GROUP", "EVENTS", "STATE");
@@ -233,10 +233,6 @@ final class TraceCommand extends GroupsCommand.ApiCommand {
 
     private static String time(JsonNode millis) {
         return TIME.format(Instant.ofEpochMilli(millis.asLong(0)));
-    }
-
-    private void println(String line) {
-        context.out().println(Table.escapeControls(line));
     }
 
     private static AdminClient.Failed usage(String message) {

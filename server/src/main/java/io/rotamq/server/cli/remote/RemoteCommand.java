@@ -1,0 +1,91 @@
+package io.rotamq.server.cli.remote;
+
+import io.rotamq.server.cli.terminal.CommandContext;
+import io.rotamq.server.cli.terminal.ExitStatus;
+import io.rotamq.server.cli.terminal.JsonTables;
+import io.rotamq.server.cli.terminal.Table;
+import java.lang.reflect.Method;
+import java.util.function.Consumer;
+import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * A command that calls the admin API of a running broker, or whose subcommands do. A subcommand
+ * that prints one answer is a method.
+ */
+abstract class RemoteCommand {
+    final CommandContext context;
+
+    RemoteCommand(CommandContext context) {
+        this.context = context;
+    }
+
+    /** Sends requests and prints their results. */
+    interface Calls {
+        void execute(AdminClient broker) throws AdminClient.Failed;
+    }
+
+    /** Obtains the one answer that a command prints. */
+    interface Request {
+        JsonNode send(AdminClient broker) throws AdminClient.Failed;
+    }
+
+    /**
+     * Picocli would list methods by name, so they are added here, in the order of the help.
+     *
+     * @param subcommands commands, or names of this command's methods
+     */
+    CommandLine withSubcommands(Object... subcommands) {
+        CommandLine command = new CommandLine(this);
+        for (Object each : subcommands) {
+            command.addSubcommand(each instanceof String name ? method(name) : each);
+        }
+        return command;
+    }
+
+    Method method(String name) {
+        return CommandLine.getCommandMethods(getClass(), name).getFirst();
+    }
+
+    /** Returns the exit status. */
+    int run(AdminOptions admin, Calls calls) {
+        try (AdminClient broker = admin.client(context.environment())) {
+            calls.execute(broker);
+            broker.warnings().forEach(context::warn);
+            return ExitStatus.OK;
+        } catch (AdminOptions.BadAddress e) {
+            context.printError(e);
+            return ExitStatus.USAGE;
+        } catch (AdminClient.Failed e) {
+            context.printError(e);
+            return e.status();
+        }
+    }
+
+    int run(JsonOptions options, Request request, Consumer<JsonNode> table) {
+        return run(options.admin, broker -> print(request.send(broker), options.json, table));
+    }
+
+    void print(JsonNode answer, boolean json, Consumer<JsonNode> table) {
+        if (json) {
+            // JSON escapes only the ASCII controls; the escapes added here are JSON too.
+            answer.toPrettyString().lines().forEach(this::printLine);
+        } else {
+            table.accept(answer);
+        }
+    }
+
+    /** A table of an answer's items. */
+    Consumer<JsonNode> items(String... columns) {
+        return answer -> JsonTables.rows(answer.path("items"), context.out(), columns);
+    }
+
+    /** The same, and how many items there are in all. */
+    Consumer<JsonNode> page(String... columns) {
+        return items(columns).andThen(answer -> printLine(ListOptions.footer(answer)));
+    }
+
+    void printLine(String line) {
+        context.out().println(Table.escapeControls(line));
+    }
+}
