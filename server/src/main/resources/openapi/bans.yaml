@@ -3,50 +3,31 @@ paths:
     get:
       operationId: listBans
       summary: List the bans in force, newest first
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [items, unreachable]
-                properties:
-                  items: {type: array, items: {$ref: "#/components/schemas/Ban"}}
-                  unreachable: {$ref: "#/components/schemas/Unreachable"}
+      x-answer:
+        type: object
+        required: [items, unreachable]
+        properties:
+          items: {type: array, items: {$ref: "#/components/schemas/Ban"}}
+          unreachable: {$ref: "#/components/schemas/Unreachable"}
     post:
       operationId: addBan
       summary: Ban a client identifier, user or address on all nodes, and disconnect its clients
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema:
-              type: object
-              required: [kind, value]
-              properties:
-                kind: {$ref: "#/components/schemas/BanKind"}
-                value: {type: string, description: An address may be a range in CIDR notation}
-                duration: {type: string, description: "Such as 1h; without it, until the ban is lifted"}
-                reason: {type: string}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/BanChange"}
+      x-body:
+        type: object
+        required: [kind, value]
+        properties:
+          kind: {$ref: "#/components/schemas/BanKind"}
+          value: {type: string, description: An address may be a range in CIDR notation}
+          duration: {type: string, description: "Such as 1h; without it, until the ban is lifted"}
+          reason: {type: string}
+      x-answer: {$ref: "#/components/schemas/BanChange"}
     delete:
       operationId: liftBan
       summary: Lift a ban on all nodes
       parameters:
         - {name: kind, in: query, required: true, schema: {$ref: "#/components/schemas/BanKind"}}
         - {name: value, in: query, required: true, schema: {type: string}}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/BanChange"}
+      x-answer: {$ref: "#/components/schemas/BanChange"}
 components:
   schemas:
     BanKind: {type: string, enum: [client-id, user, address]}

@@ -8,119 +8,68 @@ paths:
     get:
       operationId: getOpenApi
       summary: This document
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema: {type: object}
+      x-answer: {type: object}
   /api/v1/publish:
     post:
       operationId: publish
       summary: Publish a message and wait until it is accepted
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema:
-              type: object
-              required: [topic]
-              properties:
-                topic: {type: string}
-                payload: {type: string}
-                payload-base64: {type: string}
-                qos: {type: integer}
-                retain: {type: boolean}
-                properties: {$ref: "#/components/schemas/PublishProperties"}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [accepted, matched]
-                properties:
-                  accepted: {type: boolean}
-                  matched: {type: boolean}
+      x-body:
+        type: object
+        required: [topic]
+        properties:
+          topic: {type: string}
+          payload: {type: string}
+          payload-base64: {type: string}
+          qos: {type: integer}
+          retain: {type: boolean}
+          properties: {$ref: "#/components/schemas/PublishProperties"}
+      x-answer:
+        type: object
+        required: [accepted, matched]
+        properties:
+          accepted: {type: boolean}
+          matched: {type: boolean}
   /api/v1/backup:
     post:
       operationId: backup
       summary: Copy this node's store to a directory on its machine
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema:
-              type: object
-              required: [directory]
-              properties:
-                directory: {type: string}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [directory]
-                properties:
-                  directory: {type: string}
+      x-body:
+        type: object
+        required: [directory]
+        properties:
+          directory: {type: string}
+      x-answer:
+        type: object
+        required: [directory]
+        properties:
+          directory: {type: string}
   /api/v1/sharing/rules:
     get:
       operationId: listRules
       summary: List the sharing rules in the order they are matched
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [rules, default]
-                properties:
-                  rules: {type: array, items: {$ref: "#/components/schemas/ListedRule"}}
-                  default: {$ref: "#/components/schemas/ListedRule"}
+      x-answer:
+        type: object
+        required: [rules, default]
+        properties:
+          rules: {type: array, items: {$ref: "#/components/schemas/ListedRule"}}
+          default: {$ref: "#/components/schemas/ListedRule"}
     put:
       operationId: setRule
       summary: Replace the rule for a share pattern and a filter pattern
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: "#/components/schemas/Rule"}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/RuleChange"}
+      x-body: {$ref: "#/components/schemas/Rule"}
+      x-answer: {$ref: "#/components/schemas/RuleChange"}
     patch:
       operationId: updateRule
       summary: Change some options of a rule
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: "#/components/schemas/Rule"}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/RuleChange"}
+      x-body: {$ref: "#/components/schemas/Rule"}
+      x-answer: {$ref: "#/components/schemas/RuleChange"}
     delete:
       operationId: resetRule
       summary: Remove a rule that was set at runtime
       parameters:
         - {name: share, in: query, schema: {type: string}}
         - {name: filter, in: query, schema: {type: string}}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/RuleChange"}
+      x-answer: {$ref: "#/components/schemas/RuleChange"}
 components:
   schemas:
     Problem:

@@ -8,95 +8,75 @@ paths:
         - $ref: "#/components/parameters/limit"
         - $ref: "#/components/parameters/cursor"
         - {name: state, in: query, schema: {type: string, enum: [all, connected, offline, rate-limited]}}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema:
-                allOf: [{$ref: "#/components/schemas/Page"}]
-                type: object
-                required: [items]
-                properties:
-                  items: {type: array, items: {$ref: "#/components/schemas/ClientSummary"}}
+      x-answer:
+        allOf: [{$ref: "#/components/schemas/Page"}]
+        type: object
+        required: [items]
+        properties:
+          items: {type: array, items: {$ref: "#/components/schemas/ClientSummary"}}
   /api/v1/client:
     get:
       operationId: getClient
       summary: Show a session and its subscriptions
       parameters:
         - {name: id, in: query, required: true, schema: {type: string}}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema:
-                allOf: [{$ref: "#/components/schemas/ClientState"}]
-                type: object
-                required: [subscriptions, unreachable]
-                properties:
-                  subscriptions: {type: array, items: {$ref: "#/components/schemas/ClientSubscription"}}
-                  listener: {type: [string, "null"]}
-                  certificate: {type: [string, "null"], description: The subject of the client certificate}
-                  queued-bytes: {type: integer, description: The memory of queued and in-flight messages}
-                  disk:
-                    type: object
-                    description: The part of the queue that is on disk, and the bytes that it may use there
-                    properties:
-                      messages: {type: integer}
-                      bytes: {type: integer}
-                      quota: {type: integer}
-                  limit: {$ref: "#/components/schemas/QueueLimit"}
-                  traffic: {$ref: "#/components/schemas/ClientTraffic"}
-                  drops: {type: object, additionalProperties: {type: integer}}
-                  rate-limit:
-                    type: [object, "null"]
-                    properties:
-                      messages: {type: [number, "null"], description: Per second}
-                      bytes: {type: [number, "null"], description: Per second}
-                      delayed-ms: {type: integer, description: For how long in all the connection was not read}
-                      slowed: {type: boolean, description: Whether that happened in the last ten seconds}
-                  jobs:
-                    type: [array, "null"]
-                    description: Its unsettled jobs from durable groups; the 100 that have run longest
-                    items:
-                      type: object
-                      required: [group, topic, stream, partition, offset, attempt, running-seconds, explicit, overdue]
-                      properties:
-                        group: {type: string}
-                        topic: {type: string}
-                        stream: {type: string}
-                        partition: {type: integer}
-                        offset: {type: integer, format: int64}
-                        attempt: {type: integer}
-                        running-seconds: {type: number}
-                        explicit: {type: boolean, description: "Whether a publish ends it, and not its PUBACK"}
-                        overdue: {type: boolean, description: Whether its deadline has passed}
-                  refusals: {type: array, items: {$ref: "#/components/schemas/ClientRefusal"}}
-                  unreachable: {$ref: "#/components/schemas/Unreachable"}
+      x-answer:
+        allOf: [{$ref: "#/components/schemas/ClientState"}]
+        type: object
+        required: [subscriptions, unreachable]
+        properties:
+          subscriptions: {type: array, items: {$ref: "#/components/schemas/ClientSubscription"}}
+          listener: {type: [string, "null"]}
+          certificate: {type: [string, "null"], description: The subject of the client certificate}
+          queued-bytes: {type: integer, description: The memory of queued and in-flight messages}
+          disk:
+            type: object
+            description: The part of the queue that is on disk, and the bytes that it may use there
+            properties:
+              messages: {type: integer}
+              bytes: {type: integer}
+              quota: {type: integer}
+          limit: {$ref: "#/components/schemas/QueueLimit"}
+          traffic: {$ref: "#/components/schemas/ClientTraffic"}
+          drops: {type: object, additionalProperties: {type: integer}}
+          rate-limit:
+            type: [object, "null"]
+            properties:
+              messages: {type: [number, "null"], description: Per second}
+              bytes: {type: [number, "null"], description: Per second}
+              delayed-ms: {type: integer, description: For how long in all the connection was not read}
+              slowed: {type: boolean, description: Whether that happened in the last ten seconds}
+          jobs:
+            type: [array, "null"]
+            description: Its unsettled jobs from durable groups; the 100 that have run longest
+            items:
+              type: object
+              required: [group, topic, stream, partition, offset, attempt, running-seconds, explicit, overdue]
+              properties:
+                group: {type: string}
+                topic: {type: string}
+                stream: {type: string}
+                partition: {type: integer}
+                offset: {type: integer, format: int64}
+                attempt: {type: integer}
+                running-seconds: {type: number}
+                explicit: {type: boolean, description: "Whether a publish ends it, and not its PUBACK"}
+                overdue: {type: boolean, description: Whether its deadline has passed}
+          refusals: {type: array, items: {$ref: "#/components/schemas/ClientRefusal"}}
+          unreachable: {$ref: "#/components/schemas/Unreachable"}
     delete:
       operationId: deleteSession
       summary: Disconnect a client and delete its session
       parameters:
         - {name: id, in: query, required: true, schema: {type: string}}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/ClientChange"}
+      x-answer: {$ref: "#/components/schemas/ClientChange"}
   /api/v1/client/disconnect:
     post:
       operationId: disconnectClient
       summary: Close a client's connection
       parameters:
         - {name: id, in: query, required: true, schema: {type: string}}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/ClientChange"}
+      x-answer: {$ref: "#/components/schemas/ClientChange"}
   /api/v1/refusals:
     get:
       operationId: listRefusals
@@ -105,17 +85,12 @@ paths:
         - $ref: "#/components/parameters/search"
         - $ref: "#/components/parameters/limit"
         - {name: operation, in: query, schema: {type: string, enum: [all, connect, subscribe, publish]}}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [items, unreachable]
-                properties:
-                  items: {type: array, items: {$ref: "#/components/schemas/ClientRefusal"}}
-                  unreachable: {$ref: "#/components/schemas/Unreachable"}
+      x-answer:
+        type: object
+        required: [items, unreachable]
+        properties:
+          items: {type: array, items: {$ref: "#/components/schemas/ClientRefusal"}}
+          unreachable: {$ref: "#/components/schemas/Unreachable"}
 components:
   schemas:
     QueueLimit:

@@ -9,18 +9,13 @@ paths:
         - $ref: "#/components/parameters/cursor"
         - {name: sort, in: query, schema: {type: string, enum: [name, backlog]}}
         - {name: problems, in: query, description: Only the groups that need attention, schema: {type: boolean}}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema:
-                allOf: [{$ref: "#/components/schemas/Page"}]
-                type: object
-                required: [items]
-                properties:
-                  items: {type: array, items: {$ref: "#/components/schemas/GroupSummary"}}
-                  problems: {type: array, description: Rules for mistyped groups, items: {$ref: "#/components/schemas/GroupProblem"}}
+      x-answer:
+        allOf: [{$ref: "#/components/schemas/Page"}]
+        type: object
+        required: [items]
+        properties:
+          items: {type: array, items: {$ref: "#/components/schemas/GroupSummary"}}
+          problems: {type: array, description: Rules for mistyped groups, items: {$ref: "#/components/schemas/GroupProblem"}}
   /api/v1/group:
     get:
       operationId: getGroup
@@ -31,25 +26,15 @@ paths:
         - $ref: "#/components/parameters/search"
         - $ref: "#/components/parameters/limit"
         - $ref: "#/components/parameters/cursor"
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/GroupDetails"}
+      x-answer: {$ref: "#/components/schemas/GroupDetails"}
     patch:
       operationId: updateGroup
       summary: Change the named options of a group, and no others
       parameters:
         - $ref: "#/components/parameters/group-share"
         - $ref: "#/components/parameters/group-filter"
-      requestBody:
-        required: true
-        content: {application/json: {schema: {$ref: "#/components/schemas/GroupSettings"}}}
-      responses:
-        "200":
-          description: OK
-          content: {application/json: {schema: {$ref: "#/components/schemas/GroupDetails"}}}
+      x-body: {$ref: "#/components/schemas/GroupSettings"}
+      x-answer: {$ref: "#/components/schemas/GroupDetails"}
   /api/v1/group/pause:
     post:
       operationId: pauseGroup
@@ -57,10 +42,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/group-share"
         - $ref: "#/components/parameters/group-filter"
-      responses:
-        "200":
-          description: OK
-          content: {application/json: {schema: {$ref: "#/components/schemas/GroupDetails"}}}
+      x-answer: {$ref: "#/components/schemas/GroupDetails"}
   /api/v1/group/resume:
     post:
       operationId: resumeGroup
@@ -68,10 +50,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/group-share"
         - $ref: "#/components/parameters/group-filter"
-      responses:
-        "200":
-          description: OK
-          content: {application/json: {schema: {$ref: "#/components/schemas/GroupDetails"}}}
+      x-answer: {$ref: "#/components/schemas/GroupDetails"}
   /api/v1/group/seek:
     post:
       operationId: seekGroup
@@ -79,13 +58,8 @@ paths:
       parameters:
         - $ref: "#/components/parameters/group-share"
         - $ref: "#/components/parameters/group-filter"
-      requestBody:
-        required: true
-        content: {application/json: {schema: {$ref: "#/components/schemas/GroupSeek"}}}
-      responses:
-        "200":
-          description: OK
-          content: {application/json: {schema: {$ref: "#/components/schemas/GroupDetails"}}}
+      x-body: {$ref: "#/components/schemas/GroupSeek"}
+      x-answer: {$ref: "#/components/schemas/GroupDetails"}
   /api/v1/group/make-durable:
     post:
       operationId: makeGroupDurable
@@ -96,10 +70,7 @@ paths:
       requestBody:
         required: false
         content: {application/json: {schema: {$ref: "#/components/schemas/MakeDurable"}}}
-      responses:
-        "200":
-          description: OK
-          content: {application/json: {schema: {$ref: "#/components/schemas/MadeDurable"}}}
+      x-answer: {$ref: "#/components/schemas/MadeDurable"}
   /api/v1/group/dead-letters:
     get:
       operationId: listGroupDeadLetters
@@ -109,10 +80,7 @@ paths:
         - $ref: "#/components/parameters/group-filter"
         - $ref: "#/components/parameters/limit"
         - $ref: "#/components/parameters/cursor"
-      responses:
-        "200":
-          description: OK
-          content: {application/json: {schema: {$ref: "#/components/schemas/DeadLetterPage"}}}
+      x-answer: {$ref: "#/components/schemas/DeadLetterPage"}
   /api/v1/group/dead-letters/redrive:
     post:
       operationId: redriveGroupDeadLetters
@@ -120,13 +88,8 @@ paths:
       parameters:
         - $ref: "#/components/parameters/group-share"
         - $ref: "#/components/parameters/group-filter"
-      requestBody:
-        required: true
-        content: {application/json: {schema: {$ref: "#/components/schemas/DeadLetterSelection"}}}
-      responses:
-        "200":
-          description: OK
-          content: {application/json: {schema: {$ref: "#/components/schemas/DeadLettersDecided"}}}
+      x-body: {$ref: "#/components/schemas/DeadLetterSelection"}
+      x-answer: {$ref: "#/components/schemas/DeadLettersDecided"}
   /api/v1/group/dead-letters/discard:
     post:
       operationId: discardGroupDeadLetters
@@ -134,13 +97,8 @@ paths:
       parameters:
         - $ref: "#/components/parameters/group-share"
         - $ref: "#/components/parameters/group-filter"
-      requestBody:
-        required: true
-        content: {application/json: {schema: {$ref: "#/components/schemas/DeadLetterSelection"}}}
-      responses:
-        "200":
-          description: OK
-          content: {application/json: {schema: {$ref: "#/components/schemas/DeadLettersDecided"}}}
+      x-body: {$ref: "#/components/schemas/DeadLetterSelection"}
+      x-answer: {$ref: "#/components/schemas/DeadLettersDecided"}
   /api/v1/group/dead-letters/store:
     post:
       operationId: storeGroupDeadLetters
@@ -149,10 +107,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/group-share"
         - $ref: "#/components/parameters/group-filter"
-      responses:
-        "200":
-          description: OK
-          content: {application/json: {schema: {$ref: "#/components/schemas/GroupDetails"}}}
+      x-answer: {$ref: "#/components/schemas/GroupDetails"}
   /api/v1/group/backlog:
     delete:
       operationId: purgeBacklog
@@ -160,17 +115,12 @@ paths:
       parameters:
         - $ref: "#/components/parameters/group-share"
         - $ref: "#/components/parameters/group-filter"
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [purged, unreachable]
-                properties:
-                  purged: {type: integer}
-                  unreachable: {$ref: "#/components/schemas/Unreachable"}
+      x-answer:
+        type: object
+        required: [purged, unreachable]
+        properties:
+          purged: {type: integer}
+          unreachable: {$ref: "#/components/schemas/Unreachable"}
 components:
   parameters:
     group-share: {name: share, in: query, required: true, schema: {type: string}}

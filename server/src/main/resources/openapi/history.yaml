@@ -6,46 +6,36 @@ paths:
       parameters:
         - {name: share, in: query, schema: {type: string}}
         - {name: filter, in: query, schema: {type: string}}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [time, interval-seconds, samples, unreachable]
-                properties:
-                  time: {type: integer, description: "The clock of this node, in epoch milliseconds."}
-                  interval-seconds: {type: integer}
-                  samples:
-                    description: Oldest first. Each node samples its 200 busiest groups; the others have gaps.
-                    type: array
-                    items: {$ref: "#/components/schemas/HistorySample"}
-                  unreachable: {$ref: "#/components/schemas/Unreachable"}
+      x-answer:
+        type: object
+        required: [time, interval-seconds, samples, unreachable]
+        properties:
+          time: {type: integer, description: "The clock of this node, in epoch milliseconds."}
+          interval-seconds: {type: integer}
+          samples:
+            description: Oldest first. Each node samples its 200 busiest groups; the others have gaps.
+            type: array
+            items: {$ref: "#/components/schemas/HistorySample"}
+          unreachable: {$ref: "#/components/schemas/Unreachable"}
   /api/v1/history/growing:
     get:
       operationId: listGrowingGroups
       summary: The groups whose backlog has kept growing for a minute, fastest first
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [items, unreachable]
-                properties:
-                  items:
-                    type: array
-                    items:
-                      type: object
-                      required: [share, filter, from, to]
-                      properties:
-                        share: {type: string}
-                        filter: {type: string}
-                        from: {type: integer, description: The backlog a minute ago.}
-                        to: {type: integer, description: The latest backlog.}
-                  unreachable: {$ref: "#/components/schemas/Unreachable"}
+      x-answer:
+        type: object
+        required: [items, unreachable]
+        properties:
+          items:
+            type: array
+            items:
+              type: object
+              required: [share, filter, from, to]
+              properties:
+                share: {type: string}
+                filter: {type: string}
+                from: {type: integer, description: The backlog a minute ago.}
+                to: {type: integer, description: The latest backlog.}
+          unreachable: {$ref: "#/components/schemas/Unreachable"}
 components:
   schemas:
     HistorySample:

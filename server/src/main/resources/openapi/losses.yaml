@@ -8,17 +8,12 @@ paths:
           in: query
           description: The `time` of an overview from this node. Losses that have grown since then stay.
           schema: {type: integer}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [dismissed, unreachable]
-                properties:
-                  dismissed: {type: array, items: {$ref: "#/components/schemas/Loss"}}
-                  unreachable: {$ref: "#/components/schemas/Unreachable"}
+      x-answer:
+        type: object
+        required: [dismissed, unreachable]
+        properties:
+          dismissed: {type: array, items: {$ref: "#/components/schemas/Loss"}}
+          unreachable: {$ref: "#/components/schemas/Unreachable"}
 components:
   schemas:
     Loss:

@@ -3,65 +3,50 @@ paths:
     get:
       operationId: whoami
       summary: Check a token and show its role
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [name, role, tokens, node, version]
-                properties:
-                  name: {type: string}
-                  role: {type: string, enum: [viewer, admin]}
-                  tokens: {type: boolean}
-                  node: {type: string}
-                  version: {type: string}
+      x-answer:
+        type: object
+        required: [name, role, tokens, node, version]
+        properties:
+          name: {type: string}
+          role: {type: string, enum: [viewer, admin]}
+          tokens: {type: boolean}
+          node: {type: string}
+          version: {type: string}
   /api/v1/overview:
     get:
       operationId: getOverview
       summary: Counters and drops since the start, in total and per node
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema:
-                allOf: [{$ref: "#/components/schemas/NodeTotals"}]
-                type: object
-                required: [time, groups, retained, nodes, unreachable]
-                properties:
-                  time: {type: integer}
-                  groups: {type: integer}
-                  retained: {type: integer, description: Without the topics under $SYS.}
-                  nodes: {type: array, items: {$ref: "#/components/schemas/NodeStatus"}}
-                  unreachable: {$ref: "#/components/schemas/Unreachable"}
+      x-answer:
+        allOf: [{$ref: "#/components/schemas/NodeTotals"}]
+        type: object
+        required: [time, groups, retained, nodes, unreachable]
+        properties:
+          time: {type: integer}
+          groups: {type: integer}
+          retained: {type: integer, description: Without the topics under $SYS.}
+          nodes: {type: array, items: {$ref: "#/components/schemas/NodeStatus"}}
+          unreachable: {$ref: "#/components/schemas/Unreachable"}
   /api/v1/cluster:
     get:
       operationId: getCluster
       summary: The nodes, and this node's links to them and to etcd
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [enabled, node, nodes, unreachable]
-                properties:
-                  enabled: {type: boolean}
-                  node: {type: string}
-                  incarnation: {type: integer}
-                  problem: {type: string}
-                  facts-of-others: {type: integer}
-                  facts-announced: {type: integer}
-                  facts-not-held: {type: integer}
-                  session-owners: {type: integer}
-                  etcd: {$ref: "#/components/schemas/Etcd"}
-                  peers: {type: array, items: {$ref: "#/components/schemas/Peer"}}
-                  replication: {type: object}
-                  nodes: {type: array, items: {$ref: "#/components/schemas/NodeStatus"}}
-                  unreachable: {$ref: "#/components/schemas/Unreachable"}
+      x-answer:
+        type: object
+        required: [enabled, node, nodes, unreachable]
+        properties:
+          enabled: {type: boolean}
+          node: {type: string}
+          incarnation: {type: integer}
+          problem: {type: string}
+          facts-of-others: {type: integer}
+          facts-announced: {type: integer}
+          facts-not-held: {type: integer}
+          session-owners: {type: integer}
+          etcd: {$ref: "#/components/schemas/Etcd"}
+          peers: {type: array, items: {$ref: "#/components/schemas/Peer"}}
+          replication: {type: object}
+          nodes: {type: array, items: {$ref: "#/components/schemas/NodeStatus"}}
+          unreachable: {$ref: "#/components/schemas/Unreachable"}
 components:
   schemas:
     NodeTotals:

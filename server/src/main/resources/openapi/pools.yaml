@@ -6,13 +6,8 @@ paths:
       description: >-
         Omitted options have their x-pool-default. A plain group of that name is converted, and keeps its backlog, its order and the
         options that it was given. A group that is durable already must have the options that the request names.
-      requestBody:
-        required: true
-        content: {application/json: {schema: {$ref: "#/components/schemas/NewGroup"}}}
-      responses:
-        "200":
-          description: OK
-          content: {application/json: {schema: {$ref: "#/components/schemas/CreatedGroup"}}}
+      x-body: {$ref: "#/components/schemas/NewGroup"}
+      x-answer: {$ref: "#/components/schemas/CreatedGroup"}
   /api/v1/group:
     delete:
       operationId: deleteGroup
@@ -22,10 +17,7 @@ paths:
         - $ref: "#/components/parameters/group-share"
         - $ref: "#/components/parameters/group-filter"
         - {name: discard, in: query, description: Also if it has unfinished jobs, schema: {type: boolean}}
-      responses:
-        "200":
-          description: OK
-          content: {application/json: {schema: {$ref: "#/components/schemas/DeletedGroup"}}}
+      x-answer: {$ref: "#/components/schemas/DeletedGroup"}
 components:
   schemas:
     NewGroup:

@@ -12,13 +12,8 @@ paths:
           in: query
           description: Keep the node, and give up the slots that only its replaced disk held
           schema: {type: boolean}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [node]
-                properties:
-                  node: {type: string}
+      x-answer:
+        type: object
+        required: [node]
+        properties:
+          node: {type: string}

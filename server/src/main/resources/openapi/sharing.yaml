@@ -6,47 +6,28 @@ paths:
       parameters:
         - {name: share, in: query, schema: {type: string}}
         - {name: filter, in: query, schema: {type: string}}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/SharingSettings"}
+      x-answer: {$ref: "#/components/schemas/SharingSettings"}
     patch:
       operationId: updateSharing
       summary: Change them at once, on all nodes and across restarts
       parameters:
         - {name: share, in: query, schema: {type: string}}
         - {name: filter, in: query, schema: {type: string}}
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema:
-              type: object
-              properties:
-                enabled: {type: boolean}
-                strategy: {type: string}
-                initial-pick: {type: string}
-                key: {type: string}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/SharingSettings"}
+      x-body:
+        type: object
+        properties:
+          enabled: {type: boolean}
+          strategy: {type: string}
+          initial-pick: {type: string}
+          key: {type: string}
+      x-answer: {$ref: "#/components/schemas/SharingSettings"}
     delete:
       operationId: resetSharing
       summary: Remove what was set at runtime
       parameters:
         - {name: share, in: query, schema: {type: string}}
         - {name: filter, in: query, schema: {type: string}}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/SharingSettings"}
+      x-answer: {$ref: "#/components/schemas/SharingSettings"}
 components:
   schemas:
     SharingSettings:

@@ -7,74 +7,41 @@ paths:
         - {$ref: "#/components/parameters/search"}
         - {name: limit, in: query, description: All items if absent, schema: {type: integer, minimum: 1, maximum: 1000}}
         - {$ref: "#/components/parameters/cursor"}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [streams, total, next-cursor]
-                properties:
-                  total: {type: integer}
-                  next-cursor: {type: [string, "null"]}
-                  streams: {type: array, items: {$ref: "#/components/schemas/Stream"}}
-                  unreachable: {$ref: "#/components/schemas/Unreachable"}
+      x-answer:
+        type: object
+        required: [streams, total, next-cursor]
+        properties:
+          total: {type: integer}
+          next-cursor: {type: [string, "null"]}
+          streams: {type: array, items: {$ref: "#/components/schemas/Stream"}}
+          unreachable: {$ref: "#/components/schemas/Unreachable"}
     post:
       operationId: createStream
       summary: Create a stream from at least a name and topics
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema:
-              allOf: [{$ref: "#/components/schemas/StreamOptions"}]
-              type: object
-              properties:
-                subscriptions: {type: array, items: {$ref: "#/components/schemas/DurableSubscriptionOptions"}}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/Stream"}
+      x-body:
+        allOf: [{$ref: "#/components/schemas/StreamOptions"}]
+        type: object
+        properties:
+          subscriptions: {type: array, items: {$ref: "#/components/schemas/DurableSubscriptionOptions"}}
+      x-answer: {$ref: "#/components/schemas/Stream"}
   /api/v1/streams/{stream}:
     get:
       operationId: getStream
       summary: Show a stream
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/Stream"}
+      x-answer: {$ref: "#/components/schemas/Stream"}
     patch:
       operationId: updateStream
       summary: Change the named options of a stream; its name, partitions and key are fixed
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: "#/components/schemas/StreamOptions"}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/Stream"}
+      x-body: {$ref: "#/components/schemas/StreamOptions"}
+      x-answer: {$ref: "#/components/schemas/Stream"}
     delete:
       operationId: deleteStream
       summary: Delete a stream and its messages
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [deleted]
-                properties:
-                  deleted: {type: string}
+      x-answer:
+        type: object
+        required: [deleted]
+        properties:
+          deleted: {type: string}
   /api/v1/streams/{stream}/messages:
     get:
       operationId: readStream
@@ -83,17 +50,12 @@ paths:
         - {name: partition, in: query, schema: {type: integer}}
         - {name: from, in: query, description: "earliest, latest, an offset, an age such as 1h, or a time (UTC if it has no zone)", schema: {type: string}}
         - {name: limit, in: query, schema: {type: integer}}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [messages]
-                properties:
-                  from: {type: string, description: The position that was used; a time is in UTC.}
-                  messages: {type: array, items: {$ref: "#/components/schemas/StreamMessage"}}
+      x-answer:
+        type: object
+        required: [messages]
+        properties:
+          from: {type: string, description: The position that was used; a time is in UTC.}
+          messages: {type: array, items: {$ref: "#/components/schemas/StreamMessage"}}
   /api/v1/streams/{stream}/search:
     get:
       operationId: searchStream
@@ -110,12 +72,7 @@ paths:
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
         - {name: max-scanned, in: query, schema: {type: integer, minimum: 1, maximum: 1000000, default: 100000}}
         - {$ref: "#/components/parameters/cursor"}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/StreamSearch"}
+      x-answer: {$ref: "#/components/schemas/StreamSearch"}
   /api/v1/streams/{stream}/subscriptions:
     get:
       operationId: listSubscriptions
@@ -124,121 +81,69 @@ paths:
         - {$ref: "#/components/parameters/search"}
         - {name: limit, in: query, description: All items if absent, schema: {type: integer, minimum: 1, maximum: 1000}}
         - {$ref: "#/components/parameters/cursor"}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [subscriptions, total, next-cursor]
-                properties:
-                  total: {type: integer}
-                  next-cursor: {type: [string, "null"]}
-                  subscriptions: {type: array, items: {$ref: "#/components/schemas/DurableSubscription"}}
+      x-answer:
+        type: object
+        required: [subscriptions, total, next-cursor]
+        properties:
+          total: {type: integer}
+          next-cursor: {type: [string, "null"]}
+          subscriptions: {type: array, items: {$ref: "#/components/schemas/DurableSubscription"}}
     post:
       operationId: createSubscription
       summary: Create a durable subscription from at least a share and a filter
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: "#/components/schemas/DurableSubscriptionOptions"}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/DurableSubscription"}
+      x-body: {$ref: "#/components/schemas/DurableSubscriptionOptions"}
+      x-answer: {$ref: "#/components/schemas/DurableSubscription"}
   /api/v1/streams/{stream}/subscriptions/{share}:
     get:
       operationId: getSubscription
       summary: Show a durable subscription
       parameters:
         - {name: filter, in: query, schema: {type: string}}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/DurableSubscription"}
+      x-answer: {$ref: "#/components/schemas/DurableSubscription"}
     patch:
       operationId: updateSubscription
       summary: Change the named options of a durable subscription
       parameters:
         - {name: filter, in: query, schema: {type: string}}
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: "#/components/schemas/DurableSubscriptionOptions"}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/DurableSubscription"}
+      x-body: {$ref: "#/components/schemas/DurableSubscriptionOptions"}
+      x-answer: {$ref: "#/components/schemas/DurableSubscription"}
     delete:
       operationId: deleteSubscription
       summary: Delete a durable subscription
       parameters:
         - {name: filter, in: query, schema: {type: string}}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [deleted]
-                properties:
-                  deleted: {type: string}
+      x-answer:
+        type: object
+        required: [deleted]
+        properties:
+          deleted: {type: string}
   /api/v1/streams/{stream}/subscriptions/{share}/pause:
     post:
       operationId: pause
       summary: Pause deliveries
       parameters:
         - {name: filter, in: query, schema: {type: string}}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/DurableSubscription"}
+      x-answer: {$ref: "#/components/schemas/DurableSubscription"}
   /api/v1/streams/{stream}/subscriptions/{share}/resume:
     post:
       operationId: resume
       summary: Resume deliveries
       parameters:
         - {name: filter, in: query, schema: {type: string}}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/DurableSubscription"}
+      x-answer: {$ref: "#/components/schemas/DurableSubscription"}
   /api/v1/streams/{stream}/subscriptions/{share}/seek:
     post:
       operationId: seek
       summary: Move the cursor
       parameters:
         - {name: filter, in: query, schema: {type: string}}
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema:
-              type: object
-              required: [to]
-              properties:
-                to: {type: string, description: "earliest, latest, an offset, an age such as 1h, or a past time (UTC if it has no zone)"}
-                partition: {type: integer}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/DurableSubscription"}
+      x-body:
+        type: object
+        required: [to]
+        properties:
+          to: {type: string, description: "earliest, latest, an offset, an age such as 1h, or a past time (UTC if it has no zone)"}
+          partition: {type: integer}
+      x-answer: {$ref: "#/components/schemas/DurableSubscription"}
   /api/v1/streams/{stream}/subscriptions/{share}/redrive:
     post:
       operationId: redrive
@@ -252,18 +157,13 @@ paths:
               type: object
               properties:
                 limit: {type: integer}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [sent, examined, remaining]
-                properties:
-                  sent: {type: integer}
-                  examined: {type: integer}
-                  remaining: {type: integer}
+      x-answer:
+        type: object
+        required: [sent, examined, remaining]
+        properties:
+          sent: {type: integer}
+          examined: {type: integer}
+          remaining: {type: integer}
   /api/v1/streams/{stream}/subscriptions/{share}/dead-letters:
     get:
       operationId: listSubscriptionDeadLetters
@@ -272,46 +172,23 @@ paths:
         - {name: filter, in: query, schema: {type: string}}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
         - {$ref: "#/components/parameters/cursor"}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/DeadLetterPage"}
+      x-answer: {$ref: "#/components/schemas/DeadLetterPage"}
   /api/v1/streams/{stream}/subscriptions/{share}/dead-letters/redrive:
     post:
       operationId: redriveSubscriptionDeadLetters
       summary: Deliver some or all dead letters again
       parameters:
         - {name: filter, in: query, schema: {type: string}}
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: "#/components/schemas/DeadLetterSelection"}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/DeadLettersDecided"}
+      x-body: {$ref: "#/components/schemas/DeadLetterSelection"}
+      x-answer: {$ref: "#/components/schemas/DeadLettersDecided"}
   /api/v1/streams/{stream}/subscriptions/{share}/dead-letters/discard:
     post:
       operationId: discardSubscriptionDeadLetters
       summary: Give up some or all dead letters
       parameters:
         - {name: filter, in: query, schema: {type: string}}
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: "#/components/schemas/DeadLetterSelection"}
-      responses:
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/DeadLettersDecided"}
+      x-body: {$ref: "#/components/schemas/DeadLetterSelection"}
+      x-answer: {$ref: "#/components/schemas/DeadLettersDecided"}
 components:
   schemas:
     Retention:

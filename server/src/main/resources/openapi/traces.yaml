@@ -17,19 +17,15 @@ paths:
       summary: Start a trace on all nodes
       description: Name at least one of client, filter and group; an event must match all that are named.
       operationId: startTrace
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema:
-              type: object
-              properties:
-                client: {type: string}
-                filter: {type: string}
-                group: {type: string, description: A share name or $share/NAME/FILTER.}
-                seconds: {type: integer, minimum: 1, maximum: 3600, default: 60}
-                max-events: {type: integer, description: Per node., minimum: 1, maximum: 50000, default: 1000}
-                payloads: {type: boolean, default: false}
+      x-body:
+        type: object
+        properties:
+          client: {type: string}
+          filter: {type: string}
+          group: {type: string, description: A share name or $share/NAME/FILTER.}
+          seconds: {type: integer, minimum: 1, maximum: 3600, default: 60}
+          max-events: {type: integer, description: Per node., minimum: 1, maximum: 50000, default: 1000}
+          payloads: {type: boolean, default: false}
       responses:
         "200":
           description: The new trace

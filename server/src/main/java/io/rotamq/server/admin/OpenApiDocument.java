@@ -49,6 +49,7 @@ final class OpenApiDocument {
                     merge(merged, read(part));
                 }
             }
+            merged.path("paths").forEach(path -> path.forEach(OpenApiDocument::expand));
             for (Route route : routes) {
                 if (operation(merged, route) instanceof ObjectNode operation) {
                     complete(operation, route);
@@ -75,6 +76,30 @@ final class OpenApiDocument {
 
     private static JsonNode operation(JsonNode all, Route route) {
         return all.path("paths").path(route.path()).path(route.method().toLowerCase(Locale.ROOT));
+    }
+
+    /**
+     * Most operations take and return JSON of one schema. A part gives just that schema: {@code
+     * x-body} for a required request body, {@code x-answer} for the response 200.
+     */
+    private static void expand(JsonNode pathField) {
+        if (!(pathField instanceof ObjectNode operation)) {
+            return;
+        }
+        if (operation.has("x-body")) {
+            jsonContent(
+                    operation.putObject("requestBody").put("required", true),
+                    operation.remove("x-body"));
+        }
+        if (operation.has("x-answer")) {
+            jsonContent(
+                    operation.putObject("responses").putObject("200").put("description", "OK"),
+                    operation.remove("x-answer"));
+        }
+    }
+
+    private static void jsonContent(ObjectNode message, JsonNode schema) {
+        message.putObject("content").putObject("application/json").set("schema", schema);
     }
 
     private static void complete(ObjectNode operation, Route route) {
