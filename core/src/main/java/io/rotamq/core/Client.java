@@ -1,7 +1,6 @@
 package io.rotamq.core;
 
 import io.rotamq.core.connection.ClientConnection;
-import io.rotamq.core.share.Backpressure;
 import io.rotamq.mqtt.MqttException;
 import io.rotamq.mqtt.Packet;
 
@@ -61,10 +60,5 @@ public final class Client {
     /** Whether further input is to be dropped. */
     public boolean isClosed() {
         return connection.isClosed();
-    }
-
-    /** A group has released its back-pressure; true if the client is no longer throttled. */
-    public boolean relieved(Backpressure brake) {
-        return connection.backpressureReleased(brake);
     }
 }

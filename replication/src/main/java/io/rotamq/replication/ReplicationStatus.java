@@ -18,11 +18,6 @@ public record ReplicationStatus(
         List<Node> nodes,
         List<Group> groups,
         List<String> setAside) {
-    /** Without damaged replicas. */
-    public ReplicationStatus(
-            int replicas, String address, boolean settled, List<Node> nodes, List<Group> groups) {
-        this(replicas, address, settled, nodes, groups, List.of());
-    }
 
     /** A removed node is draining until it holds no replica but that of its own store. */
     public enum NodeState {

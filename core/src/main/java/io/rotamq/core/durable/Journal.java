@@ -76,10 +76,6 @@ public final class Journal {
 
     private record PendingAction(long position, Action action) {}
 
-    public Journal(Store store, Host host) {
-        this(store, host, new LatencyRecorder());
-    }
-
     public Journal(Store store, Host host, LatencyRecorder latencies) {
         this.latencies = latencies;
         this.store = store;

@@ -53,10 +53,6 @@ public final class RegistryAnnouncer implements Announcer {
     /** The highest revision that the watch has reported; 0 before the first snapshot. */
     private long watched;
 
-    public RegistryAnnouncer(String node, Registry registry) {
-        this(node, registry, false);
-    }
-
     /** With a {@code replicated} store, the routes of persistent sessions are not leased either. */
     public RegistryAnnouncer(String node, Registry registry, boolean replicated) {
         this.replicated = replicated;

@@ -37,10 +37,6 @@ public final class PlainSubscriptionIndex {
     /** Null unless the ACL applies to each delivery. */
     private final @Nullable Authorizer deliveryAcl;
 
-    public PlainSubscriptionIndex(Routes routes, int shard, boolean merge, long seed) {
-        this(routes, shard, merge, seed, Authorizer.ALLOW_ALL);
-    }
-
     public PlainSubscriptionIndex(
             Routes routes, int shard, boolean merge, long seed, Authorizer authorizer) {
         this.deliveryAcl = authorizer.filtersDeliveries() ? authorizer : null;

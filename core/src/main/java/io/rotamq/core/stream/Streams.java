@@ -43,7 +43,6 @@ public final class Streams {
     private final List<StreamShard> shards = new ArrayList<>();
 
     private volatile @Nullable StreamBackend backend;
-    private volatile String disabled = "streams need storage.enabled: true";
     private volatile Catalog catalog = new Catalog(List.of());
     private volatile @Nullable TopicTrie<Stream> index;
 
@@ -58,11 +57,6 @@ public final class Streams {
     public Streams(StreamHost host, long seed) {
         this.host = host;
         this.seed = seed;
-    }
-
-    /** In place of {@link #open}: every declaration is refused with this reason. */
-    public void disable(String reason) {
-        disabled = reason;
     }
 
     /** What a store holds of streams. */
@@ -119,7 +113,7 @@ public final class Streams {
      */
     public synchronized void change(Change change, Callback<Catalog> then) throws StreamException {
         if (backend == null) {
-            throw StreamException.conflict(disabled);
+            throw StreamException.conflict("streams need storage.enabled: true");
         }
         long now = wallMillis();
         backend()

@@ -2,6 +2,7 @@ package io.rotamq.core.durable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.latency.LatencyRecorder;
 import io.rotamq.core.port.MemoryStore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class JournalTest {
     private final MemoryStore store = new MemoryStore(10);
     private final Shard shard = new Shard();
-    private final Journal journal = new Journal(store, shard);
+    private final Journal journal = new Journal(store, shard, new LatencyRecorder());
     private final List<String> told = new ArrayList<>();
 
     private static final class Shard implements Journal.Host {

@@ -3,6 +3,7 @@ package io.rotamq.core.route;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
+import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
@@ -30,7 +31,8 @@ class RoutesTest {
     private static final TopicName TOPIC = TopicName.of("t");
 
     private final Routes routes = new Routes(SharingSettings.DEFAULTS, 2, 3);
-    private final PlainSubscriptionIndex plain = new PlainSubscriptionIndex(routes, 1, true, 3);
+    private final PlainSubscriptionIndex plain =
+            new PlainSubscriptionIndex(routes, 1, true, 3, Authorizer.ALLOW_ALL);
     private final MemoryBudget memory = new MemoryBudget(1 << 20);
     private final Session session =
             new Session(

@@ -3,6 +3,7 @@ package io.rotamq.core.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.flow.Window;
+import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
@@ -179,7 +180,7 @@ class SendQueueTest {
                         "client",
                         port,
                         routes,
-                        new PlainSubscriptionIndex(routes, 1, true, 3),
+                        new PlainSubscriptionIndex(routes, 1, true, 3, Authorizer.ALLOW_ALL),
                         SessionMemory.restored("client", new MemoryBudget(0)));
         session.state().connected(60, null);
         return session.state().queue;

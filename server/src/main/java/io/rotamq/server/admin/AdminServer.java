@@ -95,50 +95,14 @@ public final class AdminServer {
         }
     }
 
-    /** Listens, and answers {@code /health/live}. All else gets 503 until {@link #serve}. */
+    /**
+     * Listens, and answers {@code /health/live}. All else gets 503 until {@link #serve}.
+     *
+     * @throws IOException when it cannot listen there
+     */
     public static AdminServer listen(Listener listener, AdminAccess settings) throws IOException {
         probe(listener);
         return new AdminServer(listener, settings);
-    }
-
-    /**
-     * Starts it; it serves {@code /health/live} from now on, whatever the phase.
-     *
-     * @param listener where to listen
-     * @param phase asked at each request for {@code /health/ready}
-     * @param sources what {@code /metrics} shows besides the JVM's metrics
-     * @param sharing the share groups and their rules
-     * @param durability storage health and backups
-     * @param membership the cluster that the broker is in
-     * @param publisher takes the messages published over HTTP
-     * @throws IOException when it cannot listen there
-     */
-    public static AdminServer start(
-            Listener listener,
-            Supplier<Phase> phase,
-            List<MetricsSource> sources,
-            Sharing sharing,
-            Durability durability,
-            Membership membership,
-            Publisher publisher)
-            throws IOException {
-        return start(
-                listener,
-                phase,
-                sources,
-                new Services(sharing, durability, membership, publisher, null, EventLog.NONE));
-    }
-
-    /** The same, with the API of streams if the services include them. */
-    public static AdminServer start(
-            Listener listener,
-            Supplier<Phase> phase,
-            List<MetricsSource> sources,
-            Services services)
-            throws IOException {
-        AdminServer server = listen(listener, AdminAccess.NONE);
-        server.serve(phase, sources, services, List.of());
-        return server;
     }
 
     /** Serves the built-in routes and those of the given modules from now on. */

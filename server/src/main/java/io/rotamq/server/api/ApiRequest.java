@@ -40,10 +40,6 @@ public final class ApiRequest {
         return caller;
     }
 
-    public Role role() {
-        return caller.role();
-    }
-
     public void require(Role least) throws ApiException {
         caller.require(least);
     }

@@ -16,11 +16,6 @@ public record LoadedConfiguration(
         warnings = List.copyOf(warnings);
     }
 
-    /** Without warnings. */
-    public LoadedConfiguration(Configuration configuration, List<Line> lines) {
-        this(configuration, lines, List.of());
-    }
-
     /**
      * One setting as {@code rotamq config show} prints it; secrets are masked.
      *

@@ -19,20 +19,6 @@ public record Security(
         Authenticator authenticator, Authorizer authorizer, ConnectPrecheck precheck) {
 
     /**
-     * Reads the users and JWT keys, if there are any.
-     *
-     * @throws IOException when their file cannot be used; the message is for operators
-     */
-    public static Security of(SecuritySettings settings) throws IOException {
-        Path file = settings.usersFile();
-        return of(
-                settings,
-                file == null ? null : Users.open(file),
-                JwtLogin.open(settings, null),
-                revocations(settings));
-    }
-
-    /**
      * Reads the users and JWT keys as a start would, and returns the warnings.
      *
      * @throws IOException when their file cannot be used; the message is for operators

@@ -41,23 +41,9 @@ public final class UsersFile {
         return users;
     }
 
-    /**
-     * Whether the broker could use the file.
-     *
-     * @throws IOException when it could not; the message names file, line and reason
-     */
-    public static void check(Path file) throws IOException {
-        read(file);
-    }
-
     /** Whether the text is a hash from {@code mosquitto_passwd} that the file can hold. */
     public static boolean isMosquittoHash(String text) {
         return MosquittoHash.parse(text) != null;
-    }
-
-    /** Sets a password at the default cost. */
-    public static void set(Path file, String name, byte[] password) throws IOException {
-        set(file, name, password, DEFAULT_ITERATIONS);
     }
 
     /**

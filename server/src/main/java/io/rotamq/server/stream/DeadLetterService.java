@@ -12,6 +12,7 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
@@ -31,10 +32,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Internal. The stored dead letters of plain and durable groups, as blocking calls; never for a
- * shard's thread. A group's letters are in the stream that captures its dead-letter topic, in one
- * that was created for an earlier topic, or in the default stream.
+ * The stored dead letters of plain and durable groups, as blocking calls; never for a shard's
+ * thread. A group's letters are in the stream that captures its dead-letter topic, in one that was
+ * created for an earlier topic, or in the default stream.
  */
+@Internal
 public final class DeadLetterService {
     public static final int MAX_LISTED = 1_000;
     public static final int MAX_DECIDED = 10_000;
@@ -266,21 +268,7 @@ public final class DeadLetterService {
         return new Decided(count, remaining, unknown);
     }
 
-    /** Creates a stream for the group's dead-letter topic, unless one captures it. */
-    public StreamDefinition keep(SubscriptionFilter group) throws StreamException {
-        TopicName topic = topicOf(group);
-        if (topic == null) {
-            throw StreamException.conflict(group + " has no dead-letter-topic; set one first");
-        }
-        if (group.filter().matches(topic)) {
-            throw StreamException.conflict(
-                    "the dead-letter-topic %s is among the topics of %s; choose another"
-                            .formatted(topic, group));
-        }
-        return keep(String.valueOf(group.shareName()), topic);
-    }
-
-    /** The same for a topic; a new stream is named after the share. */
+    /** Creates a stream for a dead-letter topic, named after the share, unless one captures it. */
     public StreamDefinition keep(String share, TopicName topic) throws StreamException {
         if (streams.catalog().capturing(topic).isEmpty()) {
             Result.<Catalog>of(

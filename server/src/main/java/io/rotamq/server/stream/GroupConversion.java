@@ -9,6 +9,7 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.config.settings.StreamOptions;
 import io.rotamq.server.text.Tokens;
@@ -19,7 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Internal. Plans how a plain group becomes durable: in which stream, and with which options. */
+/** Plans how a plain group becomes durable: in which stream, and with which options. */
+@Internal
 public final class GroupConversion {
     private static final List<String> STREAM_OPTIONS = List.of("partitions", "key", "retention");
 

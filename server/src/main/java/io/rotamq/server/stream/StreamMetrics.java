@@ -33,10 +33,6 @@ public final class StreamMetrics implements MetricsSource {
         this.streams = streams;
     }
 
-    public StreamService streams() {
-        return streams;
-    }
-
     @Override
     public void collect(MetricsSink sink) {
         try {

@@ -17,7 +17,6 @@ import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
-import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.config.parser.Suggestions;
 import io.rotamq.server.config.settings.StreamOptions;
 import io.rotamq.server.config.settings.StreamSettings;
@@ -57,10 +56,6 @@ public final class StreamService {
     /** The stream that serves a group; empty if the group is plain. */
     public Optional<StreamDefinition> streamOf(SubscriptionFilter group) {
         return streams.catalog().serving(group);
-    }
-
-    public Optional<StreamDefinition> capturing(TopicName topic) {
-        return streams.catalog().capturing(topic);
     }
 
     /** Whether the configuration file declares the stream, so that it cannot be changed here. */

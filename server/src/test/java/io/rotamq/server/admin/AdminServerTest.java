@@ -3,9 +3,11 @@ package io.rotamq.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rotamq.core.port.EventLog;
 import io.rotamq.replication.ReplicationStatus;
 import io.rotamq.replication.ReplicationStatus.Member;
 import io.rotamq.replication.ReplicationStatus.ReplicaState;
+import io.rotamq.server.config.settings.AdminAccess;
 import io.rotamq.server.config.settings.Listener;
 import io.rotamq.server.metrics.MetricsSource;
 import io.rotamq.server.status.Durability;
@@ -51,21 +53,25 @@ class AdminServerTest {
         @Override
         public Optional<ReplicationStatus> replicationStatus() {
             var slot = new ReplicationStatus.Group("slot-0", "other", 1, true, replicas);
-            return Optional.of(new ReplicationStatus(3, "", false, List.of(), List.of(slot)));
+            return Optional.of(
+                    new ReplicationStatus(3, "", false, List.of(), List.of(slot), List.of()));
         }
     }
 
     @BeforeEach
     void start() throws IOException {
-        server =
-                AdminServer.start(
-                        ANY_PORT,
-                        () -> phase,
-                        List.of(sink -> sources.forEach(each -> each.collect(sink))),
+        server = AdminServer.listen(ANY_PORT, AdminAccess.NONE);
+        server.serve(
+                () -> phase,
+                List.of(sink -> sources.forEach(each -> each.collect(sink))),
+                new AdminServer.Services(
                         new NoGroups(),
                         Durability.NONE,
                         new Replicated(),
-                        new NoPublisher());
+                        new NoPublisher(),
+                        null,
+                        EventLog.NONE),
+                List.of());
     }
 
     @AfterEach
@@ -198,31 +204,13 @@ class AdminServerTest {
     void saysWhyItCannotListen() {
         Listener taken = new Listener(true, "127.0.0.1", server.port());
 
-        assertThatThrownBy(
-                        () ->
-                                AdminServer.start(
-                                        taken,
-                                        () -> phase,
-                                        List.of(),
-                                        new NoGroups(),
-                                        Durability.NONE,
-                                        Membership.STANDALONE,
-                                        new NoPublisher()))
+        assertThatThrownBy(() -> AdminServer.listen(taken, AdminAccess.NONE))
                 .isInstanceOf(IOException.class)
                 .hasMessage(
                         "cannot listen on 127.0.0.1:%d (admin): Address already in use"
                                 .formatted(server.port()));
         Listener nowhere = new Listener(true, "host.invalid", 0);
-        assertThatThrownBy(
-                        () ->
-                                AdminServer.start(
-                                        nowhere,
-                                        () -> phase,
-                                        List.of(),
-                                        new NoGroups(),
-                                        Durability.NONE,
-                                        Membership.STANDALONE,
-                                        new NoPublisher()))
+        assertThatThrownBy(() -> AdminServer.listen(nowhere, AdminAccess.NONE))
                 .isInstanceOf(IOException.class)
                 .hasMessage("cannot listen on host.invalid:0 (admin): unknown host");
     }

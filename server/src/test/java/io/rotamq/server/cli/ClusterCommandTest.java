@@ -3,11 +3,13 @@ package io.rotamq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.rotamq.core.port.EventLog;
 import io.rotamq.server.admin.AdminServer;
 import io.rotamq.server.admin.NoGroups;
 import io.rotamq.server.admin.NoPublisher;
 import io.rotamq.server.cli.remote.RemoteCommands;
 import io.rotamq.server.cli.terminal.CommandContext;
+import io.rotamq.server.config.settings.AdminAccess;
 import io.rotamq.server.config.settings.Listener;
 import io.rotamq.server.status.Durability;
 import io.rotamq.server.status.Membership;
@@ -40,15 +42,18 @@ class ClusterCommandTest {
     private AdminServer server;
 
     private void serve(Membership membership) throws IOException {
-        server =
-                AdminServer.start(
-                        ANY_PORT,
-                        () -> Phase.READY,
-                        List.of(),
+        server = AdminServer.listen(ANY_PORT, AdminAccess.NONE);
+        server.serve(
+                () -> Phase.READY,
+                List.of(),
+                new AdminServer.Services(
                         new NoGroups(),
                         Durability.NONE,
                         membership,
-                        new NoPublisher());
+                        new NoPublisher(),
+                        null,
+                        EventLog.NONE),
+                List.of());
     }
 
     @AfterEach

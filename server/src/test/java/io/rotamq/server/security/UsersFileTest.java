@@ -74,7 +74,7 @@ class UsersFileTest {
     void namesTheLineOfAnUnusableHash(String hash) throws IOException {
         Files.writeString(file, "\nbob:" + hash);
 
-        assertThatThrownBy(() -> UsersFile.check(file))
+        assertThatThrownBy(() -> UsersFile.read(file))
                 .hasMessageContainingAll("users:2: ", "set the password again");
     }
 

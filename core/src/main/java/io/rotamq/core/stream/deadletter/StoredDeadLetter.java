@@ -6,6 +6,7 @@ import io.rotamq.core.retry.DeadLetter;
 import io.rotamq.core.stream.dispatch.DeadLetters;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.UserProperty;
@@ -16,7 +17,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Internal. A stream's record read as a dead letter: the original message, and why it failed. */
+/** A stream's record read as a dead letter: the original message, and why it failed. */
+@Internal
 public final class StoredDeadLetter {
     /** The user property that marks a redriven message; its value identifies the letter. */
     public static final String REDRIVEN = "redriven";

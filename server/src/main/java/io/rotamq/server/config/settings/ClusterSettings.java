@@ -31,27 +31,6 @@ public record ClusterSettings(
         Replication replication) {
     private static final Pattern NODE = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
-    /** Without replication. */
-    public ClusterSettings(
-            boolean enabled, String node, String prefix, Etcd etcd, Link link, Timeouts timeouts) {
-        this(
-                enabled,
-                node,
-                prefix,
-                etcd,
-                link,
-                timeouts,
-                new Replication(
-                        1,
-                        0,
-                        "",
-                        6,
-                        Duration.ofMinutes(5),
-                        Duration.ofSeconds(1),
-                        0,
-                        Duration.ofSeconds(10)));
-    }
-
     /**
      * How streams and node stores are replicated.
      *

@@ -35,11 +35,6 @@ public record NodeSettings(
         this(data, shards, streams, AdminAccess.NONE);
     }
 
-    /** Without streams. */
-    public NodeSettings(Path data, int shards) {
-        this(data, shards, StreamSettings.NONE);
-    }
-
     public static final Setting<Path> DATA =
             Setting.of(
                     "node.data",

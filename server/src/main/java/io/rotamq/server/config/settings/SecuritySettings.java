@@ -42,20 +42,6 @@ public record SecuritySettings(
         acl = List.copyOf(acl);
     }
 
-    public SecuritySettings(
-            AllowAnonymous allowAnonymous, @Nullable Path usersFile, List<AclRule> acl) {
-        this(
-                allowAnonymous,
-                usersFile,
-                acl,
-                JwtSettings.DISABLED,
-                false,
-                true,
-                IdentitySettings.DEFAULTS,
-                HttpSettings.DISABLED,
-                RateSettings.NONE);
-    }
-
     /** Whether a client has to prove its user name, by password, token, certificate or hook. */
     public boolean verifiesUsers() {
         return usersFile != null

@@ -41,28 +41,6 @@ public record SessionSettings(
     /** The Session Expiry Interval that means "does not expire". */
     public static final Duration NEVER = Duration.ofSeconds(0xFFFF_FFFFL);
 
-    /** With both limits fixed. */
-    public SessionSettings(
-            Duration maxExpiry,
-            int maxInflight,
-            int maxQueuedMessages,
-            long maxQueuedBytes,
-            Duration maxQueuedAge,
-            QueueOverflow queueOverflow,
-            long memory) {
-        this(
-                maxExpiry,
-                maxInflight,
-                maxQueuedMessages,
-                maxQueuedBytes,
-                maxQueuedAge,
-                queueOverflow,
-                memory,
-                true,
-                true,
-                Duration.ZERO);
-    }
-
     /** Which message is dropped when a session's queue is full. */
     public enum QueueOverflow {
         DROP_OLDEST,

@@ -142,11 +142,6 @@ public final class SharingRules {
         return settingsOf(shareName, topicFilter).get(GroupOption.ENABLED);
     }
 
-    /** The strongest rule that applies to a group; empty if the default does. */
-    public Optional<SharingRule> matching(String shareName, String topicFilter) {
-        return layers(shareName, topicFilter).stream().findFirst();
-    }
-
     /** The settings of a group that no rule matches. */
     public GroupSettings defaults() {
         return defaults;
