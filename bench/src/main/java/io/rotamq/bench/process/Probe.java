@@ -227,4 +227,16 @@ public final class Probe implements AutoCloseable {
             responses.add(MqttMessage.DISCONNECT);
         }
     }
+
+    /** Resumes a session and receives so many messages. */
+    public static void drain(BrokerAddress address, String clientId, int count) throws IOException {
+        try (Probe client = connect(address, clientId, 60)) {
+            for (int i = 0; i < count; i++) {
+                if (client.receive(Wait.LIMIT) == null) {
+                    throw new IOException(
+                            clientId + " got only " + i + " of " + count + " messages");
+                }
+            }
+        }
+    }
 }

@@ -4,7 +4,6 @@ import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Probe;
-import io.rotamq.launcher.Wait;
 import io.rotamq.tools.bench.load.RunListener;
 import java.io.IOException;
 
@@ -40,8 +39,12 @@ final class OfflineGraceTable implements Table {
         harness.progress("draining");
         Probe.inParallel(
                 DEVICES_CHECKED,
-                i -> drain(node, "device" + i * (sessions / DEVICES_CHECKED), MESSAGES_EACH));
-        drain(node, "back-end", messages);
+                i ->
+                        Probe.drain(
+                                node.address(),
+                                "device" + i * (sessions / DEVICES_CHECKED),
+                                MESSAGES_EACH));
+        Probe.drain(node.address(), "back-end", messages);
         harness.header(
                 "Offline sessions",
                 "Queued",
@@ -53,16 +56,5 @@ final class OfflineGraceTable implements Table {
 
     private static double heap(Node node) throws IOException {
         return node.jvm().liveBytes() / (double) (1 << 20);
-    }
-
-    private static void drain(Node node, String clientId, int count) throws IOException {
-        try (Probe client = Probe.connect(node.address(), clientId, 60)) {
-            for (int i = 0; i < count; i++) {
-                if (client.receive(Wait.LIMIT) == null) {
-                    throw new IOException(
-                            clientId + " got only " + i + " of " + count + " messages");
-                }
-            }
-        }
     }
 }

@@ -34,7 +34,9 @@ final class RecoveryTable implements Table {
         long start = System.nanoTime();
         node.start();
         double seconds = Wait.secondsSince(start);
-        Probe.inParallel(100, i -> drain(node, "device" + i * (sessions / 100)));
+        Probe.inParallel(
+                100,
+                i -> Probe.drain(node.address(), "device" + i * (sessions / 100), MESSAGES_EACH));
         harness.header(
                 "Sessions", "Messages", "Restart, s", "Bytes per session", "Bytes per message");
         harness.row(
@@ -43,15 +45,5 @@ final class RecoveryTable implements Table {
                 seconds,
                 (withSessions - empty) / sessions,
                 (withMessages - withSessions) / messages);
-    }
-
-    private static void drain(Node node, String clientId) throws IOException {
-        try (Probe device = Probe.connect(node.address(), clientId, 60)) {
-            for (int i = 0; i < MESSAGES_EACH; i++) {
-                if (device.receive(Wait.LIMIT) == null) {
-                    throw new IOException(clientId + " got only " + i + " of its messages");
-                }
-            }
-        }
     }
 }
