@@ -21,7 +21,6 @@ import io.rotamq.core.presence.ShardPresence;
 import io.rotamq.core.session.AckHandler;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
-import io.rotamq.core.share.Backpressure;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.Connack;
@@ -307,11 +306,6 @@ public final class ClientConnection implements AttachedClient {
     /** Back-pressure. */
     void pauseReading() {
         inbound.applyBackpressure();
-    }
-
-    /** True if the client is no longer throttled. */
-    public boolean backpressureReleased(Backpressure backpressure) {
-        return packets == null || packets.backpressureReleased(backpressure);
     }
 
     void resumeReading() {

@@ -5,7 +5,6 @@ import io.rotamq.core.job.JobResult;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.session.AckHandler;
 import io.rotamq.core.session.SourceDeliveries;
-import io.rotamq.core.share.Backpressure;
 import io.rotamq.mqtt.Auth;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.Disconnect;
@@ -139,11 +138,6 @@ final class PacketHandler {
             AckHandler.returnWithoutCost(peer.session());
         }
         client.disconnected(disconnect.reasonCode());
-    }
-
-    /** True if the client is no longer throttled. */
-    boolean backpressureReleased(Backpressure backpressure) {
-        return publishes == null || publishes.backpressureReleased(backpressure);
     }
 
     void closed() {

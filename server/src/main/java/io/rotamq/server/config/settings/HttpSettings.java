@@ -26,8 +26,6 @@ public record HttpSettings(
         int maxConcurrent,
         Duration cache,
         @Nullable Path ca) {
-    static final HttpSettings DISABLED =
-            new HttpSettings(null, null, Duration.ofSeconds(4), 256, Duration.ofMinutes(1), null);
 
     /** The method of a hook's requests. */
     public enum Method {

@@ -21,8 +21,6 @@ public record IdentitySettings(
         @Nullable Path crlFile,
         String clientId,
         boolean usernameAsClientId) {
-    static final IdentitySettings DEFAULTS =
-            new IdentitySettings(CertificateIdentity.NONE, null, "*", false);
 
     /** The part of a client certificate that is the user name. */
     public enum CertificateIdentity implements ValueTypes.Keyword {

@@ -33,9 +33,6 @@ public record JwtSettings(
         String jwksUrl,
         Duration jwksRefresh,
         String aclClaim) {
-    static final JwtSettings DISABLED =
-            new JwtSettings(
-                    "", null, "", "", "sub", Duration.ofSeconds(10), "", Duration.ofMinutes(5), "");
 
     private static final Setting<String> SECRET =
             Setting.of(

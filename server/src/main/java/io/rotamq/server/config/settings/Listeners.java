@@ -26,10 +26,6 @@ public record Listeners(
         Listener wss,
         String websocketPath,
         boolean dualStack) {
-    public Listeners(
-            Listener mqtt, Listener tls, Listener websocket, Listener wss, String websocketPath) {
-        this(mqtt, tls, websocket, wss, websocketPath, true);
-    }
 
     private static final ValueType<Boolean> FLAG = ValueTypes.flag();
 

@@ -25,15 +25,6 @@ public record NodeSettings(
         StreamSettings streams,
         AdminAccess adminAccess,
         Duration pollInterval) {
-    /** With event loops that never wait between polls. */
-    public NodeSettings(Path data, int shards, StreamSettings streams, AdminAccess adminAccess) {
-        this(data, shards, streams, adminAccess, Duration.ZERO);
-    }
-
-    /** Without admin tokens or TLS. */
-    public NodeSettings(Path data, int shards, StreamSettings streams) {
-        this(data, shards, streams, AdminAccess.NONE);
-    }
 
     public static final Setting<Path> DATA =
             Setting.of(

@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * @param connections new connections of the node; null for no limit
  */
 public record RateSettings(RateLimit defaults, List<UserLimit> users, @Nullable Rate connections) {
-    static final RateSettings NONE = new RateSettings(RateLimit.NONE, List.of(), null);
 
     /** The limit of each client whose user name matches. */
     public record UserLimit(Glob user, RateLimit limit) {}

@@ -41,38 +41,6 @@ public record StoreSettings(
     /** Stands for the default of {@link #queueBytes}, which depends on the disk. */
     public static final long QUARTER_OF_DISK = -1;
 
-    /** With the default space for queues. */
-    public StoreSettings(
-            boolean enabled,
-            Sync sync,
-            long reserve,
-            long queue,
-            long writeBuffers,
-            long blockCache,
-            ColdTierSettings cold) {
-        this(
-                enabled,
-                sync,
-                reserve,
-                queue,
-                writeBuffers,
-                blockCache,
-                cold,
-                QUARTER_OF_DISK,
-                CoreSettings.Paging.RESIDENT_MESSAGES);
-    }
-
-    /** Without a cold tier. */
-    public StoreSettings(
-            boolean enabled,
-            Sync sync,
-            long reserve,
-            long queue,
-            long writeBuffers,
-            long blockCache) {
-        this(enabled, sync, reserve, queue, writeBuffers, blockCache, ColdTierSettings.NONE);
-    }
-
     /** When a write is acknowledged: after the sync, or once the operating system has it. */
     public enum Sync {
         COMMIT,
