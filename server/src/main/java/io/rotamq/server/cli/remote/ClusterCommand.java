@@ -6,16 +6,13 @@ import io.rotamq.server.cli.terminal.Table;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 /** {@code rotamq cluster}. */
@@ -23,8 +20,7 @@ import tools.jackson.databind.JsonNode;
         name = "cluster",
         description = "Shows the cluster of a running broker, or drains a node.",
         addMethodSubcommands = false)
-final class ClusterCommand extends RemoteCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
+final class ClusterCommand extends RemoteCommand.WithUsage {
 
     private ClusterCommand(CommandContext context) {
         super(context);
@@ -33,12 +29,6 @@ final class ClusterCommand extends RemoteCommand implements Callable<Integer> {
     static CommandLine commandLine(CommandContext context) {
         ClusterCommand command = new ClusterCommand(context);
         return command.withSubcommands("status", new Remove(context));
-    }
-
-    @Override
-    public Integer call() {
-        spec.commandLine().usage(spec.commandLine().getErr());
-        return ExitStatus.USAGE;
     }
 
     @Command(

@@ -4,7 +4,6 @@ import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.server.cli.terminal.CommandContext;
-import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.cli.terminal.GroupTables;
 import java.util.HashMap;
 import java.util.List;
@@ -14,10 +13,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 /** {@code rotamq groups}, for plain and durable groups alike. */
@@ -25,11 +22,9 @@ import tools.jackson.databind.JsonNode;
         name = "groups",
         description = "Shows and changes the plain and durable groups of a running broker.",
         addMethodSubcommands = false)
-final class GroupsCommand extends RemoteCommand implements Callable<Integer> {
+final class GroupsCommand extends RemoteCommand.WithUsage {
     static final String RULES = "/sharing/rules";
     static final String GROUP = "/api/v1/group";
-
-    @Spec private CommandSpec spec = CommandSpec.create();
 
     private GroupsCommand(CommandContext context) {
         super(context);
@@ -52,12 +47,6 @@ final class GroupsCommand extends RemoteCommand implements Callable<Integer> {
                 "delete",
                 "rules",
                 "reset");
-    }
-
-    @Override
-    public Integer call() {
-        spec.commandLine().usage(spec.commandLine().getErr());
-        return ExitStatus.USAGE;
     }
 
     /** A command with so many options, or so much output, that it is a class and not a method. */

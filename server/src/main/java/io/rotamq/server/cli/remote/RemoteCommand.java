@@ -5,8 +5,11 @@ import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.cli.terminal.JsonTables;
 import io.rotamq.server.cli.terminal.Table;
 import java.lang.reflect.Method;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -18,6 +21,21 @@ abstract class RemoteCommand {
 
     RemoteCommand(CommandContext context) {
         this.context = context;
+    }
+
+    /** Prints its usage if no subcommand is given. */
+    abstract static class WithUsage extends RemoteCommand implements Callable<Integer> {
+        @Spec private CommandSpec spec = CommandSpec.create();
+
+        WithUsage(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        public Integer call() {
+            spec.commandLine().usage(spec.commandLine().getErr());
+            return ExitStatus.USAGE;
+        }
     }
 
     /** Sends requests and prints their results. */

@@ -11,16 +11,13 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 /** Declares, shows and reads the streams of a running broker. */
@@ -28,9 +25,7 @@ import tools.jackson.databind.JsonNode;
         name = "streams",
         description = "Manages the streams and durable subscriptions of a running broker.",
         addMethodSubcommands = false)
-final class StreamsCommand extends RemoteCommand implements Callable<Integer> {
-
-    @Spec private CommandSpec spec = CommandSpec.create();
+final class StreamsCommand extends RemoteCommand.WithUsage {
 
     private StreamsCommand(CommandContext context) {
         super(context);
@@ -57,12 +52,6 @@ final class StreamsCommand extends RemoteCommand implements Callable<Integer> {
                 "pause",
                 "resume",
                 new SendBack(context));
-    }
-
-    @Override
-    public Integer call() {
-        spec.commandLine().usage(spec.commandLine().getErr());
-        return ExitStatus.USAGE;
     }
 
     /** Names the zone in which a time is understood, unless it is given in UTC. */

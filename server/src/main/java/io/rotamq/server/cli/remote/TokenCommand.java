@@ -9,149 +9,116 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** {@code rotamq token}. */
-@Command(name = "token", description = "Creates, lists and revokes admin tokens.")
-final class TokenCommand {
-    private TokenCommand() {}
+/** {@code rotamq token}. Only {@code whoami} needs a running broker. */
+@Command(
+        name = "token",
+        description = "Creates, lists and revokes admin tokens.",
+        addMethodSubcommands = false)
+final class TokenCommand extends RemoteCommand {
+    private static final String NAME = "The token's name, which the audit log shows.";
 
-    static CommandLine commandLine(CommandContext context) {
-        return new CommandLine(new TokenCommand())
-                .addSubcommand(new Create(context))
-                .addSubcommand(new Listing(context))
-                .addSubcommand(new Revoke(context))
-                .addSubcommand(new WhoAmI(context));
+    private TokenCommand(CommandContext context) {
+        super(context);
     }
 
-    /** Works on the tokens file; the broker need not run. */
-    abstract static class OnFile implements Callable<Integer> {
-        final CommandContext context;
+    static CommandLine commandLine(CommandContext context) {
+        return new TokenCommand(context).withSubcommands("create", "list", "revoke", "whoami");
+    }
 
+    /** Names the tokens file. */
+    static final class FileOption {
         @Option(
                 names = {"-f", "--file"},
                 required = true,
                 paramLabel = "FILE",
                 description = "The file that admin.tokens-file names.")
-        private Path tokensFile = Path.of("");
-
-        OnFile(CommandContext context) {
-            this.context = context;
-        }
-
-        abstract void run(Path file) throws IOException;
-
-        @Override
-        public Integer call() {
-            try {
-                run(tokensFile);
-                return ExitStatus.OK;
-            } catch (IOException e) {
-                context.printError(e);
-                return ExitStatus.USAGE;
-            }
-        }
+        Path path = Path.of("");
     }
 
     @Command(name = "create", description = "Adds a token and prints it. Only its hash is stored.")
-    static final class Create extends OnFile {
-        @Parameters(
-                index = "0",
-                paramLabel = "NAME",
-                description = "The token's name, which the audit log shows.")
-        private String name = "";
-
-        @Option(names = "--role", paramLabel = "ROLE", description = "viewer (default) or admin.")
-        private Role role = Role.VIEWER;
-
-        Create(CommandContext context) {
-            super(context);
+    int create(
+            @Mixin FileOption file,
+            @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name,
+            @Option(
+                            names = "--role",
+                            paramLabel = "ROLE",
+                            description = "viewer (default) or admin.",
+                            defaultValue = "VIEWER")
+                    Role role) {
+        boolean first = !Files.exists(file.path);
+        try {
+            context.out().println(TokensFile.create(file.path, name, role));
+        } catch (IOException e) {
+            return refuse(e);
         }
-
-        @Override
-        void run(Path file) throws IOException {
-            boolean first = !Files.exists(file);
-            context.out().println(TokensFile.create(file, name, role));
-            if (first) {
-                context.printError(
-                        "created " + file + "; set admin.tokens-file to it and reload the broker");
-            }
+        if (first) {
+            context.printError(
+                    "created " + file.path + "; set admin.tokens-file to it and reload the broker");
         }
+        return ExitStatus.OK;
     }
 
     @Command(name = "list", description = "Lists names and roles.")
-    static final class Listing extends OnFile {
-        @Option(names = "--json", description = "Print JSON, for programs.")
-        private boolean json;
-
-        Listing(CommandContext context) {
-            super(context);
-        }
-
-        @Override
-        void run(Path file) throws IOException {
-            ObjectNode answer = JsonMapper.shared().createObjectNode();
-            ArrayNode items = answer.putArray("items");
-            TokensFile.read(file)
-                    .values()
-                    .forEach(
-                            token ->
-                                    items.addObject()
-                                            .put("name", token.name())
-                                            .put("role", token.role().label()));
-            if (json) {
-                context.out().println(answer.toPrettyString());
-            } else {
-                JsonTables.rows(items, context.out(), "name", "role");
+    int list(
+            @Mixin FileOption file,
+            @Option(names = "--json", description = JsonOptions.JSON) boolean json) {
+        ObjectNode answer = JsonMapper.shared().createObjectNode();
+        ArrayNode items = answer.putArray("items");
+        try {
+            for (var token : TokensFile.read(file.path).values()) {
+                items.addObject().put("name", token.name()).put("role", token.role().label());
             }
+        } catch (IOException e) {
+            return refuse(e);
         }
+        print(answer, json, items("name", "role"));
+        return ExitStatus.OK;
     }
 
     @Command(
             name = "revoke",
             description = "Removes a token. A running broker refuses it from the next request on.")
-    static final class Revoke extends OnFile {
-        @Parameters(
-                index = "0",
-                paramLabel = "NAME",
-                description = "The token's name, which the audit log shows.")
-        private String name = "";
-
-        Revoke(CommandContext context) {
-            super(context);
-        }
-
-        @Override
-        void run(Path file) throws IOException {
-            if (!TokensFile.revoke(file, name)) {
-                throw new IOException(file + ": no token is named " + name);
+    int revoke(
+            @Mixin FileOption file,
+            @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name) {
+        try {
+            if (!TokensFile.revoke(file.path, name)) {
+                throw new IOException(file.path + ": no token is named " + name);
             }
-            context.out().println("Revoked " + name);
+        } catch (IOException e) {
+            return refuse(e);
         }
+        context.out().println("Revoked " + name);
+        return ExitStatus.OK;
     }
 
     @Command(name = "whoami", description = "Asks a broker for the name and role of your token.")
-    static final class WhoAmI extends GroupsCommand.JsonApiCommand {
-        WhoAmI(CommandContext context) {
-            super(context);
-        }
+    int whoami(@Mixin JsonOptions api) {
+        return run(
+                api,
+                broker -> broker.get("/api/v1/whoami", Map.of()),
+                answer ->
+                        JsonTables.fields(
+                                answer,
+                                context.out(),
+                                "name",
+                                "role",
+                                "tokens",
+                                "node",
+                                "version"));
+    }
 
-        @Override
-        void execute(AdminClient broker) throws AdminClient.Failed {
-            print(broker.get("/api/v1/whoami", Map.of()));
-        }
-
-        @Override
-        void table(JsonNode answer) {
-            JsonTables.fields(answer, context.out(), "name", "role", "tokens", "node", "version");
-        }
+    private int refuse(IOException failure) {
+        context.printError(failure);
+        return ExitStatus.USAGE;
     }
 }
