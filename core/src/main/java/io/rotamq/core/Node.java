@@ -159,10 +159,11 @@ public final class Node {
     }
 
     /**
-     * Switches presence events on, before the shards run. Internal.
+     * Switches presence events on, before the shards run.
      *
      * @param ports the port of a listener, by its name
      */
+    @Internal
     public PresenceSweeper enablePresence(ToIntFunction<String> ports) {
         PresenceDirectory directory =
                 cluster == null

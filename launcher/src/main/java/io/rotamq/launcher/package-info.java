@@ -1,4 +1,4 @@
-/** Internal: starts etcd and broker processes for tests and benchmarks. Not shipped. */
+/** Starts etcd and broker processes for tests and benchmarks. Not shipped. */
 @NullMarked
 package io.rotamq.launcher;
 
