@@ -24,10 +24,13 @@ import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.trace.TraceEvent;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +47,9 @@ public final class ForwardReceiver {
 
     /** Plain messages that wait for disk space; their senders' windows bound them. */
     private final Deque<Runnable> unstorable = new ArrayDeque<>(0);
+
+    /** Later messages of these topics wait too, whatever the store's state is by then. */
+    private final Set<TopicName> unstorableTopics = new HashSet<>();
 
     private final Map<String, Publisher> publishers = new HashMap<>();
     private final Map<String, Publisher> tracedPublishers = new HashMap<>();
@@ -63,12 +69,28 @@ public final class ForwardReceiver {
     }
 
     public void retryUnstorable() {
-        for (int left = unstorable.size(); left > 0 && shard.canStore(); left--) {
+        if (unstorable.isEmpty() || !shard.canStore()) {
+            return;
+        }
+        unstorableTopics.clear();
+        for (int left = unstorable.size(); left > 0; left--) {
             unstorable.remove().run();
         }
     }
 
+    private void awaitSpace(Peer peer, Frame.Plain frame) {
+        unstorableTopics.add(frame.message().publish().topic());
+        unstorable.add(() -> deliver(peer, frame));
+    }
+
     private void deliver(Peer peer, Frame.Plain frame) {
+        if (!unstorableTopics.isEmpty()
+                && frame.id() != Frame.UNANSWERED
+                && peer.isReplicated()
+                && unstorableTopics.contains(frame.message().publish().topic())) {
+            awaitSpace(peer, frame);
+            return;
+        }
         Message message =
                 shard.meter().tracer().isOn()
                         ? traced(frame.message(), peer)
@@ -87,7 +109,7 @@ public final class ForwardReceiver {
                         if (peer.isReplicated() && shard.receipts() != null) {
                             // The sender keeps its copy, and refuses publishes once it has too
                             // many.
-                            unstorable.add(() -> deliver(peer, frame));
+                            awaitSpace(peer, frame);
                         } else {
                             answer(peer, frame.id(), Verdict.UNSTORABLE, 0);
                         }
