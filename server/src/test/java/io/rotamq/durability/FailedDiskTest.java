@@ -8,8 +8,10 @@ import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.BrokerProcess;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Numbered;
+import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -108,6 +110,54 @@ class FailedDiskTest {
             }
             assertThat(broker.stop()).isZero();
         }
+    }
+
+    @Test
+    void startsAgainByItselfOnceAReadOnlyDiskIsWritable() throws Exception {
+        try (SmallDisk disk = SmallDisk.mount(data, 160);
+                BrokerProcess broker =
+                        disk.start(
+                                BrokerProcess.ADMINISTERED,
+                                "storage.write-buffers=8MiB",
+                                "mqtt.port=" + FreePort.take(),
+                                "admin.port=" + FreePort.take());
+                Admin admin = broker.admin();
+                RawClient reader = RawClient.connect(broker.port());
+                RawClient publisher = RawClient.connect(broker.port())) {
+            ConnectPacket lasting = ConnectPacket.v5("reader").lasting(3_600);
+            reader.connect(lasting);
+            reader.subscribe("t/#", 1);
+            reader.leave();
+            publisher.connect(ConnectPacket.v5("refused"));
+
+            disk.mountReadOnly();
+            int acknowledged = 0;
+            while (publisher.publish(large(acknowledged)).code() == 0) {
+                assertThat(++acknowledged).as("a flush needs a new file").isLessThan(300);
+            }
+            assertThat(admin.ready().text()).startsWith("failed: ").contains("Read-only");
+            servesWhatNeedsNoDisk(broker);
+            publisher.leave();
+
+            disk.mountWritable();
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(60))
+                    .ignoreExceptions()
+                    .until(() -> admin.ready().text().equals("ready"));
+
+            try (RawClient returned = RawClient.connect(broker.port())) {
+                returned.connect(lasting);
+                for (int i = 0; i < acknowledged; i++) {
+                    assertThat(Numbered.receive(returned)).isEqualTo(i);
+                }
+            }
+            Numbered.publish(broker.port(), _ -> "t/x", 0, 1, 100);
+        }
+    }
+
+    private static PublishPacket large(int number) {
+        byte[] payload = ByteBuffer.allocate(100_000).putInt(number).array();
+        return PublishPacket.of("t/x", "").qos(1, 1).payload(payload);
     }
 
     /** No file of the broker grows beyond what the smallest one has. */

@@ -2,6 +2,7 @@ package io.rotamq.durability;
 
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.rotamq.storage.integrity.DiskProbe;
@@ -53,12 +54,34 @@ final class SmallDisk implements AutoCloseable {
 
     /** A broker that has its data here. */
     BrokerProcess start(String... settings) throws IOException {
+        return BrokerProcess.start(enter(), mounted, settings);
+    }
+
+    private List<String> enter() {
         List<String> enter = new ArrayList<>(List.of("nsenter", "--target=" + keeper.pid()));
         enter.add("--mount");
         if (!isRoot()) {
             enter.addAll(List.of("--user", "--preserve-credentials"));
         }
-        return BrokerProcess.start(enter, mounted, settings);
+        return enter;
+    }
+
+    /** Open files stay writable: while there are any, the kernel refuses to remount it whole. */
+    void mountReadOnly() throws IOException {
+        run("mount", "--bind", "--read-only", mounted.toString(), mounted.toString());
+    }
+
+    /** Undoes {@link #mountReadOnly}. */
+    void mountWritable() throws IOException {
+        run("umount", "--lazy", mounted.toString());
+    }
+
+    private void run(String... arguments) throws IOException {
+        List<String> command = enter();
+        command.addAll(List.of(arguments));
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.onExit().join().exitValue()).as("%s: %s", command, output).isZero();
     }
 
     /** Where it is to be found from outside. */

@@ -93,6 +93,35 @@ class ReplicaFaultsTest {
         assertThat(put(group.writer(a), "again", 1)).isEqualTo("committed");
     }
 
+    @Test
+    void anIdleReplicaWhoseDatabaseHasStoppedFailsWithoutANewEntry() throws IOException {
+        assertThat(put(group.writer(a), "before", 1)).isEqualTo("committed");
+        String b = group.peers.get(1);
+        RaftHost host = group.host(b);
+        eventually().until(() -> group.replica(b).hasBeenWritten());
+        Path files = group.store(b).resolve("db");
+        Path away = Files.move(files, directory.resolve("away"));
+
+        assertThatThrownBy(
+                        () ->
+                                group.replica(b)
+                                        .machine()
+                                        .database()
+                                        .checkpoint(directory.resolve("flushed")))
+                .isInstanceOf(StoreException.class);
+        Files.move(away, files);
+
+        eventually().until(() -> host.fault(group.id) != null);
+        assertThat(host.fault(group.id).reason()).startsWith("cannot write its database");
+        eventually()
+                .until(
+                        () -> {
+                            host.restartFailed();
+                            return host.fault(group.id) == null;
+                        });
+        assertThat(put(group.writer(b), "after", 1)).isEqualTo("committed");
+    }
+
     /** A directory in the place of a temporary file stands for a disk with no room for one. */
     @Test
     void anElectionWithoutRoomForNewFilesLosesNeitherVoteNorVoters() throws IOException {
