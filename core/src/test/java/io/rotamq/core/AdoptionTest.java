@@ -96,7 +96,7 @@ class AdoptionTest {
 
         assertThat(world.total(Counter.SESSIONS_MOVED)).isOne();
         world.pass(1_000);
-        assertThat(device.received).containsExactlyInAnyOrderElementsOf(all);
+        assertThat(device.received).isEqualTo(all);
     }
 
     @Test
@@ -241,6 +241,25 @@ class AdoptionTest {
     }
 
     @Test
+    void noCopyOvertakesOneThatWaitsForSpaceWhenTheStoreBecomesUnavailable() {
+        start(1);
+        ClusterClient device = connect("n1", "device").subscribe("t", 1);
+        ClusterClient publisher = connect("n2", "publisher");
+        world.box("n1").store.setFreeBytes(0);
+        publisher.publish("t", 1, "first");
+        world.pass(500);
+
+        world.box("n1").store.fail("no quorum");
+        publisher.publish("t", 1, "second");
+        world.pass(500);
+        assertThat(device.received).isEmpty();
+
+        world.restart("n1", kill("n1")).store.setFreeBytes(1_000);
+        world.pass(5_000);
+        assertThat(connect("n1", "device").received).containsExactly("first", "second");
+    }
+
+    @Test
     void anEmptyUnreplicatedNodeOfTheSameNameGivesALostStoreUp() {
         start(1);
         subscribeDevice(3_600);
@@ -317,6 +336,83 @@ class AdoptionTest {
 
     static LongStream seeds() {
         return LongStream.range(0, Boolean.getBoolean("rotamq.full") ? 300 : 12);
+    }
+
+    /** Every third seed also restarts the new owner, whose store must have the same order. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void newMessagesDoNotOvertakeThoseThatWaitedForAnAdoptedNode(long seed) {
+        start(seed);
+        Random random = new Random(seed * 7_919);
+        int qos = 1 + (int) (seed % 2);
+        subscribeDevice(3_600).drop();
+        ClusterClient publisher = connect("n2", "publisher");
+        List<String> all = IntStream.range(0, 40).mapToObj(Integer::toString).toList();
+        ClusterWorld.Box dead = kill("n1");
+        world.pass(4_000);
+        all.subList(0, 5).forEach(text -> publisher.publish("t", qos, text));
+
+        world.adopt(dead, "n3");
+        world.links.hold("n2", "n1");
+        ClusterClient device = connect("n3", "device");
+        world.pass(500);
+        assertThat(device.connack.sessionPresent()).isTrue();
+        if (seed % 3 == 0) {
+            device.drop();
+        }
+        int released = 6 + random.nextInt(30);
+        for (int i = 5; i < all.size(); i++) {
+            publisher.publish("t", qos, all.get(i));
+            world.work(random.nextInt(4));
+            world.pass(random.nextInt(3) * 20L);
+            if (i == released) {
+                world.links.release("n2", "n1");
+            }
+        }
+        world.stop("n1");
+        if (seed % 3 == 0) {
+            world.restart("n3", kill("n3"));
+            world.pass(5_000);
+            device = connect("n3", "device");
+        }
+
+        assertThat(device.received).isEqualTo(all);
+        assertThat(world.dropped()).isZero();
+    }
+
+    @Test
+    void aLostNodeDoesNotHoldUpASessionThatMovesBetweenOthers() {
+        start(1);
+        subscribeDevice(3_600).drop();
+        world.start("n4");
+        ClusterClient publisher = connect("n2", "publisher");
+        kill("n4");
+        world.pass(4_000);
+        ClusterClient device = connect("n3", "device").subscribe("new", 1);
+        world.pass(3_000);
+
+        publisher.publish("new", 1, "only direct");
+        publisher.publish("t", 1, "also forwarded");
+        world.pass(200);
+
+        assertThat(device.received).containsExactly("only direct", "also forwarded");
+    }
+
+    @Test
+    void aMovedSessionGoesOnIfItsPreviousOwnerFallsSilent() {
+        start(1);
+        subscribeDevice(3_600).drop();
+        ClusterClient publisher = connect("n2", "publisher");
+        world.links.hold("n2", "n1");
+        ClusterClient device = connect("n3", "device");
+        kill("n1");
+
+        publisher.publish("t", 1, "held");
+        world.pass(5_000);
+        assertThat(device.received).isEmpty();
+        world.pass(7_000);
+
+        assertThat(device.received).containsExactly("held");
     }
 
     /** Even seeds use QoS 1, which may repeat; every third loses the first adopter as well. */

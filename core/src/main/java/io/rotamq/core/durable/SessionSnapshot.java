@@ -4,6 +4,7 @@ import io.rotamq.core.durable.Luggage.Item;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
 import io.rotamq.core.port.StoreException;
+import io.rotamq.mqtt.Internal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param history the messages that the session must not receive again
  * @param messages those that the deliveries refer to, in order of arrival
  * @param pages null unless the session has paged messages, or this is a batch of them
+ * @param forwarding what the sender says about messages that it has yet to forward
  */
 public record SessionSnapshot(
         SessionRecord session,
@@ -30,7 +32,8 @@ public record SessionSnapshot(
         List<MessageRecord> messages,
         List<DeliveryRecord> deliveries,
         History history,
-        @Nullable PageTransfer pages) {
+        @Nullable PageTransfer pages,
+        Forwarding forwarding) {
     /** The session's id within a snapshot. */
     public static final long SESSION = Luggage.SESSION;
 
@@ -59,6 +62,50 @@ public record SessionSnapshot(
         public static final History NONE = new History(List.of(), List.of());
     }
 
+    /** Sent as an empty item of that name, which older nodes skip. */
+    @Internal
+    public enum Forwarding {
+        UNREPORTED("forwarding-unreported"),
+        /** With a session: messages follow, and the last batch says so. */
+        FOLLOWS("forwarding-follows"),
+        /** With the last batch. */
+        ENDED("forwarding-ended");
+
+        private final String kind;
+
+        Forwarding(String kind) {
+            this.kind = kind;
+        }
+
+        private static Forwarding of(List<Item> items) {
+            for (Forwarding each : values()) {
+                if (items.stream().anyMatch(item -> item.kind().equals(each.kind))) {
+                    return each;
+                }
+            }
+            return UNREPORTED;
+        }
+    }
+
+    public SessionSnapshot(
+            SessionRecord session,
+            List<SubscriptionRecord> subscriptions,
+            List<InboundRecord> inbound,
+            List<MessageRecord> messages,
+            List<DeliveryRecord> deliveries,
+            History history,
+            @Nullable PageTransfer pages) {
+        this(
+                session,
+                subscriptions,
+                inbound,
+                messages,
+                deliveries,
+                history,
+                pages,
+                Forwarding.UNREPORTED);
+    }
+
     /** Without paged messages. */
     public SessionSnapshot(
             SessionRecord session,
@@ -72,7 +119,13 @@ public record SessionSnapshot(
 
     public SessionSnapshot withPages(@Nullable PageTransfer next) {
         return new SessionSnapshot(
-                session, subscriptions, inbound, messages, deliveries, history, next);
+                session, subscriptions, inbound, messages, deliveries, history, next, forwarding);
+    }
+
+    @Internal
+    public SessionSnapshot withForwarding(Forwarding next) {
+        return new SessionSnapshot(
+                session, subscriptions, inbound, messages, deliveries, history, pages, next);
     }
 
     /** Whether it holds only forwarded messages, for a session that the receiver already has. */
@@ -106,6 +159,9 @@ public record SessionSnapshot(
         }
         if (pages != null) {
             items.add(numbers(PAGES, pages.numbers()));
+        }
+        if (forwarding != Forwarding.UNREPORTED) {
+            items.add(new Item(forwarding.kind, new byte[0], new byte[0]));
         }
         items.add(new Item(COUNT, new byte[0], bytes(items.size())));
         return items;
@@ -204,7 +260,8 @@ public record SessionSnapshot(
             throw new StoreException(
                     "a session snapshot has " + sessions.size() + " session records");
         }
-        return snapshot.sorted(sessions.getFirst().withUsername(username), PageTransfer.of(pages));
+        return snapshot.sorted(sessions.getFirst().withUsername(username), PageTransfer.of(pages))
+                .withForwarding(Forwarding.of(items));
     }
 
     private SessionSnapshot sorted(SessionRecord record, @Nullable PageTransfer transfer) {

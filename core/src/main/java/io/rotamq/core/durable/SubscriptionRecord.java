@@ -24,6 +24,11 @@ public record SubscriptionRecord(
         List<String> keys) {
     private static final int VERSION = 1;
 
+    /** Whether it is a plain subscription whose messages are queued. */
+    public boolean queuesPlain() {
+        return !filter.isShared() && options.qos() > 0;
+    }
+
     /** The subscription options that affect deliveries. */
     public record Options(
             int qos, boolean noLocal, boolean retainAsPublished, boolean explicitSettlement) {

@@ -3,6 +3,7 @@ package io.rotamq.core.migration;
 import io.rotamq.core.cluster.ClusterShard;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.SessionSnapshot;
+import io.rotamq.core.durable.SessionSnapshot.Forwarding;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;
@@ -33,6 +34,9 @@ final class MessageForwarding {
     private int movedSessions;
     private int inFlight;
 
+    /** The unanswered batches that end a forwarding, which may be empty. */
+    private int lastBatches;
+
     MessageForwarding(
             MigrationRouter router,
             MigrationLoop loop,
@@ -49,7 +53,7 @@ final class MessageForwarding {
     }
 
     boolean isIdle() {
-        return movedSessions == 0 && inFlight == 0;
+        return movedSessions == 0 && inFlight == 0 && lastBatches == 0;
     }
 
     int inFlight() {
@@ -75,10 +79,17 @@ final class MessageForwarding {
         clusterShard.flush(
                 revision,
                 () -> {
-                    forward(entry, owner, false);
+                    forwardLast(entry, owner);
                     snapshots.deleteMoved(entry);
                     movedSessions--;
                 });
+    }
+
+    private void forwardLast(SessionEntry entry, String owner) {
+        SessionSnapshot queued = snapshots.drainQueued(entry, MigrationState.TRANSFERRED);
+        if (entry.session().transfer().forwardsPlain() || !queued.deliveries().isEmpty()) {
+            new Batch(queued.withForwarding(Forwarding.ENDED)).send(owner);
+        }
     }
 
     private void forwardPeriodically(SessionEntry entry, String owner, int round) {
@@ -114,7 +125,12 @@ final class MessageForwarding {
         Batch(SessionSnapshot messages) {
             this.messages = messages;
             this.count = messages.deliveries().size();
-            inFlight += count;
+            account(1);
+        }
+
+        private void account(int sign) {
+            inFlight += sign * count;
+            lastBatches += messages.forwarding() == Forwarding.ENDED ? sign : 0;
         }
 
         void send(String owner) {
@@ -124,7 +140,7 @@ final class MessageForwarding {
 
         private void answered(Frame.Verdict verdict) {
             switch (verdict) {
-                case ACCEPTED -> inFlight -= count;
+                case ACCEPTED -> account(-1);
                 case NOT_OWNER -> retry();
                 default -> drop(DropReason.PEER_LOST);
             }
@@ -152,7 +168,10 @@ final class MessageForwarding {
         }
 
         private void drop(DropReason reason) {
-            inFlight -= count;
+            account(-1);
+            if (count == 0) {
+                return;
+            }
             loop.meter()
                     .drop(
                             reason,

@@ -3,8 +3,10 @@ package io.rotamq.core.migration;
 import io.rotamq.core.cluster.ClusterShard;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.SessionSnapshot;
+import io.rotamq.core.durable.SessionSnapshot.Forwarding;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.link.Frame;
+import io.rotamq.core.migration.snapshot.Deduplicator;
 import io.rotamq.core.paging.PageForwarding;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.session.SessionTransfer;
@@ -127,11 +129,13 @@ final class StoredForwarding {
 
     private final class Forwarder {
         private final SessionEntry entry;
+        private final boolean endAwaited;
         private boolean flushed;
         private long lastSent = loop.now();
 
         Forwarder(SessionEntry entry) {
             this.entry = entry;
+            this.endAwaited = entry.session().transfer().forwardsPlain();
         }
 
         /** The new owner registered the subscriptions before it wrote its record. */
@@ -154,8 +158,7 @@ final class StoredForwarding {
         private void next() {
             boolean empty = entry.session().queued() == 0;
             if (empty && flushed) {
-                snapshots.deleteMoved(entry);
-                active--;
+                finish();
             } else if (empty && loop.now() - lastSent < HEARTBEAT_MILLIS) {
                 loop.schedule(INTERVAL_MILLIS, this::next);
             } else {
@@ -164,6 +167,29 @@ final class StoredForwarding {
                 loop.afterCommit(
                         entry, () -> send(rest.messages(), verdict -> answered(rest, verdict)));
             }
+        }
+
+        private void finish() {
+            SessionSnapshot last = snapshots.copyQueued(entry).messages();
+            snapshots.deleteMoved(entry);
+            if (endAwaited) {
+                reportEnd(last.withForwarding(Forwarding.ENDED), loop.now() + Deduplicator.MEMORY);
+            } else {
+                active--;
+            }
+        }
+
+        /** By the deadline, the new owner has stopped waiting by itself. */
+        private void reportEnd(SessionSnapshot last, long deadline) {
+            send(
+                    last,
+                    verdict -> {
+                        if (verdict == Frame.Verdict.NOT_OWNER && loop.now() < deadline) {
+                            loop.schedule(INTERVAL_MILLIS, () -> reportEnd(last, deadline));
+                        } else {
+                            active--;
+                        }
+                    });
         }
 
         /** {@code UNSTORABLE} means that the session exists nowhere. */

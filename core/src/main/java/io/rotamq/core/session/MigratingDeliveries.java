@@ -1,6 +1,7 @@
 package io.rotamq.core.session;
 
 import io.rotamq.core.durable.DeliveryRecord;
+import io.rotamq.core.migration.snapshot.HeldMessages;
 import io.rotamq.core.migration.snapshot.SnapshotBuilder;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
@@ -9,10 +10,15 @@ import io.rotamq.core.session.SessionChange.Disposition;
 import io.rotamq.core.share.KeyLock;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.share.RedeliveryOffer;
+import io.rotamq.core.strategy.Message;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,6 +88,44 @@ final class MigratingDeliveries {
         Set<QueuedDelivery> which = Collections.newSetFromMap(new IdentityHashMap<>());
         which.addAll(forwarded);
         unfinished.dequeue(which::contains, Disposition.DONE);
+    }
+
+    /**
+     * Queues forwarded messages ahead of the {@linkplain HeldMessages held ones}. A held message
+     * that is among them takes its place in their order.
+     */
+    void queueAhead(HeldMessages held, List<Message> forwarded, Consumer<Message> deliver) {
+        List<QueuedDelivery> waiting =
+                queue.select(each -> each.member() == null && held.contains(each.message()));
+        Map<Long, List<QueuedDelivery>> byIdentity = new LinkedHashMap<>();
+        for (QueuedDelivery each : waiting) {
+            byIdentity
+                    .computeIfAbsent(each.message().identity(), _ -> new ArrayList<>(1))
+                    .add(each);
+        }
+        if (queue.pages() != null && byIdentity.size() < held.size()) {
+            // Some are paged and cannot move, so moving the others would reorder them.
+            session.outbox.releaseHeld();
+            forwarded.forEach(deliver);
+            return;
+        }
+        state.execute(new SessionChange.Dequeued(waiting, Disposition.REASSIGNED));
+        for (Message message : forwarded) {
+            List<QueuedDelivery> direct = byIdentity.remove(message.identity());
+            if (direct == null) {
+                deliver.accept(message);
+            } else {
+                direct.forEach(each -> held.release(each.message()));
+                requeue(direct);
+            }
+        }
+        byIdentity.values().forEach(this::requeue);
+        session.outbox.sendQueued();
+    }
+
+    /** Their records get new sequence numbers, so that the order survives a restart. */
+    private void requeue(List<QueuedDelivery> deliveries) {
+        deliveries.forEach(each -> state.execute(SessionCommands.queue(state, each)));
     }
 
     private boolean isInSnapshot(QueuedDelivery queued) {

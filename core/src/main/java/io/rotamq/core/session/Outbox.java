@@ -4,6 +4,7 @@ import io.rotamq.core.flow.SendQuota;
 import io.rotamq.core.flow.Window;
 import io.rotamq.core.index.Replay;
 import io.rotamq.core.job.ConnectionJobs;
+import io.rotamq.core.migration.snapshot.HeldMessages;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
@@ -60,6 +61,9 @@ final class Outbox {
      * The queued deliveries in the latest migration snapshot; null unless another node may have it.
      */
     @Nullable Set<QueuedDelivery> snapshotted;
+
+    /** Null unless the session's previous owner is still forwarding. */
+    @Nullable HeldMessages held;
 
     /** Null until the current connection gets a job of a durable group. */
     @Nullable ConnectionJobs jobs;
@@ -196,6 +200,28 @@ final class Outbox {
         quota.close();
     }
 
+    /** Like {@link #deliverPlain}, for a message that must not overtake forwarded ones. */
+    void deliverDirect(Message message, Grant grant) {
+        if (held != null && grant.qosOf(message) > 0) {
+            if (held.isOverdue(port.now())) {
+                releaseHeld();
+            } else if (held.add(message)) {
+                schedulePurge();
+            }
+        }
+        deliverPlain(message, grant);
+    }
+
+    /** No older messages are expected any more. */
+    void releaseHeld() {
+        held = null;
+        sendQueued();
+    }
+
+    private boolean isHeld(Message message) {
+        return held != null && held.contains(message);
+    }
+
     /** Sends, queues or drops a message for the session's plain subscriptions. */
     void deliverPlain(Message message, Grant grant) {
         if (state.isTraced(message)) {
@@ -204,7 +230,7 @@ final class Outbox {
         Connection to = sender.connection();
         if (grant.qosOf(message) == 0) {
             deliverPlainQos0(to, message, grant);
-        } else if (to != null && !hasQueued() && window().claim() >= 0) {
+        } else if (to != null && !hasQueued() && !isHeld(message) && window().claim() >= 0) {
             sender.send(to, plainDelivery(message, grant), false);
             sendQueued();
         } else if (to != null || session.isPersistent() || session.expiryInterval() > 0) {
@@ -301,8 +327,11 @@ final class Outbox {
 
     private boolean hasNext() {
         limits.dropTooOld();
-        Member member = queue.isEmpty() ? null : queue.first().member();
-        return member == null ? !queue.isEmpty() : member.limit().allowsSending();
+        if (queue.isEmpty()) {
+            return false;
+        }
+        Member member = queue.first().member();
+        return member == null ? !isHeld(queue.first().message()) : member.limit().allowsSending();
     }
 
     /**
@@ -310,9 +339,12 @@ final class Outbox {
      * again.
      */
     boolean purge(long now) {
+        if (held != null && held.isOverdue(now)) {
+            releaseHeld();
+        }
         boolean awaitsAck = failures().checkAckTimeout(now);
         boolean trimLater = inflight.trim();
-        purgeScheduled = limits.purge(now) || awaitsAck || trimLater;
+        purgeScheduled = limits.purge(now) || awaitsAck || trimLater || held != null;
         return purgeScheduled;
     }
 

@@ -393,7 +393,7 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
     void deliver(Message message, Grant grant) {
         if ((deduplicator == null || deduplicator.admitsDirect(message))
                 && (message.qos() < 2 || SessionTransfer.isFirstCopy(this, port, message))) {
-            outbox.deliverPlain(message, grant);
+            outbox.deliverDirect(message, grant);
         }
     }
 

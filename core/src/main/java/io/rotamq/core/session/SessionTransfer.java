@@ -7,8 +7,10 @@ import io.rotamq.core.durable.SegmentRecord;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.SessionSnapshot;
+import io.rotamq.core.durable.SessionSnapshot.Forwarding;
 import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.migration.snapshot.Deduplicator;
+import io.rotamq.core.migration.snapshot.HeldMessages;
 import io.rotamq.core.migration.snapshot.SnapshotBuilder;
 import io.rotamq.core.migration.snapshot.SnapshotMessages;
 import io.rotamq.core.port.Batch;
@@ -73,6 +75,8 @@ public final class SessionTransfer {
                 .values()
                 .forEach(each -> builder.subscription(each.record(SessionSnapshot.SESSION)));
         state.awaitingPubrel().forEach(builder::inbound);
+        // The deliveries in a snapshot must keep their places.
+        outbox.held = null;
         deliveries.addTo(builder);
         Deduplicator known =
                 session.deduplicator == null ? new Deduplicator(port.now()) : session.deduplicator;
@@ -84,11 +88,20 @@ public final class SessionTransfer {
             history = new SessionSnapshot.History(List.copyOf(seen), history.highWaterMarks());
             renewReceipts(receipts, 1);
         }
-        SessionSnapshot snapshot = builder.session(state.record(), will, history);
+        SessionSnapshot snapshot =
+                builder.session(state.record(), will, history)
+                        .withForwarding(
+                                forwardsPlain() ? Forwarding.FOLLOWS : Forwarding.UNREPORTED);
         SessionPages pages = state.queue.pages();
         return pages == null
                 ? snapshot
                 : snapshot.withPages(pages.manifest(snapshot.deliveries().size()));
+    }
+
+    /** Whether the next owner holds its messages until {@link Forwarding#ENDED}. */
+    public boolean forwardsPlain() {
+        return subscriptions.values().stream()
+                .anyMatch(each -> each.record(SessionSnapshot.SESSION).queuesPlain());
     }
 
     /** False for a QoS 2 message that a replicated node has resent; else records its receipt. */
@@ -251,6 +264,9 @@ public final class SessionTransfer {
             MigrationState migrationState) {
         Map<Long, Message> messages = SnapshotMessages.restore(snapshot, clock, arrivalNumbers);
         deduplicator().resume(snapshot.history());
+        if (snapshot.forwarding() == Forwarding.FOLLOWS) {
+            outbox.held = new HeldMessages(snapshot.subscriptions(), port.now());
+        }
         SessionRecord imported = snapshot.session();
         state.username(imported.username());
         SessionChange updated =
@@ -344,27 +360,40 @@ public final class SessionTransfer {
         if (deduplicator != null) {
             deduplicator.heard(port.now());
         }
-        for (DeliveryRecord record : snapshot.deliveries()) {
-            // Once per message: the current subscriptions decide its copies and their options.
-            Message message = messages.remove(record.message());
-            if (message == null) {
-                continue;
-            }
-            if (!matches(message)) {
-                port.meter()
-                        .dropMessage(
-                                DropReason.SESSION_ENDED, session, message, session.clientId());
-            } else if ((deduplicator == null || deduplicator.admits(message)) && isNew(message)) {
-                boolean certainlyNew =
-                        (following
-                                        && message.qos() == 2
-                                        && port.receipts() != null
-                                        && session.isDurable())
-                                || (deduplicator != null
-                                        && deduplicator.isSureOf(message, following, port.now()));
-                session.plainGrants(message)
-                        .forEach(grant -> deliver(message, grant, certainlyNew));
-            }
+        // Once per message: the current subscriptions decide its copies and their options.
+        List<Message> forwarded =
+                snapshot.deliveries().stream()
+                        .map(record -> messages.remove(record.message()))
+                        .filter(Objects::nonNull)
+                        .toList();
+        HeldMessages held = following ? outbox.held : null;
+        if (held != null) {
+            held.heard(port.now());
+        }
+        if (held == null || forwarded.isEmpty()) {
+            forwarded.forEach(message -> importForwarded(message, following));
+        } else {
+            deliveries.queueAhead(held, forwarded, message -> importForwarded(message, true));
+        }
+        if (snapshot.forwarding() == Forwarding.ENDED) {
+            outbox.releaseHeld();
+        }
+    }
+
+    private void importForwarded(Message message, boolean following) {
+        Deduplicator deduplicator = session.deduplicator;
+        if (!matches(message)) {
+            port.meter()
+                    .dropMessage(DropReason.SESSION_ENDED, session, message, session.clientId());
+        } else if ((deduplicator == null || deduplicator.admits(message)) && isNew(message)) {
+            boolean certainlyNew =
+                    (following
+                                    && message.qos() == 2
+                                    && port.receipts() != null
+                                    && session.isDurable())
+                            || (deduplicator != null
+                                    && deduplicator.isSureOf(message, following, port.now()));
+            session.plainGrants(message).forEach(grant -> deliver(message, grant, certainlyNew));
         }
     }
 

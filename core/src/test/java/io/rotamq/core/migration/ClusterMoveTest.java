@@ -79,7 +79,7 @@ class ClusterMoveTest {
     }
 
     @Test
-    void whatReachesTheOldNodeLongAfterTheMoveFollowsItsSessionOnce() {
+    void whatReachesTheOldNodeLongAfterTheMoveFollowsItsSessionOnceAndInOrder() {
         subscriber("n1", "a", "t");
         world.links.hold("n3", "n1");
         publish(2, "to the old node");
@@ -88,7 +88,7 @@ class ClusterMoveTest {
         world.pass(20_000);
         world.links.release("n3", "n1");
         world.pass(2_000);
-        assertThat(after.news()).containsExactly("to both", "to the old node");
+        assertThat(after.news()).containsExactly("to the old node", "to both");
         assertThat(world.box("n1").node.sessionMemoryUsed()).isZero();
         assertThat(world.dropped()).isZero();
     }

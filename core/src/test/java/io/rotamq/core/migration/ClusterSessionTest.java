@@ -84,6 +84,17 @@ class ClusterSessionTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
     void nothingIsLostOrDoubledWhileAClientHops(long seed) {
+        hop(seed, 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+    void orderHoldsWhileAClientHopsAfterEachForwardingHasEnded(long seed) {
+        assertThat(hop(seed, 400).stream().map(Integer::valueOf).toList()).isSorted();
+    }
+
+    /** Checks that each message arrives once, and returns them as they arrived. */
+    private static List<String> hop(long seed, long shortestStay) {
         Random random = new Random(seed);
         ClusterWorld busy =
                 new ClusterWorld(seed, 2, GroupSettings.DEFAULTS, false, "n1", "n2", "n3");
@@ -104,7 +115,7 @@ class ClusterSessionTest {
                 publisher.publish("t", 1 + random.nextInt(2), String.valueOf(++published));
                 busy.work(random.nextInt(40));
             }
-            busy.pass(random.nextInt(4) * 400L);
+            busy.pass(shortestStay + random.nextInt(4) * 400L);
         }
         busy.pass(15_000);
         List<String> received = new ArrayList<>();
@@ -116,6 +127,7 @@ class ClusterSessionTest {
         }
         assertThat(received).containsExactlyInAnyOrderElementsOf(all);
         assertThat(busy.dropped()).isZero();
+        return received;
     }
 
     @Test

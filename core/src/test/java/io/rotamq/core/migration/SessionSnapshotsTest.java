@@ -46,7 +46,10 @@ class SessionSnapshotsTest {
         SessionSnapshots from = NodeInternals.snapshots(here.shard(leaving.session().shard()));
         leaving.session().transfer().snapshotAccepted();
         SessionSnapshot rest =
-                SessionSnapshot.of(from.drainQueued(leaving, MigrationState.LOCAL).items());
+                SessionSnapshot.of(
+                        from.drainQueued(leaving, MigrationState.LOCAL)
+                                .withForwarding(SessionSnapshot.Forwarding.ENDED)
+                                .items());
         NodeInternals.snapshots(there.shard(1))
                 .loadQueued(entry(there, leaving.session().clientId()), rest);
         from.deleteMoved(leaving);
