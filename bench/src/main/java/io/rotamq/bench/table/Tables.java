@@ -10,6 +10,7 @@ import io.rotamq.bench.table.cluster.SubscriptionsTable;
 import io.rotamq.bench.table.stream.BacklogTable;
 import io.rotamq.bench.table.stream.DurableTable;
 import io.rotamq.bench.table.stream.FailoverTable;
+import io.rotamq.bench.table.stream.MakeDurableTable;
 import io.rotamq.bench.table.stream.PartitionsTable;
 import io.rotamq.bench.table.stream.ReplicatedFleetTable;
 import io.rotamq.bench.table.stream.RunnerCostTable;
@@ -59,6 +60,7 @@ final class Tables implements Iterable<String> {
         add("offline-grace", new OfflineGraceTable(), USUAL);
         add("streams", new DurableTable(), USUAL.withRows("^(?!Three replicas)"));
         add("backlog", new BacklogTable(), USUAL);
+        add("make-durable", new MakeDurableTable(), USUAL);
         add("slow-member", new SlowMemberTable(), USUAL);
         add("settlement", new SettlementTable(), USUAL);
         add("runner-cost", new RunnerCostTable(), Plan.of(20, 2));
