@@ -9,6 +9,7 @@ import io.rotamq.server.config.ConfigurationSource;
 import io.rotamq.server.config.LoadedConfiguration;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.settings.Configuration;
+import io.rotamq.server.config.settings.SecuritySettings;
 import io.rotamq.server.config.settings.StoreSettings;
 import io.rotamq.server.logging.Logging;
 import io.rotamq.server.reload.Reloader;
@@ -71,7 +72,9 @@ final class StartCommand implements Callable<Integer> {
             context.printError(e);
             return ExitStatus.FAILED;
         }
-        configuration.security().notice().ifPresent(log::warn);
+        SecuritySettings security = configuration.security();
+        boolean isOpen = security.allowAnonymous() == SecuritySettings.AllowAnonymous.TRUE;
+        security.notice().ifPresent(isOpen ? log::warn : log::info);
         reloader.attach(broker);
         context.out().println(readyLine(broker));
         context.out().flush();

@@ -37,8 +37,19 @@ class ProcessTest {
         assertThat(process.waitFor()).isZero();
         assertThat(out.readLine()).isNull();
         assertThat(process.errorReader().readAllAsString())
-                .containsPattern("(?m)^\\d{4}-\\S+ WARN  StartCommand: No users are configured")
+                .containsPattern("(?m)^\\d{4}-\\S+ INFO  StartCommand: No users are configured")
                 .containsPattern("INFO {2}StartCommand: Stopped$");
+    }
+
+    @Test
+    void warnsIfEverybodyMayConnect() throws Exception {
+        Process process = run("start", "--set", "security.allow-anonymous=true");
+        process.inputReader(StandardCharsets.UTF_8).readLine();
+        process.toHandle().destroy();
+
+        assertThat(process.waitFor()).isZero();
+        assertThat(process.errorReader().readAllAsString())
+                .contains("WARN  StartCommand: Everybody who reaches a listener can connect");
     }
 
     @Test
