@@ -5,10 +5,13 @@ import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.cli.terminal.JsonTables;
 import io.rotamq.server.cli.terminal.Table;
 import java.lang.reflect.Method;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
@@ -35,6 +38,24 @@ abstract class RemoteCommand {
         public Integer call() {
             spec.commandLine().usage(spec.commandLine().getErr());
             return ExitStatus.USAGE;
+        }
+    }
+
+    /** The options of a method that prints one answer of the admin API. */
+    static final class JsonOptions {
+        static final String JSON = "Print JSON, for programs.";
+
+        @Mixin AdminOptions admin = new AdminOptions();
+
+        @Option(names = "--json", description = JSON)
+        boolean json;
+
+        @Spec(Spec.Target.MIXEE)
+        private CommandSpec command = CommandSpec.create();
+
+        /** The given flags among those that {@link OptionFlags} added to the command. */
+        Map<String, String> groupOptions() {
+            return OptionFlags.given(command);
         }
     }
 
