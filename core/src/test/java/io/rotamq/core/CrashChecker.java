@@ -84,7 +84,7 @@ final class CrashChecker {
                     core != null && core.storeId() == record.id(), "not restored: %s", session);
             simulation.restored(session, core);
             session.losses++;
-            session.lastPacketId = 0;
+            session.usedPacketIds.clear();
             restoreSubscriptions(session);
             restoreInbound(session, entries);
         }

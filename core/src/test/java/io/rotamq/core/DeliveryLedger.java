@@ -352,9 +352,9 @@ final class DeliveryLedger {
             obligation.holder = null;
             return;
         }
+        // Not in rising order: a group's jobs can be held behind a suspect while others pass.
         simulation.check(
-                delivery.packetId() > session.lastPacketId, "an id used again: %s", delivery);
-        session.lastPacketId = delivery.packetId();
+                session.usedPacketIds.add(delivery.packetId()), "an id used again: %s", delivery);
         Exchange exchange =
                 new Exchange(obligation, session, delivery.packetId(), delivery.qos(), link);
         exchange.step = simulation.step;

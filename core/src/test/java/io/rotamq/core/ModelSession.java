@@ -3,9 +3,11 @@ package io.rotamq.core;
 import io.rotamq.core.session.Session;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A session as the simulation knows it from the packets it saw. */
@@ -39,7 +41,7 @@ final class ModelSession {
     /** Connections lost otherwise than by a takeover. */
     int losses;
 
-    int lastPacketId;
+    final Set<Integer> usedPacketIds = new HashSet<>();
 
     /** When it subscribed or unsubscribed last. */
     int changedStep;

@@ -66,6 +66,7 @@ final class GroupsSurface {
             member.send(AckPacket.puback(member.delivery().packetId()).code(0x80));
             probe.awaitMatch("/api/v1/group/dead-letters?share=g", "\"payload\"");
             probe.awaitMatch("/api/v1/groups?problems=true", "dead_letters");
+            probe.awaitMatch("/api/v1/group?share=g", "\"job-seconds\":\\d");
             probe.requests(REQUESTS);
             probe.commands(COMMANDS);
             probe.requests(CONVERSION);

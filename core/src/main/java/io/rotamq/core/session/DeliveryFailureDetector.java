@@ -15,6 +15,7 @@ import io.rotamq.core.retry.FailureReason;
 import io.rotamq.core.retry.LikeliestCause;
 import io.rotamq.core.retry.SuspectQueue;
 import io.rotamq.core.retry.Suspicion;
+import io.rotamq.core.session.InflightDelivery.Stage;
 import io.rotamq.core.share.DispatchFence;
 import io.rotamq.core.share.Member;
 import io.rotamq.mqtt.Publish;
@@ -109,12 +110,15 @@ final class DeliveryFailureDetector implements SuspectQueue.Jobs<DeliveryFailure
 
     @Override
     public void start(Pending pending) {
-        if (!isRunning(pending)) {
+        InflightDelivery delivery = pending.delivery();
+        // The client may have answered an earlier sending meanwhile [MQTT-4.3.3-6].
+        if (!isRunning(pending) || delivery.stage != Stage.PUBLISHED) {
             return;
         }
-        InflightDelivery delivery = pending.delivery();
         Member member = Objects.requireNonNull(delivery.member);
-        if (delivery.qos == 1 && member.hasLeft() && !member.group().hasEnded()) {
+        // The group drops what has expired before its first sending [MQTT-3.3.2-5].
+        boolean expired = !pending.dup() && delivery.message.isExpired(port.now());
+        if (expired || (delivery.qos == 1 && member.hasLeft() && !member.group().hasEnded())) {
             session.outbox.unfinished().giveBack(member, delivery);
             session.outbox.returnCredit();
         } else {
