@@ -17,6 +17,7 @@ import io.rotamq.server.api.Route;
 import io.rotamq.server.api.paging.PageCollector;
 import io.rotamq.server.api.paging.PageRequest;
 import io.rotamq.server.api.resource.Refusals;
+import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.stream.DeadLetterRequests;
 import io.rotamq.server.stream.StreamViews;
 import java.io.IOException;
@@ -151,7 +152,7 @@ public final class GroupRoutes implements ApiModule {
                         Position.parse(text)
                                 .orElseThrow(
                                         () -> ApiRequest.invalid("to", text, Position.ALLOWED)),
-                        System.currentTimeMillis());
+                        SteadyClock.SYSTEM.wallMillis());
         Integer partition = partition(body.get("partition"));
         boolean skipsAll = to.equals(Position.LATEST) && partition == null;
         GroupDirectory.Durable durable = groups.durable().get(name);
