@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * What the encoder leaves out when a packet would exceed the client's Maximum Packet Size. The
- * broker puts user properties into none of these packets today, so this is tried at the encoder.
+ * broker seldom puts user properties into these packets, so this is tried at the encoder.
  */
 @Tag("mqtt5")
 class PacketSizeV5Test {

@@ -32,7 +32,8 @@ public final class AdminSettings {
                     ValueTypes.file(),
                     "",
                     "The file that `rotamq token create` writes. If set, everything but `/health`"
-                            + " needs a token. Changes to the file apply to the next request.");
+                        + " and the dashboard's files needs a token. Changes to the file apply to"
+                        + " the next request.");
     public static final Setting<Boolean> TLS =
             Setting.of(
                             "admin.tls.enabled",

@@ -45,8 +45,7 @@ public record RateSettings(RateLimit defaults, List<UserLimit> users, @Nullable 
                     "limits.rate.connections",
                     new RateType(false),
                     "off",
-                    "The new connections that the node accepts. Further ones wait in the listen"
-                            + " backlog.");
+                    "The new connections that the node accepts. Further ones wait.");
     private static final Setting<Glob> USER =
             Setting.of(
                     "user", ValueTypes.glob(), "*", "The user names to which the entry applies.");

@@ -26,10 +26,7 @@ public record StreamSettings(List<StreamDefinition> declared) {
                             + " nothing.");
 
     static final Section SECTION =
-            new Section(
-                    "Streams",
-                    "See [streams](../guides/streams.md), also for the options of a subscription.",
-                    List.of(STREAMS));
+            new Section("Streams", "See [streams](../guides/streams.md).", List.of(STREAMS));
 
     public StreamSettings {
         declared = List.copyOf(declared);
