@@ -1,7 +1,6 @@
 package io.rotamq.bench;
 
 import io.rotamq.core.durable.MessageRef;
-import io.rotamq.core.flow.Window;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.StrategyName;
@@ -18,7 +17,6 @@ import io.rotamq.core.share.RedeliveryOffer;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
-import io.rotamq.core.strategy.Recipient;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -66,15 +64,17 @@ public class GroupBenchmark {
     })
     private StrategyName strategy = StrategyName.ROUND_ROBIN_PER_GROUP;
 
-    private Dispatcher dispatcher;
-    private GroupOwner owner;
-    private Group group;
+    private final TopicFilter filter = Objects.requireNonNull(TopicFilter.parse("t/#"));
+    private final MemoryBudget memory = new MemoryBudget(Long.MAX_VALUE);
+    private final GivesBack port = new GivesBack();
+    private final Dispatcher dispatcher = new Dispatcher(port, new Meter(), memory, 1);
+    private final GroupOwner owner = new GroupOwner(port, dispatcher, new Meter(), memory);
+    private Group group = new Group("g", filter, 0, GroupSettings.DEFAULTS);
     private final Message[] messages = new Message[PUBLISHERS];
     private int next;
 
     @Setup
     public void fill() {
-        TopicFilter filter = Objects.requireNonNull(TopicFilter.parse("t/#"));
         GroupSettings usual = GroupSettings.DEFAULTS;
         GroupSettings settings =
                 new GroupSettings(
@@ -86,13 +86,8 @@ public class GroupBenchmark {
         group = new Group("g", filter, 0, settings);
         for (int i = 0; i < members; i++) {
             Worker worker = new Worker("worker-" + i);
-            worker.window.open(100);
             group.members().join(new Member(group, worker, Grant.of(1, false, false, 0, i)));
         }
-        MemoryBudget memory = new MemoryBudget(Long.MAX_VALUE);
-        GivesBack port = new GivesBack();
-        dispatcher = new Dispatcher(port, new Meter(), memory, 1);
-        owner = new GroupOwner(port, dispatcher, new Meter(), memory);
         for (int i = 0; i < PUBLISHERS; i++) {
             TopicName topic = TopicName.of("t/" + i);
             Publish publish =
@@ -105,45 +100,6 @@ public class GroupBenchmark {
     public @Nullable Backpressure choose() {
         next = next + 1 & PUBLISHERS - 1;
         return dispatcher.publish(group, messages[next], null);
-    }
-
-    private static final class Worker implements Recipient {
-        private final Window window = new Window();
-        private final String clientId;
-
-        Worker(String clientId) {
-            this.clientId = clientId;
-        }
-
-        @Override
-        public String clientId() {
-            return clientId;
-        }
-
-        @Override
-        public int shard() {
-            return 0;
-        }
-
-        @Override
-        public Window window() {
-            return window;
-        }
-
-        @Override
-        public boolean isOnline() {
-            return true;
-        }
-
-        @Override
-        public boolean isPersistent() {
-            return false;
-        }
-
-        @Override
-        public boolean fits(Message message, Grant grant) {
-            return true;
-        }
     }
 
     /** Acknowledges each delivery at once. */

@@ -1,13 +1,9 @@
 package io.rotamq.bench;
 
-import io.rotamq.core.flow.Window;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
-import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.Grant;
-import io.rotamq.core.strategy.Message;
-import io.rotamq.core.strategy.Recipient;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -38,11 +34,10 @@ public class SnapshotBenchmark {
     @Param({"4", "100"})
     private int members;
 
-    private Group[] groups;
+    private final Group[] groups = new Group[GROUPS];
 
     @Setup
     public void fill() {
-        groups = new Group[GROUPS];
         for (int i = 0; i < GROUPS; i++) {
             TopicFilter filter = Objects.requireNonNull(TopicFilter.parse("t/" + i + "/#"));
             groups[i] = new Group("g", filter, 0, GroupSettings.DEFAULTS);
@@ -60,53 +55,6 @@ public class SnapshotBenchmark {
     public void look(Blackhole sink) {
         for (Group group : groups) {
             sink.consume(group.snapshot());
-        }
-    }
-
-    private static final class Worker implements Recipient {
-        private final String clientId;
-        private final Window window = new Window();
-        private final ConnectionDetails connectionDetails =
-                new ConnectionDetails("192.0.2.1:40000", 100);
-
-        private Worker(String clientId) {
-            this.clientId = clientId;
-            window.open(100);
-        }
-
-        @Override
-        public String clientId() {
-            return clientId;
-        }
-
-        @Override
-        public int shard() {
-            return 0;
-        }
-
-        @Override
-        public Window window() {
-            return window;
-        }
-
-        @Override
-        public boolean isOnline() {
-            return true;
-        }
-
-        @Override
-        public ConnectionDetails connectionDetails() {
-            return connectionDetails;
-        }
-
-        @Override
-        public boolean isPersistent() {
-            return false;
-        }
-
-        @Override
-        public boolean fits(Message message, Grant grant) {
-            return true;
         }
     }
 }

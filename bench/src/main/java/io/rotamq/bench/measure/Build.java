@@ -36,14 +36,18 @@ public record Build(
         return prepare(name, List.of(settings)).start();
     }
 
-    /** Starts an etcd and the nodes N1, N2 and N3. */
     public Cluster cluster(String... settings) throws IOException {
+        return prepareCluster(settings).start();
+    }
+
+    /** Starts an etcd, and prepares the nodes N1, N2 and N3. */
+    public Cluster prepareCluster(String... settings) throws IOException {
         EtcdProcess etcd = EtcdProcess.prepare(workspace, List.of(), "127.0.0.1").start();
         List<Node> nodes = new ArrayList<>();
         for (String node : List.of("N1", "N2", "N3")) {
             nodes.add(prepare(node, Commands.of(etcd.settingsFor(node), List.of(settings))));
         }
-        return new Cluster(name, etcd, nodes).start();
+        return new Cluster(name, etcd, nodes);
     }
 
     /** A node that is not started yet. */

@@ -13,6 +13,7 @@ import io.rotamq.tools.bench.BenchCommand;
 import io.rotamq.tools.bench.load.Phase;
 import io.rotamq.tools.bench.load.RunListener;
 import io.rotamq.tools.bench.report.Figure;
+import io.rotamq.tools.bench.report.MessageResult;
 import io.rotamq.tools.bench.report.Result;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -34,6 +35,8 @@ import java.util.stream.Stream;
 public final class Harness implements AutoCloseable {
     /** Several runs, so that the code for connects and disconnects is compiled as well. */
     private static final int WARMUP_RUNS = 3;
+
+    public static final RunListener SILENT = new RunListener() {};
 
     private final MeasureOptions options;
     private final Plan plan;
@@ -157,7 +160,7 @@ public final class Harness implements AutoCloseable {
         progress(target.name() + ": " + load.replaceFirst("(.{100}).+", "$1..."));
         long start = System.nanoTime();
         while (Wait.secondsSince(start) < parts * seconds) {
-            Result result = run(target, timed(load, seconds), new RunListener() {});
+            Result result = attempt(target, timed(load, seconds), SILENT);
             verify(target, load, result);
             progress("  warm-up: " + result.figures().getFirst().value());
         }
@@ -167,21 +170,25 @@ public final class Harness implements AutoCloseable {
      * Measures one run. Its errors are noted below the table, and fail it if the broker is RotaMQ.
      */
     public Sample sample(Target target, String load) throws IOException {
+        return sample(target, load, SILENT);
+    }
+
+    /** The same with a listener, whose work before the measurement is not counted. */
+    public Sample sample(Target target, String load, RunListener listener) throws IOException {
         List<Usage> readings = new ArrayList<>();
-        Result result =
-                run(
-                        target,
-                        timed(load, plan.duration()),
-                        new RunListener() {
-                            @Override
-                            public void entering(Phase phase) throws IOException {
-                                if (phase == Phase.MEASURING) {
-                                    readings.add(Usage.before(target));
-                                } else if (phase == Phase.MEASURED) {
-                                    readings.add(Usage.since(readings.getFirst(), target));
-                                }
-                            }
-                        });
+        RunListener meter =
+                new RunListener() {
+                    @Override
+                    public void entering(Phase phase) throws IOException {
+                        listener.entering(phase);
+                        if (phase == Phase.MEASURING) {
+                            readings.add(Usage.before(target));
+                        } else if (phase == Phase.MEASURED) {
+                            readings.add(Usage.since(readings.getFirst(), target));
+                        }
+                    }
+                };
+        Result result = attempt(target, timed(load, plan.duration()), meter);
         verify(target, load, result);
         Sample sample = new Sample(result, readings.getLast());
         progress(
@@ -194,8 +201,36 @@ public final class Harness implements AutoCloseable {
         return sample;
     }
 
-    /** Runs a load as given and leaves its result to the caller. */
+    /** Runs a load as given, and notes its errors as {@link #sample} does. */
     public Result run(Target target, String load, RunListener listener) throws IOException {
+        Result result = attempt(target, load, listener);
+        verify(target, load, result);
+        return result;
+    }
+
+    /** Publishes so many messages from ten clients, spread over the topics t/0, t/1 and so on. */
+    public void fill(Target target, int topics, int messages) throws IOException {
+        String load = "share --publishers 10 --topics " + topics + " --messages " + messages;
+        progress(load);
+        run(target, load, SILENT);
+    }
+
+    /** One long run that includes its warm-up, because a fleet stays connected. */
+    public MessageResult runFleet(
+            Target target, String scenario, double warmupFactor, RunListener listener)
+            throws IOException {
+        String load =
+                "%s --warmup %dms --duration %dms"
+                        .formatted(
+                                scenario,
+                                Math.round(1_000 * plan.warmup() * warmupFactor),
+                                Math.round(1_000 * plan.duration() * plan.runs()));
+        progress(target.name() + ": " + load);
+        return (MessageResult) run(target, load, listener);
+    }
+
+    /** Runs a load as given and leaves its errors to the caller. */
+    public Result attempt(Target target, String load, RunListener listener) throws IOException {
         String resolved =
                 Pattern.compile("(?<=[ ,])N(\\d)\\b")
                         .matcher(load)
@@ -219,7 +254,7 @@ public final class Harness implements AutoCloseable {
     }
 
     /** Notes the errors of a run, as {@link #sample} does. */
-    public void verify(Target target, String load, Result result) {
+    void verify(Target target, String load, Result result) {
         result.errors().forEach(error -> note(target.name() + ", `" + load + "`: " + error));
         failed |= !result.errors().isEmpty() && !target.nodes().isEmpty();
     }

@@ -29,7 +29,7 @@ public final class PairedRuns {
 
     private static final int PAIRS_PER_ROUND = 4;
 
-    /** A broker and its load, as {@link Harness#run} takes it. */
+    /** A broker and its load, as {@link Harness#attempt} takes it. */
     public record Side(Node node, String load) {}
 
     private record Pair(double first, double second) {
@@ -152,7 +152,7 @@ public final class PairedRuns {
                     }
                 };
         try {
-            Result result = harness.run(side.node(), side.load(), listener);
+            Result result = harness.attempt(side.node(), side.load(), listener);
             return new Sample(
                     result, new Usage(readings.getLast() - readings.getFirst(), 0, Double.NaN, 0));
         } finally {

@@ -20,6 +20,12 @@ public record Cluster(String name, EtcdProcess etcd, List<Node> nodes) implement
         return this;
     }
 
+    /** Kills the nodes and their etcd. */
+    public void kill() {
+        nodes.forEach(Node::kill);
+        etcd.kill();
+    }
+
     public void awaitSettled() {
         Wait.until("the cluster to settle", Wait.LIMIT, Duration.ofMillis(200), this::isSettled);
     }

@@ -30,6 +30,10 @@ public record Jvm(Workspace workspace, long pid) {
         return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
     }
 
+    public double liveMebibytes() throws IOException {
+        return liveBytes() / (double) (1 << 20);
+    }
+
     /** Runs a diagnostic command and returns its output. */
     public String command(String text) throws IOException {
         return workspace.run(

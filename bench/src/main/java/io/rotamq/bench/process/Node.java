@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.rotamq.launcher.BrokerLauncher;
 import io.rotamq.launcher.Child;
 import io.rotamq.launcher.Commands;
+import io.rotamq.launcher.Wait;
 import io.rotamq.launcher.Workspace;
 import io.rotamq.tools.client.BrokerAddress;
 import java.io.IOException;
@@ -118,6 +119,14 @@ public final class Node implements Target {
     /** Sends SIGKILL and waits. */
     public void kill() {
         process().kill();
+    }
+
+    /** Kills it, and returns the seconds that it takes to start again. */
+    public double restart() throws IOException {
+        kill();
+        long begun = System.nanoTime();
+        start();
+        return Wait.secondsSince(begun);
     }
 
     /** Kills it and deletes its data. */

@@ -86,12 +86,7 @@ public final class Rivals {
 
     /** A NATS cluster that clients reach through its MQTT listeners on these ports. */
     public Rival natsMqtt(List<Integer> ports) throws IOException {
-        Rival cluster = nats(ports.size(), ports);
-        return new Rival(
-                cluster.name(),
-                new BrokerAddress("127.0.0.1", ports.getFirst()),
-                cluster.processes(),
-                false);
+        return nats(ports.size(), ports);
     }
 
     private List<String> mqttOptions(List<Integer> ports, int server) throws IOException {
@@ -141,8 +136,11 @@ public final class Rivals {
         String address = first.awaitOutput("client connections on (\\S+)\n").group(1);
         first.awaitOutput(
                 servers == 1 ? "Server is ready" : "(new|new JetStream cluster) metadata leader");
-        return new Rival(
-                "NATS JetStream " + version, BrokerAddress.parse(address, 0), processes, false);
+        BrokerAddress clients =
+                mqttPorts.isEmpty()
+                        ? BrokerAddress.parse(address, 0)
+                        : new BrokerAddress("127.0.0.1", mqttPorts.getFirst());
+        return new Rival("NATS JetStream " + version, clients, processes, false);
     }
 
     /** One KRaft node that is both broker and controller. */

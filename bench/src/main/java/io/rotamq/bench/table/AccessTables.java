@@ -1,24 +1,21 @@
 package io.rotamq.bench.table;
 
-import com.sun.net.httpserver.HttpServer;
 import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.PairedRuns;
 import io.rotamq.bench.measure.PairedRuns.Side;
 import io.rotamq.bench.measure.Sample;
+import io.rotamq.bench.process.HttpEndpoint;
 import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Probe;
 import io.rotamq.launcher.Wait;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
@@ -94,12 +91,8 @@ final class AccessTables {
 
     /** A fleet logs in while two connected clients time their messages. The first run is cold. */
     static void logins(Harness harness) throws IOException {
-        HttpServer service = startService();
-        try {
-            Node node =
-                    harness.rotamq(
-                            "security.http.login.url=http://127.0.0.1:"
-                                    + service.getAddress().getPort());
+        try (HttpEndpoint service = HttpEndpoint.start(() -> Wait.pause(HOOK_DELAY))) {
+            Node node = harness.rotamq("security.http.login.url=" + service.url());
             harness.header(
                     "Run",
                     "Clients",
@@ -115,8 +108,6 @@ final class AccessTables {
                     logInFleet(harness, node, run, publisher, subscriber);
                 }
             }
-        } finally {
-            service.stop(0);
         }
     }
 
@@ -165,23 +156,5 @@ final class AccessTables {
             throw new UncheckedIOException(e);
         }
         return millis;
-    }
-
-    private static HttpServer startService() throws IOException {
-        HttpServer service =
-                HttpServer.create(
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1_024);
-        service.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
-        service.createContext(
-                "/",
-                exchange -> {
-                    try (exchange) {
-                        exchange.getRequestBody().readAllBytes();
-                        Wait.pause(HOOK_DELAY);
-                        exchange.sendResponseHeaders(204, -1);
-                    }
-                });
-        service.start();
-        return service;
     }
 }

@@ -10,7 +10,6 @@ import io.rotamq.launcher.Wait;
 import io.rotamq.tools.bench.load.Phase;
 import io.rotamq.tools.bench.load.ProcessUsage;
 import io.rotamq.tools.bench.load.RunListener;
-import io.rotamq.tools.bench.report.Result;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -51,21 +50,19 @@ final class ConnectionsTable implements Table {
         List<Double> memory = new ArrayList<>();
         awaitNoConnections(broker);
         Wait.pause(CLOSE_TIMEOUT);
-        Result held =
-                harness.run(
-                        broker,
-                        load(count) + " --hold 0",
-                        new RunListener() {
-                            @Override
-                            public void entering(Phase phase) throws IOException {
-                                memory.add(
-                                        broker instanceof Node node
-                                                ? (double) node.jvm().liveBytes()
-                                                : Double.NaN);
-                                resident.add(ProcessUsage.of(broker.pids()).residentBytes());
-                            }
-                        });
-        harness.verify(broker, load(count), held);
+        harness.run(
+                broker,
+                load(count) + " --hold 0",
+                new RunListener() {
+                    @Override
+                    public void entering(Phase phase) throws IOException {
+                        memory.add(
+                                broker instanceof Node node
+                                        ? (double) node.jvm().liveBytes()
+                                        : Double.NaN);
+                        resident.add(ProcessUsage.of(broker.pids()).residentBytes());
+                    }
+                });
         List<Sample> runs = new ArrayList<>();
         // CPU time advances in steps of 10 ms, so short runs are repeated more often and averaged.
         int repeats = harness.runs() * (count < harness.scaled(5_000) ? 3 : 1);

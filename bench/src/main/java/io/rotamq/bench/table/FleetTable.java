@@ -47,20 +47,12 @@ final class FleetTable implements Table {
         }
     }
 
-    /** One long run that includes its warm-up, because a fleet stays connected. */
     private static void row(Harness harness, Target broker) throws IOException {
-        double warmupSeconds = harness.warmupSeconds() * (broker.isJvm() ? WARMUP_FACTOR : 0.2);
         int publishers = harness.scaled(PUBLISHERS);
         String load =
-                ("share --publishers %d --rate %d --subscribers %d --warmup %dms --duration %dms"
-                                + " --source-address 127.0.1.1,127.0.1.2,127.0.1.3,127.0.1.4")
-                        .formatted(
-                                publishers,
-                                publishers,
-                                harness.scaled(MEMBERS),
-                                Math.round(1_000 * warmupSeconds),
-                                Math.round(1_000 * harness.runSeconds() * harness.runs()));
-        harness.progress(broker.name() + ": " + load);
+                "share --publishers %d --rate %d --subscribers %d"
+                                .formatted(publishers, publishers, harness.scaled(MEMBERS))
+                        + " --source-address 127.0.1.1,127.0.1.2,127.0.1.3,127.0.1.4";
         List<ProcessUsage> readings = new ArrayList<>();
         RunListener listener =
                 new RunListener() {
@@ -71,8 +63,8 @@ final class FleetTable implements Table {
                         }
                     }
                 };
-        MessageResult result = (MessageResult) harness.run(broker, load, listener);
-        harness.verify(broker, load, result);
+        MessageResult result =
+                harness.runFleet(broker, load, broker.isJvm() ? WARMUP_FACTOR : 0.2, listener);
         double cpuSeconds = readings.getLast().cpuSeconds() - readings.getFirst().cpuSeconds();
         harness.row(
                 broker.name(),

@@ -7,10 +7,7 @@ import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.process.Cluster;
 import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Probe;
-import io.rotamq.launcher.Commands;
-import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.launcher.Wait;
-import io.rotamq.tools.bench.load.RunListener;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +48,7 @@ final class PagingTable implements Table {
                         .toArray(String[]::new));
         List<Image> images = fill(harness, build.node(), part);
         if (harness.wants("drain" + size)) {
-            drain(harness, prepare(build, "drain", images.getLast(), List.of()).start(), part);
+            drain(harness, prepare(build, "drain", images.getLast()).start(), part);
         }
         if (harness.wants("restart" + size)) {
             harness.header("Backlog", "Heap, MiB", "Restart, s");
@@ -72,7 +69,6 @@ final class PagingTable implements Table {
     }
 
     private static List<Image> fill(Harness harness, Node node, int part) throws IOException {
-        String load = "share --publishers 10 --topics " + TOPICS + " --messages " + part;
         List<Object> rates = new ArrayList<>(List.of("Fill"));
         List<Image> images = new ArrayList<>();
         Probe.createSessions(node.address(), 1, _ -> "worker", _ -> "$share/g/t/#");
@@ -80,7 +76,7 @@ final class PagingTable implements Table {
             paused.subscribe(IntStream.range(0, TOPICS / 10).mapToObj(i -> "t/" + i).toList());
             for (int done = 1; done <= PARTS; done++) {
                 long start = System.nanoTime();
-                harness.verify(node, load, harness.run(node, load, new RunListener() {}));
+                harness.fill(node, TOPICS, part);
                 rates.add(rate(harness, "filled", done, part, start));
                 if (done == 1 || done == PARTS) {
                     images.add(image(harness, node, done * part));
@@ -103,7 +99,7 @@ final class PagingTable implements Table {
         node.process().signal("STOP");
         copy(node.data(), data);
         node.process().signal("CONT");
-        return new Image(messages, data, node.jvm().liveBytes() / (double) (1 << 20));
+        return new Image(messages, data, node.jvm().liveMebibytes());
     }
 
     /** Table files never change, so they are linked. */
@@ -122,9 +118,8 @@ final class PagingTable implements Table {
         }
     }
 
-    private static Node prepare(Build build, String name, Image image, List<String> settings)
-            throws IOException {
-        Node node = build.prepare(name, settings);
+    private static Node prepare(Build build, String name, Image image) throws IOException {
+        Node node = build.prepare(name, List.of());
         copy(image.data(), node.data());
         return node;
     }
@@ -147,7 +142,7 @@ final class PagingTable implements Table {
     private static double restart(Harness harness, Build build, Image image) throws IOException {
         List<Double> seconds = new ArrayList<>();
         for (int run = 0; run < harness.runs(); run++) {
-            Node node = prepare(build, "restart", image, List.of());
+            Node node = prepare(build, "restart", image);
             long start = System.nanoTime();
             node.start();
             seconds.add(Wait.secondsSince(start));
@@ -159,17 +154,13 @@ final class PagingTable implements Table {
 
     /** The last node has the image. Replicating it is far quicker than filling a cluster. */
     private static Cluster cluster(Harness harness, Build build, Image image) throws IOException {
-        EtcdProcess etcd = EtcdProcess.prepare(build.workspace(), List.of(), "127.0.0.1").start();
-        List<Node> nodes = new ArrayList<>();
-        for (String name : List.of("N1", "N2", "N3")) {
-            nodes.add(
-                    build.prepare(name, Commands.of(etcd.settingsFor(name), "cluster.replicas=3")));
-        }
+        Cluster cluster = build.prepareCluster("cluster.replicas=3");
+        List<Node> nodes = cluster.nodes();
         copy(image.data(), nodes.getLast().data());
         for (Node node : nodes) {
             node.launch();
         }
-        Cluster cluster = new Cluster(build.name(), etcd, nodes);
+
         AtomicInteger polls = new AtomicInteger();
         Wait.until(
                 "the image to be replicated",
@@ -203,8 +194,7 @@ final class PagingTable implements Table {
                     }
                 });
         harness.row(image.messages(), seconds[0], seconds[1]);
-        cluster.nodes().forEach(Node::kill);
-        cluster.etcd().kill();
+        cluster.kill();
     }
 
     private static void expectMessage(Probe client) throws IOException {

@@ -4,7 +4,6 @@ import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Sample;
 import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.process.Node;
-import io.rotamq.tools.bench.load.RunListener;
 import io.rotamq.tools.bench.report.MessageResult;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -56,13 +55,8 @@ final class StrategiesTable implements Table {
                             harness,
                             node,
                             "share --rate 20 --subscribers 2 --groups " + many + members);
-            MessageResult keyed =
-                    (MessageResult)
-                            harness.run(
-                                    node,
-                                    "keyed --rate 0 --publishers 7 --keys 21 --messages 500"
-                                            + members,
-                                    new RunListener() {});
+            String load = "keyed --rate 0 --publishers 7 --keys 21 --messages 500" + members;
+            MessageResult keyed = (MessageResult) harness.attempt(node, load, Harness.SILENT);
             harness.row(
                     "`" + strategy + "`",
                     Sample.median(saturated, Sample::rate),

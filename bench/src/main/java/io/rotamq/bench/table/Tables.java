@@ -56,8 +56,8 @@ final class Tables implements Iterable<String> {
         add("strategies", new StrategiesTable(), USUAL);
         add("trace", new TraceTable(), USUAL);
         add("persistent", new PersistentSessionsTable(), USUAL);
-        add("recovery", new RecoveryTable(), USUAL);
-        add("offline-grace", new OfflineGraceTable(), USUAL);
+        add("recovery", OfflineSessionTables::recovery, USUAL);
+        add("offline-grace", OfflineSessionTables::grace, USUAL);
         add("streams", new DurableTable(), USUAL.withRows("^(?!Three replicas)"));
         add("backlog", new BacklogTable(), USUAL);
         add("make-durable", new MakeDurableTable(), USUAL);

@@ -3,11 +3,9 @@ package io.rotamq.bench.table;
 import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Sample;
 import io.rotamq.bench.measure.Table;
-import io.rotamq.bench.measure.Usage;
 import io.rotamq.bench.process.Node;
 import io.rotamq.tools.bench.load.Phase;
 import io.rotamq.tools.bench.load.RunListener;
-import io.rotamq.tools.bench.report.Result;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +63,6 @@ final class TraceTable implements Table {
     /** Traces a subscriber while a run is measured. Reading the events is not part of the cost. */
     private static final class TracedRun implements RunListener {
         private final Node node;
-        private final List<Usage> readings = new ArrayList<>();
         private String path = "";
         private int events;
 
@@ -74,30 +71,19 @@ final class TraceTable implements Table {
         }
 
         Sample sample(Harness harness, String load) throws IOException {
-            Result result =
-                    harness.run(
-                            node,
-                            load
-                                    + " --warmup 0 --duration "
-                                    + Math.round(harness.runSeconds() * 1000)
-                                    + "ms",
-                            this);
-            harness.verify(node, load, result);
+            Sample sample = harness.sample(node, load, this);
             JsonNode trace = node.request("DELETE", path, null);
             events = trace.path("recorded").asInt();
             if (events == 0 || !trace.path("ended-by").asString().equals("stopped")) {
                 throw new IOException("the trace did not cover the run: " + trace);
             }
-            return new Sample(result, readings.getLast());
+            return sample;
         }
 
         @Override
         public void entering(Phase phase) throws IOException {
             if (phase == Phase.MEASURING) {
                 start();
-                readings.add(Usage.before(node));
-            } else if (phase == Phase.MEASURED) {
-                readings.add(Usage.since(readings.getLast(), node));
             }
         }
 

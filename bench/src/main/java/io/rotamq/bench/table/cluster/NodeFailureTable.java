@@ -54,8 +54,7 @@ public final class NodeFailureTable implements Table {
                 trial = new Trial(linkDown.join(), served, removed.join());
             }
         }
-        victim.kill();
-        victim.start();
+        victim.restart();
         cluster.awaitSettled();
         return trial;
     }

@@ -3,7 +3,6 @@ package io.rotamq.bench.table.stream;
 import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.process.Node;
-import io.rotamq.launcher.Wait;
 import io.rotamq.tools.bench.load.Phase;
 import io.rotamq.tools.bench.load.ProcessUsage;
 import io.rotamq.tools.bench.load.RunListener;
@@ -26,7 +25,6 @@ public final class BacklogTable implements Table {
                             + messages;
             Restart restart = new Restart(harness, node);
             MessageResult result = (MessageResult) harness.run(node, load, restart);
-            harness.verify(node, load, result);
             harness.row(
                     messages,
                     result.throughput().publishedPerSecond(),
@@ -55,10 +53,7 @@ public final class BacklogTable implements Table {
                             peakKibibytes,
                             ProcessUsage.procField(node.process().pid(), "status", "VmHWM"));
             if (phase == Phase.RESUMING) {
-                node.kill();
-                long start = System.nanoTime();
-                node.start();
-                seconds = Wait.secondsSince(start);
+                seconds = node.restart();
             }
         }
 

@@ -88,8 +88,7 @@ public final class DurableTable implements Table {
                     List.of(cluster),
                     load + " --publishers " + count + " --subscribers " + count);
         }
-        cluster.nodes().forEach(Node::kill);
-        cluster.etcd().close();
+        cluster.kill();
     }
 
     private static void rivals(Harness harness) throws IOException {

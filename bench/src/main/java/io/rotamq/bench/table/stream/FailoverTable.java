@@ -64,8 +64,7 @@ public final class FailoverTable implements Table {
             seconds = Wait.secondsSince(start);
         }
         publishers.forEach(Probe::close);
-        victim.kill();
-        victim.start();
+        victim.restart();
         return seconds;
     }
 

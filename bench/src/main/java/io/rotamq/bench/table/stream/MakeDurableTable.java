@@ -8,7 +8,6 @@ import io.rotamq.bench.process.Probe;
 import io.rotamq.launcher.Child;
 import io.rotamq.launcher.Wait;
 import io.rotamq.mqtt.Internal;
-import io.rotamq.tools.bench.load.RunListener;
 import java.io.IOException;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
@@ -44,11 +43,11 @@ public final class MakeDurableTable implements Table {
         verifyAndWipe(timed, jobs);
 
         Node sampled = withBacklog(harness, build, strategy, jobs);
-        double before = heap(sampled);
+        double before = sampled.jvm().liveMebibytes();
         DoubleSummaryStatistics during = new DoubleSummaryStatistics();
         Child command = makeDurable(build, sampled);
         do {
-            during.accept(heap(sampled));
+            during.accept(sampled.jvm().liveMebibytes());
             harness.progress("moving; at most %.1f MiB so far".formatted(during.getMax()));
         } while (command.isAlive());
         command.awaitExit();
@@ -60,9 +59,7 @@ public final class MakeDurableTable implements Table {
             throws IOException {
         Node node = build.node("sharing.default-strategy=" + strategy);
         Probe.createSessions(node.address(), 1, _ -> "worker", _ -> GROUP);
-        String fill = "share --publishers 10 --topics " + KEYS + " --messages " + jobs;
-        harness.progress(fill);
-        harness.verify(node, fill, harness.run(node, fill, new RunListener() {}));
+        harness.fill(node, KEYS, jobs);
         return node;
     }
 
@@ -83,9 +80,5 @@ public final class MakeDurableTable implements Table {
                                         .asLong()
                                 == jobs);
         node.wipe();
-    }
-
-    private static double heap(Node node) throws IOException {
-        return node.jvm().liveBytes() / (double) (1 << 20);
     }
 }

@@ -5,7 +5,6 @@ import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.measure.Usage;
 import io.rotamq.bench.process.Cluster;
-import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Rival;
 import io.rotamq.bench.process.Target;
 import io.rotamq.launcher.FreePort;
@@ -56,8 +55,7 @@ public final class ReplicatedFleetTable implements Table {
                                             + " N1,N2,N3";
                     rows(harness, workload, cluster, load + " --publish-to N1,N2,N3");
                     idle(harness, workload + ", idle", cluster);
-                    cluster.nodes().forEach(Node::kill);
-                    cluster.etcd().close();
+                    cluster.kill();
                 }
             }
         }
@@ -68,7 +66,7 @@ public final class ReplicatedFleetTable implements Table {
                 Wait.until(
                         "NATS to serve MQTT",
                         () ->
-                                harness.run(nats, SESSION + " --messages 1", new RunListener() {})
+                                harness.attempt(nats, SESSION + " --messages 1", Harness.SILENT)
                                         .errors()
                                         .isEmpty());
                 rows(
@@ -95,51 +93,30 @@ public final class ReplicatedFleetTable implements Table {
     private static void rows(Harness harness, String workload, Target broker, String scenario)
             throws IOException {
         for (int rate : RATES) {
-            if (harness.wants(label(workload, rate))) {
-                row(
-                        harness,
-                        label(workload, rate),
-                        broker,
-                        scenario + " --publishers " + harness.scaled(500) + " --rate " + rate);
+            String label = label(workload, rate);
+            if (!harness.wants(label)) {
+                continue;
             }
+            String load = scenario + " --publishers " + harness.scaled(500) + " --rate " + rate;
+            CoreMeter cores = new CoreMeter(broker);
+            MessageResult result =
+                    harness.runFleet(broker, load, broker.isJvm() ? WARMUP_FACTOR : 0.5, cores);
+            harness.row(
+                    label,
+                    broker.name(),
+                    cores.all,
+                    cores.compiler,
+                    result.ackLatencyMs().p50(),
+                    result.ackLatencyMs().p99());
         }
-    }
-
-    /** One long run that includes its warm-up, because a fleet stays connected. */
-    private static void row(Harness harness, String label, Target broker, String scenario)
-            throws IOException {
-        double warmupSeconds = harness.warmupSeconds() * (broker.isJvm() ? WARMUP_FACTOR : 0.5);
-        String load =
-                "%s --warmup %dms --duration %dms"
-                        .formatted(
-                                scenario,
-                                Math.round(1_000 * warmupSeconds),
-                                Math.round(1_000 * harness.runSeconds() * harness.runs()));
-        harness.progress(broker.name() + ": " + load);
-        CoreMeter cores = new CoreMeter(broker);
-        MessageResult result = (MessageResult) harness.run(broker, load, cores);
-        harness.verify(broker, load, result);
-        harness.row(
-                label,
-                broker.name(),
-                cores.all,
-                cores.compiler,
-                result.ackLatencyMs().p50(),
-                result.ackLatencyMs().p99());
     }
 
     private static void idle(Harness harness, String label, Cluster cluster) throws IOException {
         if (harness.wants(label)) {
             harness.progress(cluster.name() + ": idle");
             double seconds = harness.runSeconds() * harness.runs();
-            Wait.pause(
-                    Duration.ofMillis(
-                            Math.round(
-                                    1_000
-                                            * Math.max(
-                                                    0,
-                                                    harness.warmupSeconds() * WARMUP_FACTOR
-                                                            - seconds))));
+            double settling = Math.max(0, harness.warmupSeconds() * WARMUP_FACTOR - seconds);
+            Wait.pause(Duration.ofMillis(Math.round(1_000 * settling)));
             CoreMeter cores = new CoreMeter(cluster);
             cores.entering(Phase.MEASURING);
             Wait.pause(Duration.ofMillis(Math.round(1_000 * seconds)));

@@ -1,16 +1,15 @@
 package io.rotamq.bench.table.stream;
 
-import com.sun.net.httpserver.HttpServer;
 import io.rotamq.bench.measure.Build;
 import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Sample;
 import io.rotamq.bench.measure.Table;
+import io.rotamq.bench.process.HttpEndpoint;
 import io.rotamq.bench.process.Node;
 import io.rotamq.launcher.Child;
 import io.rotamq.launcher.Commands;
 import io.rotamq.launcher.Wait;
 import io.rotamq.mqtt.Internal;
-import io.rotamq.tools.bench.load.RunListener;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,15 +33,12 @@ public final class RunnerCostTable implements Table {
     @Override
     public void measure(Harness harness) throws IOException {
         harness.header("Group", "Build", "Runner, µs per job", "Broker, µs per job");
-        HttpServer endpoint = RunnerTable.endpoint(requests::increment);
-        try {
+        try (HttpEndpoint endpoint = HttpEndpoint.start(requests::increment)) {
             for (String kind : List.of("durable", "plain")) {
                 if (harness.wants(kind)) {
-                    addRows(harness, kind, "http://127.0.0.1:" + endpoint.getAddress().getPort());
+                    addRows(harness, kind, endpoint.url());
                 }
             }
-        } finally {
-            endpoint.stop(0);
         }
     }
 
@@ -95,8 +91,7 @@ public final class RunnerCostTable implements Table {
         long before = requests.sum();
         Duration runner = cpu(pool.runner());
         Duration broker = cpu(pool.node().process());
-        String load = pool.load() + " --messages " + jobs;
-        harness.verify(pool.node(), load, harness.run(pool.node(), load, new RunListener() {}));
+        harness.run(pool.node(), pool.load() + " --messages " + jobs, Harness.SILENT);
         pool.runner().await("the jobs", () -> requests.sum() - before >= jobs);
         double done = 1e3 * (requests.sum() - before);
         Turn turn =

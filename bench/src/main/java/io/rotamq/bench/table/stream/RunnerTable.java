@@ -1,17 +1,14 @@
 package io.rotamq.bench.table.stream;
 
-import com.sun.net.httpserver.HttpServer;
 import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Sample;
 import io.rotamq.bench.measure.Table;
+import io.rotamq.bench.process.HttpEndpoint;
 import io.rotamq.bench.process.Node;
 import io.rotamq.launcher.Child;
 import io.rotamq.launcher.Commands;
 import io.rotamq.launcher.Wait;
-import io.rotamq.tools.bench.load.RunListener;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,14 +45,13 @@ public final class RunnerTable implements Table {
         }
         Node node = harness.build().withHeap("1g").node();
         fill(harness, node, delays);
-        HttpServer endpoint =
-                endpoint(
-                        () -> {
-                            Wait.pause(delay);
-                            requests.increment();
-                        });
-        try {
-            String url = "http://127.0.0.1:" + endpoint.getAddress().getPort() + "/";
+        Runnable job =
+                () -> {
+                    Wait.pause(delay);
+                    requests.increment();
+                };
+        try (HttpEndpoint endpoint = HttpEndpoint.start(job)) {
+            String url = endpoint.url() + "/";
             Path script =
                     Files.writeString(
                             harness.directory().resolve("post.lua"),
@@ -85,8 +81,6 @@ public final class RunnerTable implements Table {
             for (int millis : delays) {
                 addRow(harness, node, millis, wrk, runner);
             }
-        } finally {
-            endpoint.stop(0);
         }
     }
 
@@ -141,8 +135,7 @@ public final class RunnerTable implements Table {
                                 millis -> harness.runs() * (harness.runSeconds() + 0.5) / millis)
                         .sum();
         long jobs = Math.round(1_000.0 * CONCURRENCY * (warmUp + turns));
-        harness.verify(
-                node, load, harness.run(node, load + " --messages " + jobs, new RunListener() {}));
+        harness.run(node, load + " --messages " + jobs, Harness.SILENT);
     }
 
     /** Leaves the client suspended. */
@@ -165,25 +158,5 @@ public final class RunnerTable implements Table {
         client.signal("STOP");
         harness.progress("  " + Math.round(rate) + "/s");
         return rate;
-    }
-
-    /** Does the job for each request, and answers 204. */
-    static HttpServer endpoint(Runnable job) throws IOException {
-        HttpServer server =
-                HttpServer.create(
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                        2 * CONCURRENCY);
-        server.setExecutor(Thread::startVirtualThread);
-        server.createContext(
-                "/",
-                exchange -> {
-                    try (exchange) {
-                        exchange.getRequestBody().readAllBytes();
-                        job.run();
-                        exchange.sendResponseHeaders(204, -1);
-                    }
-                });
-        server.start();
-        return server;
     }
 }
