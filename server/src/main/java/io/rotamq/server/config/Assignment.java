@@ -43,9 +43,9 @@ public record Assignment(String option, String key, String value) {
             Setting<?> setting = schema.find(each.key);
             if (setting == null) {
                 throw ConfigurationException.at(
-                        new Origin.CommandLine(each.option), each.key, schema.unknown(each.key));
+                        new Origin.Named(each.option), each.key, schema.unknown(each.key));
             }
-            Origin origin = new Origin.CommandLine(each.option);
+            Origin origin = new Origin.Named(each.option);
             assigned.put(setting, new RawValue.Scalar(each.key, each.value, origin));
         }
         return assigned;

@@ -154,7 +154,7 @@ public final class NodeSharing implements Sharing {
                     cluster == null ? List.of() : cluster.nodesBelow(option.featureLevel());
             if (!older.isEmpty()) {
                 throw ConfigurationException.at(
-                        new Origin.Request(),
+                        Origin.request(),
                         option.key(),
                         "needs a newer RotaMQ on every node; upgrade " + String.join(", ", older));
             }

@@ -47,7 +47,7 @@ public final class EnvironmentVariables {
             if (isIgnored(variable, each.getValue())) {
                 continue;
             }
-            Origin origin = new Origin.Environment(variable);
+            Origin origin = new Origin.Named("environment variable " + variable);
             Setting<?> setting = byVariable.get(variable);
             if (setting == null) {
                 throw new ConfigurationException(

@@ -8,8 +8,7 @@ import io.rotamq.server.text.Tokens;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.List;
 
 /** The numeric value types, each with a range: counts, ports, sizes and durations. */
 public final class NumericTypes {
@@ -17,18 +16,29 @@ public final class NumericTypes {
     public static final long MIB = 1024 * KIB;
     public static final long GIB = 1024 * MIB;
 
-    private static final Map<String, Long> SIZE_UNITS = sizeUnits();
-    private static final Map<String, Long> TIME_UNITS = timeUnits();
+    private static final List<Unit> SIZE_UNITS =
+            List.of(new Unit("GiB", GIB), new Unit("MiB", MIB), new Unit("KiB", KIB));
+    private static final List<Unit> TIME_UNITS =
+            List.of(
+                    new Unit("d", 86_400_000),
+                    new Unit("h", 3_600_000),
+                    new Unit("m", 60_000),
+                    new Unit("s", 1_000),
+                    new Unit("ms", 1));
+
+    private record Unit(String symbol, long size) {}
 
     private NumericTypes() {}
 
     public static ValueType<Integer> integer(int min, int max) {
-        return new IntegerType(min, max);
+        return ValueType.of(
+                "a whole number from " + min + " to " + max,
+                (text, _) -> (int) inRange(text, read(Numbers::whole, text), min, max));
     }
 
     /** A port to listen on; 0 lets the system pick a free one. */
     public static ValueType<Integer> port() {
-        return new IntegerType(0, 65_535);
+        return integer(0, 65_535);
     }
 
     /** A size in bytes: {@code 65536}, {@code 64KiB}. */
@@ -43,42 +53,34 @@ public final class NumericTypes {
 
     /** A duration in whole milliseconds; a plain number means seconds. */
     public static ValueType<Duration> duration(Duration min, Duration max) {
-        return new DurationType(min, max);
+        return ValueType.of(
+                "a duration from %s to %s (plain number: seconds; ms, s, m, h, d)"
+                        .formatted(show(min), show(max)),
+                (text, _) -> Duration.ofMillis(millis(text, min.toMillis(), max.toMillis())),
+                NumericTypes::show);
     }
 
     /**
      * A whole number of seconds, which may also be written as a duration: {@code 60}, {@code 1m}.
      */
     public static ValueType<Integer> seconds(int min, int max) {
-        return new Seconds(min, max);
+        return ValueType.of(
+                "seconds from " + min + " to " + max,
+                (text, _) -> {
+                    long millis = millis(text, min * 1000L, max * 1000L);
+                    if (millis % 1000 != 0) {
+                        throw new InvalidValue(quoted(text) + " is not a whole number of seconds");
+                    }
+                    return (int) (millis / 1000);
+                });
     }
 
-    private record Seconds(int min, int max) implements ValueType<Integer> {
-        @Override
-        public Integer parse(String text, Path base) throws InvalidValue {
-            long millis = inRange(text, read(Numbers::millis, text), min * 1000L, max * 1000L);
-            if (millis % 1000 != 0) {
-                throw new InvalidValue(quoted(text) + " is not a whole number of seconds");
-            }
-            return (int) (millis / 1000);
-        }
-
-        @Override
-        public String allowed() {
-            return "seconds from " + min + " to " + max;
-        }
+    private static long millis(String text, long min, long max) throws InvalidValue {
+        return inRange(text, read(Numbers::millis, text), min, max);
     }
 
-    private record IntegerType(int min, int max) implements ValueType<Integer> {
-        @Override
-        public Integer parse(String text, Path base) throws InvalidValue {
-            return (int) inRange(text, read(Numbers::whole, text), min, max);
-        }
-
-        @Override
-        public String allowed() {
-            return "a whole number from " + min + " to " + max;
-        }
+    private static String show(Duration value) {
+        return value.isZero() ? "0s" : withUnit(value.toMillis(), TIME_UNITS);
     }
 
     private record Size(long min, long max, boolean ofHeap) implements ValueType<Long> {
@@ -116,28 +118,6 @@ public final class NumericTypes {
         }
     }
 
-    private record DurationType(Duration min, Duration max) implements ValueType<Duration> {
-        @Override
-        public Duration parse(String text, Path base) throws InvalidValue {
-            BigInteger millis = read(Numbers::millis, text);
-            return Duration.ofMillis(inRange(text, millis, min.toMillis(), max.toMillis()));
-        }
-
-        @Override
-        public String allowed() {
-            return "a duration from "
-                    + show(min)
-                    + " to "
-                    + show(max)
-                    + " (plain number: seconds; ms, s, m, h, d)";
-        }
-
-        @Override
-        public String show(Duration value) {
-            return value.isZero() ? "0s" : withUnit(value.toMillis(), TIME_UNITS);
-        }
-    }
-
     interface Parser<T> {
         T parse(String text) throws Numbers.Malformed;
     }
@@ -158,31 +138,12 @@ public final class NumericTypes {
     }
 
     /** The value in the largest unit that divides it; the units are in descending order. */
-    private static String withUnit(long value, Map<String, Long> units) {
-        for (Map.Entry<String, Long> unit : units.entrySet()) {
-            if (value >= unit.getValue() && value % unit.getValue() == 0) {
-                return value / unit.getValue() + unit.getKey();
+    private static String withUnit(long value, List<Unit> units) {
+        for (Unit unit : units) {
+            if (value >= unit.size() && value % unit.size() == 0) {
+                return value / unit.size() + unit.symbol();
             }
         }
         return Long.toString(value);
-    }
-
-    private static Map<String, Long> sizeUnits() {
-        Map<String, Long> units = new LinkedHashMap<>();
-        units.put("GiB", GIB);
-        units.put("MiB", MIB);
-        units.put("KiB", KIB);
-        units.put("", 1L);
-        return units;
-    }
-
-    private static Map<String, Long> timeUnits() {
-        Map<String, Long> units = new LinkedHashMap<>();
-        units.put("d", 86_400_000L);
-        units.put("h", 3_600_000L);
-        units.put("m", 60_000L);
-        units.put("s", 1_000L);
-        units.put("ms", 1L);
-        return units;
     }
 }

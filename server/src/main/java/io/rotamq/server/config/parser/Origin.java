@@ -2,8 +2,12 @@ package io.rotamq.server.config.parser;
 
 import java.nio.file.Path;
 
-/** Where a value comes from. The variants are in ascending precedence. */
+/** Where a value comes from. */
 public sealed interface Origin {
+    /** An admin API request. */
+    static Origin request() {
+        return new Named("request");
+    }
 
     /** The origin in messages: {@code rotamq.yaml:12}, a variable or an argument. */
     String describe();
@@ -11,14 +15,6 @@ public sealed interface Origin {
     /** The directory against which a relative path in the value is resolved. */
     default Path base() {
         return Path.of("");
-    }
-
-    /** The built-in default. */
-    record Default() implements Origin {
-        @Override
-        public String describe() {
-            return "default";
-        }
     }
 
     /** A line of a configuration file. Paths are relative to the file's directory. */
@@ -35,27 +31,8 @@ public sealed interface Origin {
         }
     }
 
-    /** An admin API request. */
-    record Request() implements Origin {
-        @Override
-        public String describe() {
-            return "request";
-        }
-    }
-
-    /** An environment variable. */
-    record Environment(String variable) implements Origin {
-        @Override
-        public String describe() {
-            return "environment variable " + variable;
-        }
-    }
-
-    /** A command-line argument, without the value of a secret. */
-    record CommandLine(String argument) implements Origin {
-        @Override
-        public String describe() {
-            return argument;
-        }
-    }
+    /**
+     * An origin outside any file, such as a command-line argument without the value of a secret.
+     */
+    record Named(String describe) implements Origin {}
 }

@@ -1,6 +1,8 @@
 package io.rotamq.server.config.parser;
 
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The type of a setting's value: how it is parsed, described and shown. The parser, error messages
@@ -45,6 +47,40 @@ public interface ValueType<T> {
     /** Whether the value must not be shown. */
     default boolean secret() {
         return false;
+    }
+
+    /** A type of one value, which is shown by {@code toString}. */
+    static <T> ValueType<T> of(String allowed, Parser<T> parser) {
+        return of(allowed, parser, Object::toString);
+    }
+
+    static <T> ValueType<T> of(String allowed, Parser<T> parser, Function<T, String> show) {
+        return new ValueType<>() {
+            @Override
+            public T parse(String text, Path base) throws InvalidValue {
+                return parser.parse(text, base);
+            }
+
+            @Override
+            public String allowed() {
+                return allowed;
+            }
+
+            @Override
+            public String show(T value) {
+                return show.apply(value);
+            }
+        };
+    }
+
+    /** The same for a value that may be absent, and is then shown as empty text. */
+    static <T> ValueType<Optional<T>> optional(String allowed, Parser<Optional<T>> parser) {
+        return of(allowed, parser, value -> value.map(Object::toString).orElse(""));
+    }
+
+    /** See {@link ValueType#parse}. */
+    interface Parser<T> {
+        T parse(String text, Path base) throws InvalidValue;
     }
 
     /** Invalid text. Stackless; {@link Values} adds the origin and the key. */

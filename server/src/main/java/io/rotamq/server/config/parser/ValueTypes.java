@@ -20,22 +20,24 @@ public final class ValueTypes {
     private ValueTypes() {}
 
     public static ValueType<Boolean> flag() {
-        return new Flag();
+        return ValueType.of(
+                "true or false",
+                (text, _) -> valid(Tokens.bool(text), text, "neither true nor false"));
     }
 
     /** Any text, including the empty string. */
     public static ValueType<String> text() {
-        return new Text(false);
+        return new Text(false, false);
     }
 
     /** Text of comma-separated items, which a file may also give as a list. */
     public static ValueType<String> commaSeparated() {
-        return new Text(true);
+        return new Text(true, false);
     }
 
     /** Text that is never shown. */
     public static ValueType<String> secret() {
-        return new Secret();
+        return new Text(false, true);
     }
 
     /** A host name or an address to listen on. */
@@ -45,7 +47,16 @@ public final class ValueTypes {
 
     /** The path of an HTTP request. */
     public static ValueType<String> urlPath() {
-        return new Matching("a path that begins with /", Pattern.compile("/[^\\s?#]*"));
+        String allowed = "a path that begins with /";
+        return ValueType.of(
+                allowed,
+                (text, _) -> {
+                    String token = Tokens.unquote(text);
+                    if (!token.matches("/[^\\s?#]*")) {
+                        throw new InvalidValue(quoted(text) + " is not " + allowed);
+                    }
+                    return token;
+                });
     }
 
     public static <E extends Enum<E>> ValueType<E> choice(Class<E> type) {
@@ -58,50 +69,60 @@ public final class ValueTypes {
     }
 
     public static ValueType<Path> directory() {
-        return new Directory();
+        String allowed = "the path of a directory";
+        return ValueType.of(
+                allowed, (text, base) -> valid(resolve(text, base), text, "not " + allowed));
     }
 
     /** An optional file. */
     public static ValueType<Optional<Path>> file() {
-        return new OptionalFile();
+        String allowed = "the path of a file";
+        return ValueType.optional(
+                allowed,
+                (text, base) ->
+                        text.isEmpty()
+                                ? Optional.empty()
+                                : Optional.of(valid(resolve(text, base), text, "not " + allowed)));
     }
 
     /** An optional regular expression. */
     public static ValueType<Optional<Pattern>> regex() {
-        return new OptionalRegex();
+        return ValueType.optional("a regular expression", (text, _) -> compile(text));
     }
 
     public static ValueType<Glob> glob() {
-        return new GlobType();
+        return ValueType.of(
+                "a pattern in which * stands for any characters",
+                (text, _) -> parseGlob(text),
+                Glob::pattern);
     }
 
-    private record Flag() implements ValueType<Boolean> {
-        @Override
-        public Boolean parse(String text, Path base) throws InvalidValue {
-            return Tokens.bool(text)
-                    .orElseThrow(
-                            () -> new InvalidValue(quoted(text) + " is neither true nor false"));
-        }
-
-        @Override
-        public String allowed() {
-            return "true or false";
-        }
+    private static <T> T valid(Optional<T> value, String text, String otherwise)
+            throws InvalidValue {
+        return value.orElseThrow(() -> new InvalidValue(quoted(text) + " is " + otherwise));
     }
 
-    private record Text(boolean list) implements ValueType<String> {
-        @Override
-        public String parse(String text, Path base) {
-            return text;
-        }
-
-        @Override
-        public String allowed() {
-            return "any text";
+    private static Optional<Pattern> compile(String text) throws InvalidValue {
+        try {
+            return text.isEmpty() ? Optional.empty() : Optional.of(Pattern.compile(text));
+        } catch (PatternSyntaxException e) {
+            throw new InvalidValue(
+                    quoted(text) + " is not a regular expression: " + e.getDescription());
         }
     }
 
-    private record Secret() implements ValueType<String> {
+    private static Glob parseGlob(String text) throws InvalidValue {
+        if (text.isEmpty()) {
+            throw new InvalidValue("the pattern is empty and would match nothing");
+        }
+        if (!StandardCharsets.UTF_8.newEncoder().canEncode(text) || text.indexOf('\0') >= 0) {
+            throw new InvalidValue(
+                    "the pattern is not a valid MQTT string and would match nothing");
+        }
+        return new Glob(text);
+    }
+
+    private record Text(boolean list, boolean secret) implements ValueType<String> {
         @Override
         public String parse(String text, Path base) {
             return text;
@@ -114,23 +135,7 @@ public final class ValueTypes {
 
         @Override
         public String show(String value) {
-            return value.isEmpty() ? "" : "******";
-        }
-
-        @Override
-        public boolean secret() {
-            return true;
-        }
-    }
-
-    private record Matching(String allowed, Pattern pattern) implements ValueType<String> {
-        @Override
-        public String parse(String text, Path base) throws InvalidValue {
-            String token = Tokens.unquote(text);
-            if (!pattern.matcher(token).matches()) {
-                throw new InvalidValue(quoted(text) + " is not " + allowed);
-            }
-            return token;
+            return secret && !value.isEmpty() ? "******" : value;
         }
     }
 
@@ -189,93 +194,6 @@ public final class ValueTypes {
         @Override
         public boolean list() {
             return true;
-        }
-    }
-
-    private record Directory() implements ValueType<Path> {
-        @Override
-        public Path parse(String text, Path base) throws InvalidValue {
-            return resolve(text, base)
-                    .orElseThrow(
-                            () ->
-                                    new InvalidValue(
-                                            quoted(text) + " is not the path of a directory"));
-        }
-
-        @Override
-        public String allowed() {
-            return "the path of a directory";
-        }
-    }
-
-    private record OptionalFile() implements ValueType<Optional<Path>> {
-        @Override
-        public Optional<Path> parse(String text, Path base) throws InvalidValue {
-            if (text.isEmpty()) {
-                return Optional.empty();
-            }
-            return Optional.of(
-                    resolve(text, base)
-                            .orElseThrow(
-                                    () ->
-                                            new InvalidValue(
-                                                    quoted(text) + " is not the path of a file")));
-        }
-
-        @Override
-        public String allowed() {
-            return "the path of a file";
-        }
-
-        @Override
-        public String show(Optional<Path> value) {
-            return value.map(Path::toString).orElse("");
-        }
-    }
-
-    private record OptionalRegex() implements ValueType<Optional<Pattern>> {
-        @Override
-        public Optional<Pattern> parse(String text, Path base) throws InvalidValue {
-            try {
-                return text.isEmpty() ? Optional.empty() : Optional.of(Pattern.compile(text));
-            } catch (PatternSyntaxException e) {
-                throw new InvalidValue(
-                        quoted(text) + " is not a regular expression: " + e.getDescription());
-            }
-        }
-
-        @Override
-        public String allowed() {
-            return "a regular expression";
-        }
-
-        @Override
-        public String show(Optional<Pattern> value) {
-            return value.map(Pattern::pattern).orElse("");
-        }
-    }
-
-    private record GlobType() implements ValueType<Glob> {
-        @Override
-        public Glob parse(String text, Path base) throws InvalidValue {
-            if (text.isEmpty()) {
-                throw new InvalidValue("the pattern is empty and would match nothing");
-            }
-            if (!StandardCharsets.UTF_8.newEncoder().canEncode(text) || text.indexOf('\0') >= 0) {
-                throw new InvalidValue(
-                        "the pattern is not a valid MQTT string and would match nothing");
-            }
-            return new Glob(text);
-        }
-
-        @Override
-        public String allowed() {
-            return "a pattern in which * stands for any characters";
-        }
-
-        @Override
-        public String show(Glob value) {
-            return value.pattern();
         }
     }
 

@@ -14,7 +14,7 @@ import java.util.Set;
  * thread collects while the configuration is read.
  */
 public final class Values {
-    private static final Origin DEFAULT = new Origin.Default();
+    private static final Origin DEFAULT = new Origin.Named("default");
 
     private final Map<Setting<?>, Value<?>> values;
 

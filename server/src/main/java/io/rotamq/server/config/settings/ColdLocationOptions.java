@@ -4,6 +4,7 @@ import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.Setting;
 import io.rotamq.server.config.parser.ValueType;
+import io.rotamq.server.config.parser.ValueType.InvalidValue;
 import io.rotamq.server.config.parser.ValueTypes;
 import io.rotamq.server.config.parser.Values;
 import io.rotamq.server.text.Tokens;
@@ -34,7 +35,9 @@ final class ColdLocationOptions {
     static final Setting<Optional<Path>> DIRECTORY =
             Setting.of(
                             "storage.cold.directory",
-                            new OptionalDirectory(),
+                            ValueType.optional(
+                                    ValueTypes.directory().allowed(),
+                                    ColdLocationOptions::directory),
                             "",
                             "Enables the [cold tier](../operations/cold-tier.md) of streams in this"
                                     + " directory.")
@@ -191,25 +194,12 @@ final class ColdLocationOptions {
         return Tokens.unquote(values.get(setting));
     }
 
-    private record OptionalDirectory() implements ValueType<Optional<Path>> {
-        @Override
-        public Optional<Path> parse(String text, Path base) throws InvalidValue {
-            if (text.contains("://")) {
-                throw new InvalidValue("is a URL; a bucket belongs in " + BUCKET.key());
-            }
-            return text.isBlank()
-                    ? Optional.empty()
-                    : Optional.of(ValueTypes.directory().parse(text, base));
+    private static Optional<Path> directory(String text, Path base) throws InvalidValue {
+        if (text.contains("://")) {
+            throw new InvalidValue("is a URL; a bucket belongs in " + BUCKET.key());
         }
-
-        @Override
-        public String allowed() {
-            return ValueTypes.directory().allowed();
-        }
-
-        @Override
-        public String show(Optional<Path> value) {
-            return value.map(Path::toString).orElse("");
-        }
+        return text.isBlank()
+                ? Optional.empty()
+                : Optional.of(ValueTypes.directory().parse(text, base));
     }
 }

@@ -10,10 +10,8 @@ import io.rotamq.server.config.parser.NumericTypes;
 import io.rotamq.server.config.parser.Section;
 import io.rotamq.server.config.parser.Setting;
 import io.rotamq.server.config.parser.ValueType;
-import io.rotamq.server.config.parser.ValueType.InvalidValue;
 import io.rotamq.server.config.parser.ValueTypes;
 import io.rotamq.server.config.parser.Values;
-import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
@@ -82,7 +80,7 @@ public record StoreSettings(
     static final Setting<Long> QUEUE_BYTES =
             Setting.of(
                             "storage.queues.max-bytes",
-                            new SizeOrAuto(NumericTypes.size(0, 1024 * 1024 * GIB)),
+                            sizeOrAuto(NumericTypes.size(0, 1024 * 1024 * GIB)),
                             "auto",
                             "The disk space for the [long"
                                 + " queues](../operations/durability.md#queues-on-disk) of"
@@ -141,22 +139,13 @@ public record StoreSettings(
                 values.get(RESIDENT_MESSAGES));
     }
 
-    private record SizeOrAuto(ValueType<Long> size) implements ValueType<Long> {
-        @Override
-        public Long parse(String text, Path base) throws InvalidValue {
-            return text.strip().equalsIgnoreCase("auto")
-                    ? Long.valueOf(QUARTER_OF_DISK)
-                    : size.parse(text, base);
-        }
-
-        @Override
-        public String allowed() {
-            return size.allowed() + ", or auto";
-        }
-
-        @Override
-        public String show(Long value) {
-            return value == QUARTER_OF_DISK ? "auto" : size.show(value);
-        }
+    private static ValueType<Long> sizeOrAuto(ValueType<Long> size) {
+        return ValueType.of(
+                size.allowed() + ", or auto",
+                (text, base) ->
+                        text.strip().equalsIgnoreCase("auto")
+                                ? Long.valueOf(QUARTER_OF_DISK)
+                                : size.parse(text, base),
+                value -> value == QUARTER_OF_DISK ? "auto" : size.show(value));
     }
 }

@@ -20,6 +20,7 @@ import io.rotamq.server.config.parser.RoutingKeyType;
 import io.rotamq.server.config.parser.Schema;
 import io.rotamq.server.config.parser.Setting;
 import io.rotamq.server.config.parser.ValueType;
+import io.rotamq.server.config.parser.ValueType.InvalidValue;
 import io.rotamq.server.config.parser.ValueTypes;
 import io.rotamq.server.config.parser.Values;
 import io.rotamq.server.config.parser.YamlText;
@@ -43,8 +44,6 @@ public final class StreamOptions {
     /** Joins topic filters, which may contain commas. */
     private static final String SEPARATOR = "\0";
 
-    private static final Origin REQUEST = new Origin.Request();
-
     private static final Setting<String> SHARE =
             Setting.of("share", ValueTypes.text(), "", "Required. The share name.")
                     .with(Caveat.NOT_A_LIST);
@@ -62,7 +61,11 @@ public final class StreamOptions {
                     "shared",
                     "How messages are divided among consumers.");
     private static final Setting<Position> START =
-            Setting.of("start", new PositionType(), "earliest", "Where a new subscription begins.");
+            Setting.of(
+                    "start",
+                    ValueType.of(Position.ALLOWED, (text, _) -> parsePosition(text)),
+                    "earliest",
+                    "Where a new subscription begins.");
 
     private static final Schema SUBSCRIPTION =
             Schema.ofEntry(
@@ -277,7 +280,7 @@ public final class StreamOptions {
         Map<Setting<?>, RawValue> assigned = new LinkedHashMap<>();
         assign("", base, schema, assigned);
         assign("", request, schema, assigned);
-        return new RawValue.Entry(name, REQUEST, assigned);
+        return new RawValue.Entry(name, Origin.request(), assigned);
     }
 
     /** A null restores the default, as in a JSON merge patch. */
@@ -293,7 +296,7 @@ public final class StreamOptions {
             } else if (setting == null && value == null && schema.isSection(key)) {
                 assigned.keySet().removeIf(given -> given.key().startsWith(key + "."));
             } else if (setting == null) {
-                throw ConfigurationException.at(REQUEST, key, schema.unknown(key));
+                throw ConfigurationException.at(Origin.request(), key, schema.unknown(key));
             } else if (value == null) {
                 assigned.remove(setting);
             } else {
@@ -316,7 +319,7 @@ public final class StreamOptions {
                                 Map.of(),
                                 (Map<?, ?>) item));
             }
-            return new RawValue.Table(key, entries, REQUEST);
+            return new RawValue.Table(key, entries, Origin.request());
         }
         if (type.list()
                 && value instanceof List<?> items
@@ -324,13 +327,13 @@ public final class StreamOptions {
             return new RawValue.Scalar(
                     key,
                     items.stream().map(String::valueOf).collect(Collectors.joining(SEPARATOR)),
-                    REQUEST);
+                    Origin.request());
         }
         if (type instanceof EntryListType || value instanceof List || value instanceof Map) {
             throw ConfigurationException.at(
-                    REQUEST, key, "has the wrong form; allowed: " + type.allowed());
+                    Origin.request(), key, "has the wrong form; allowed: " + type.allowed());
         }
-        return new RawValue.Scalar(key, value.toString(), REQUEST);
+        return new RawValue.Scalar(key, value.toString(), Origin.request());
     }
 
     private static StreamException invalid(ConfigurationException e) {
@@ -338,18 +341,10 @@ public final class StreamOptions {
                 String.valueOf(e.getMessage()).replaceFirst("^request: ", ""));
     }
 
-    private record PositionType() implements ValueType<Position> {
-        @Override
-        public Position parse(String text, Path base) throws InvalidValue {
-            return Position.parse(text)
-                    .orElseThrow(
-                            () -> new InvalidValue(ValueTypes.quoted(text) + " is not a position"));
-        }
-
-        @Override
-        public String allowed() {
-            return Position.ALLOWED;
-        }
+    private static Position parsePosition(String text) throws InvalidValue {
+        return Position.parse(text)
+                .orElseThrow(
+                        () -> new InvalidValue(ValueTypes.quoted(text) + " is not a position"));
     }
 
     private record FilterList() implements ValueType<List<TopicFilter>> {

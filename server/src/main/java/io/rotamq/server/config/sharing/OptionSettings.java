@@ -14,9 +14,9 @@ import io.rotamq.server.config.parser.NumericTypes;
 import io.rotamq.server.config.parser.RoutingKeyType;
 import io.rotamq.server.config.parser.Setting;
 import io.rotamq.server.config.parser.ValueType;
+import io.rotamq.server.config.parser.ValueType.InvalidValue;
 import io.rotamq.server.config.parser.ValueTypes;
 import io.rotamq.server.config.parser.Values;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -160,54 +160,31 @@ public final class OptionSettings {
                     case OptionType.Count(int min, int max) -> NumericTypes.integer(min, max);
                     case OptionType.Bytes(long min, long max) -> NumericTypes.size(min, max);
                     case OptionType.Millis(long max) ->
-                            new Millis(
-                                    NumericTypes.duration(Duration.ZERO, Duration.ofMillis(max)));
+                            millis(NumericTypes.duration(Duration.ZERO, Duration.ofMillis(max)));
                     case OptionType.OneOf<?> choice -> ValueTypes.choice(choice.constants());
-                    case OptionType.Topic() -> new Topic();
+                    case OptionType.Topic() ->
+                            ValueType.optional(
+                                    "a topic name without wildcards",
+                                    (text, _) -> parseTopic(text));
                     case OptionType.Key() -> new RoutingKeyType();
                 };
     }
 
-    private record Millis(ValueType<Duration> duration) implements ValueType<Long> {
-        @Override
-        public Long parse(String text, Path base) throws InvalidValue {
-            return duration.parse(text, base).toMillis();
-        }
-
-        @Override
-        public String allowed() {
-            return duration.allowed();
-        }
-
-        @Override
-        public String show(Long value) {
-            return duration.show(Duration.ofMillis(value));
-        }
+    private static ValueType<Long> millis(ValueType<Duration> duration) {
+        return ValueType.of(
+                duration.allowed(),
+                (text, base) -> duration.parse(text, base).toMillis(),
+                value -> duration.show(Duration.ofMillis(value)));
     }
 
-    private record Topic() implements ValueType<Optional<TopicName>> {
-        private static final Set<String> RESERVED = Set.of("$SYS", "$share", "$queue");
-
-        @Override
-        public Optional<TopicName> parse(String text, Path base) throws InvalidValue {
-            if (RESERVED.contains(text.split("/", 2)[0])) {
-                throw new InvalidValue(ValueTypes.quoted(text) + " is reserved for the broker");
-            }
-            try {
-                return text.isEmpty() ? Optional.empty() : Optional.of(TopicName.of(text));
-            } catch (IllegalArgumentException e) {
-                throw new InvalidValue(ValueTypes.quoted(text) + " is not a topic name");
-            }
+    private static Optional<TopicName> parseTopic(String text) throws InvalidValue {
+        if (Set.of("$SYS", "$share", "$queue").contains(text.split("/", 2)[0])) {
+            throw new InvalidValue(ValueTypes.quoted(text) + " is reserved for the broker");
         }
-
-        @Override
-        public String allowed() {
-            return "a topic name without wildcards";
-        }
-
-        @Override
-        public String show(Optional<TopicName> value) {
-            return value.map(TopicName::toString).orElse("");
+        try {
+            return text.isEmpty() ? Optional.empty() : Optional.of(TopicName.of(text));
+        } catch (IllegalArgumentException e) {
+            throw new InvalidValue(ValueTypes.quoted(text) + " is not a topic name");
         }
     }
 }

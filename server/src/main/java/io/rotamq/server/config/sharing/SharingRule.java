@@ -66,7 +66,7 @@ public final class SharingRule {
      * @throws ConfigurationException for the first invalid key or value
      */
     public static SharingRule runtime(Map<String, String> texts) throws ConfigurationException {
-        Origin origin = new Origin.Request();
+        Origin origin = Origin.request();
         Map<Setting<?>, RawValue> assigned = new LinkedHashMap<>();
         for (Map.Entry<String, String> each : texts.entrySet()) {
             Setting<?> setting = SCHEMA.find(each.getKey());

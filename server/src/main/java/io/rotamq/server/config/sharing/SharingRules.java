@@ -177,7 +177,7 @@ public final class SharingRules {
         }
         if (earlier == null && runtime.size() >= MAX_RUNTIME_RULES) {
             throw ConfigurationException.at(
-                    new Origin.Request(),
+                    Origin.request(),
                     "share",
                     MAX_RUNTIME_RULES
                             + " rules are set already: reset one, or write them in the file");
