@@ -168,7 +168,7 @@ final class AdminWiring {
                         sink.gauge(
                                 "rotamq_waiting_limit_bytes",
                                 "The value of limits.memory",
-                                (double) configuration.limits().memory()));
+                                configuration.limits().memory()));
         sources.add(new StreamMetrics(streams));
         sources.add(clock);
         if (data != null) {

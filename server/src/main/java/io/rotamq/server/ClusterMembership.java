@@ -398,66 +398,55 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
     }
 
     @Override
-    public void collect(MetricsSink sink) {
+    public void collect(MetricsSink scrape) {
+        MetricsSink sink = scrape.prefixed("rotamq_cluster_");
         RegistryStatistics etcd = registry.statistics();
-        counter(sink, "etcd_requests", "Requests to etcd", (double) etcd.requests());
-        counter(sink, "etcd_writes", "Records written to etcd", (double) etcd.writes());
-        counter(sink, "etcd_failures", "Requests to etcd that failed", (double) etcd.failures());
-        counter(
-                sink,
-                "etcd_leases_lost",
+        sink.counter("etcd_requests_total", "Requests to etcd", etcd.requests());
+        sink.counter("etcd_writes_total", "Records written to etcd", etcd.writes());
+        sink.counter("etcd_failures_total", "Requests to etcd that failed", etcd.failures());
+        sink.counter(
+                "etcd_leases_lost_total",
                 "How often the lease ran out though the process lived",
-                (double) etcd.leasesLost());
+                etcd.leasesLost());
         sink.gauge(
-                "rotamq_cluster_etcd_serving",
+                "etcd_serving",
                 "1 while etcd answers",
                 registry.state() instanceof Registry.State.Serving ? 1 : 0);
         sink.gauge(
-                "rotamq_cluster_etcd_refusing_writes",
+                "etcd_refusing_writes",
                 "1 while etcd refuses writes, as when its quota is used up",
                 registry.writeRefusal() == null ? 0 : 1);
         sink.gauge(
-                "rotamq_cluster_watch_lag_seconds",
-                "Time since etcd's watch was heard of",
-                etcd.watchLag() / 1e3);
-        replicationStatus().ifPresent(now -> new ReplicationMetrics(node(), now).collect(sink));
-        Optional<Status> status = status();
-        if (status.isPresent()) {
-            collect(sink, status.get());
-        }
+                "watch_lag_seconds", "Time since etcd's watch was heard of", etcd.watchLag() / 1e3);
+        replicationStatus().ifPresent(now -> new ReplicationMetrics(node(), now).collect(scrape));
+        status().ifPresent(status -> collect(sink, status));
     }
 
     private static void collect(MetricsSink sink, Status status) {
         sink.gauge(
-                "rotamq_cluster_peers",
+                "peers",
                 "Other nodes that are registered",
-                (double) status.peers().stream().filter(Peer::registered).count());
+                status.peers().stream().filter(Peer::registered).count());
         sink.gauge(
-                "rotamq_cluster_peers_reachable",
+                "peers_reachable",
                 "Other nodes that there is a link to",
-                (double) status.peers().stream().filter(Peer::reachable).count());
+                status.peers().stream().filter(Peer::reachable).count());
         sink.gauge(
-                "rotamq_cluster_peers_beyond",
+                "peers_beyond",
                 "Other nodes whose plain subscribers get nothing from here, for there are too many",
-                (double) status.peers().stream().filter(Peer::overPeerLimit).count());
+                status.peers().stream().filter(Peer::overPeerLimit).count());
         sink.gauge(
-                "rotamq_cluster_facts_not_held",
+                "facts_not_held",
                 "Records of this node that etcd has not confirmed",
                 status.unconfirmedRecords());
-        counter(
-                sink,
-                "link_frames_sent",
+        sink.counter(
+                "link_frames_sent_total",
                 "Frames sent to other nodes",
-                (double) status.peers().stream().mapToLong(Peer::framesSent).sum());
-        counter(
-                sink,
-                "link_frames_received",
+                status.peers().stream().mapToLong(Peer::framesSent).sum());
+        sink.counter(
+                "link_frames_received_total",
                 "Frames received from other nodes",
-                (double) status.peers().stream().mapToLong(Peer::framesReceived).sum());
-    }
-
-    private static void counter(MetricsSink sink, String name, String help, double value) {
-        sink.counter("rotamq_cluster_" + name + "_total", help, value);
+                status.peers().stream().mapToLong(Peer::framesReceived).sum());
     }
 
     /** Revokes the lease, so that peers see at once that this node has left. */

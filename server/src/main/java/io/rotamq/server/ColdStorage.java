@@ -151,21 +151,12 @@ final class ColdStorage implements AutoCloseable {
         Map<String, ColdUsage> streams = new TreeMap<>();
         tier.usage().forEach((log, usage) -> streams.merge(streamOf(log), usage, ColdUsage::plus));
         streams.forEach(
-                (name, usage) ->
-                        sink.gauge(
-                                "rotamq_cold_segments",
-                                "Segments in the cold tier",
-                                (double) usage.segments(),
-                                "stream",
-                                name));
-        streams.forEach(
-                (name, usage) ->
-                        sink.gauge(
-                                "rotamq_cold_bytes",
-                                "Bytes in the cold tier",
-                                (double) usage.bytes(),
-                                "stream",
-                                name));
+                (name, usage) -> {
+                    MetricsSink ofStream = sink.with("stream", name);
+                    ofStream.gauge(
+                            "rotamq_cold_segments", "Segments in the cold tier", usage.segments());
+                    ofStream.gauge("rotamq_cold_bytes", "Bytes in the cold tier", usage.bytes());
+                });
         sink.gauge(
                 "rotamq_cold_pending_deletions",
                 "Unused objects not yet deleted",
@@ -181,18 +172,17 @@ final class ColdStorage implements AutoCloseable {
         sink.counter(
                 "rotamq_cold_uploaded_bytes_total",
                 "Bytes of segments uploaded",
-                (double) status.bytes(TierOperation.UPLOAD));
+                status.bytes(TierOperation.UPLOAD));
         sink.counter(
                 "rotamq_cold_downloaded_bytes_total",
                 "Bytes of segments downloaded",
-                (double) status.bytes(TierOperation.READ));
+                status.bytes(TierOperation.READ));
         for (TierOperation operation : TierOperation.values()) {
-            sink.counter(
-                    "rotamq_cold_failures_total",
-                    "Failed operations of the cold tier",
-                    (double) status.failures(operation),
-                    "operation",
-                    operation.label());
+            sink.with("operation", operation.label())
+                    .counter(
+                            "rotamq_cold_failures_total",
+                            "Failed operations of the cold tier",
+                            status.failures(operation));
         }
     }
 

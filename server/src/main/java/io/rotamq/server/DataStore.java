@@ -243,45 +243,32 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
     }
 
     @Override
-    public void collect(MetricsSink sink) {
-        cold.collect(sink);
+    public void collect(MetricsSink scrape) {
+        cold.collect(scrape);
+        MetricsSink sink = scrape.prefixed("rotamq_storage_");
         Activity activity = store.activity();
-        counter(sink, "entries", "Entries stored or deleted", (double) activity.entries());
-        counter(
-                sink,
-                "bytes",
-                "Bytes of the batches that were committed",
-                (double) activity.bytes());
-        counter(sink, "batches", "Batches that were committed", (double) activity.batches());
-        counter(
-                sink,
-                "commits",
+        sink.counter("entries_total", "Entries stored or deleted", activity.entries());
+        sink.counter("bytes_total", "Bytes of the batches that were committed", activity.bytes());
+        sink.counter("batches_total", "Batches that were committed", activity.batches());
+        sink.counter(
+                "commits_total",
                 "Groups of batches that were committed together",
-                (double) activity.groups());
-        counter(sink, "commit_seconds", "Time spent in commits", activity.nanos() / NANOS);
-        gauge(
-                sink,
-                "commit_longest_seconds",
-                "The longest commit",
-                activity.longestNanos() / NANOS);
-        gauge(sink, "queued_bytes", "Bytes queued for a commit", (double) store.queuedBytes());
-        gauge(sink, "recovery_seconds", "Duration of the recovery at start-up", recoverySeconds);
-        counter(
-                sink,
-                "lost_writes",
+                activity.groups());
+        sink.counter("commit_seconds_total", "Time spent in commits", activity.nanos() / NANOS);
+        sink.gauge("commit_longest_seconds", "The longest commit", activity.longestNanos() / NANOS);
+        sink.gauge("queued_bytes", "Bytes queued for a commit", store.queuedBytes());
+        sink.gauge("recovery_seconds", "Duration of the recovery at start-up", recoverySeconds);
+        sink.counter(
+                "lost_writes_total",
                 "Committed writes that were missing at the start",
-                (double) store.loss().writes());
-        gauge(
-                sink,
+                store.loss().writes());
+        sink.gauge(
                 "damaged_logs",
                 "Damaged write-ahead logs that await an operator",
-                (double) quarantined().count());
-        counter(
-                sink,
-                "outages",
-                "Times that commits had to wait for the disk",
-                (double) store.outages());
-        counter(sink, "failed_reads", "Reads that have failed", (double) store.failedReads());
+                quarantined().count());
+        sink.counter(
+                "outages_total", "Times that commits had to wait for the disk", store.outages());
+        sink.counter("failed_reads_total", "Reads that have failed", store.failedReads());
         Store.State now = store.state(COMMIT_LIMIT);
         state(sink, "accepting", now instanceof Store.State.Accepting);
         state(sink, "nearly_full", now instanceof Store.State.NearlyFull);
@@ -289,21 +276,9 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
         state(sink, "failed", now instanceof Store.State.Failed);
     }
 
-    private static void counter(MetricsSink sink, String name, String help, double value) {
-        sink.counter("rotamq_storage_" + name + "_total", help, value);
-    }
-
-    private static void gauge(MetricsSink sink, String name, String help, double value) {
-        sink.gauge("rotamq_storage_" + name, help, value);
-    }
-
     private static void state(MetricsSink sink, String state, boolean current) {
-        sink.gauge(
-                "rotamq_storage_state",
-                "1 for the current state of the store",
-                current ? 1 : 0,
-                "state",
-                state);
+        sink.with("state", state)
+                .gauge("state", "1 for the current state of the store", current ? 1 : 0);
     }
 
     /** See {@link RocksDbStore#onRestartable}. */

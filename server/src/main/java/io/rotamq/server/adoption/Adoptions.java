@@ -193,13 +193,9 @@ public final class Adoptions implements MetricsSource, HealthCheck, AutoCloseabl
                         .mapToInt(node -> node.attempt == null ? 0 : node.attempt.sessions())
                         .sum());
         sink.counter(
-                "rotamq_adoption_completed_total",
-                "Adoptions that this node completed",
-                (double) completed);
+                "rotamq_adoption_completed_total", "Adoptions that this node completed", completed);
         sink.counter(
-                "rotamq_adoption_failed_total",
-                "Attempts that failed or lacked memory",
-                (double) failed);
+                "rotamq_adoption_failed_total", "Attempts that failed or lacked memory", failed);
     }
 
     /** Abandons the running adoptions, which another node then takes up. */

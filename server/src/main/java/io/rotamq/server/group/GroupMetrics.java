@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * right.
  */
 public final class GroupMetrics implements MetricsSource {
-    private static final String PREFIX = "rotamq_share_group_";
 
     private final GroupDirectory groups;
     private final CardinalityLimit<Candidate> limit =
@@ -57,7 +56,7 @@ public final class GroupMetrics implements MetricsSource {
                 .collect(
                         Collectors.groupingBy(
                                 Candidate::strategy, TreeMap::new, Collectors.toList()))
-                .forEach((strategy, some) -> sums(sink, strategy, some));
+                .forEach((strategy, some) -> sums(sink.with("strategy", strategy), some));
         List<Candidate> selected = limit.select(all);
         sink.gauge(
                 "rotamq_share_groups_omitted",
@@ -67,12 +66,11 @@ public final class GroupMetrics implements MetricsSource {
             GroupSnapshot snapshot = groups.snapshot(each.name());
             GroupState state =
                     GroupState.of(each.name(), GroupFigures.of(snapshot), groups, statuses);
-            Series series =
-                    new Series(
-                            sink,
-                            LabelValues.bounded(snapshot.shareName()),
-                            LabelValues.bounded(snapshot.filter()));
-            series.info(state);
+            MetricsSink series =
+                    sink.prefixed("rotamq_share_group_")
+                            .with("share", LabelValues.bounded(snapshot.shareName()))
+                            .with("filter", LabelValues.bounded(snapshot.filter()));
+            info(series, state);
             backlog(series, state, snapshot.waiting());
             series.gauge(
                     "dead_letters",
@@ -108,28 +106,23 @@ public final class GroupMetrics implements MetricsSource {
     }
 
     /** By strategy, because there may be too many groups for a series each. */
-    private static void sums(MetricsSink sink, String strategy, List<Candidate> groups) {
+    private static void sums(MetricsSink sink, List<Candidate> groups) {
         sink.gauge(
                 "rotamq_group_members",
                 "Sessions in share groups",
-                (double) groups.stream().mapToLong(Candidate::members).sum(),
-                "strategy",
-                strategy);
+                groups.stream().mapToLong(Candidate::members).sum());
         sink.gauge(
                 "rotamq_group_waiting_messages",
                 "Messages queued in share groups, or their lag if durable",
-                (double) groups.stream().mapToLong(Candidate::backlog).sum(),
-                "strategy",
-                strategy);
+                groups.stream().mapToLong(Candidate::backlog).sum());
         sink.gauge(
                 "rotamq_groups_slowed",
                 "Groups whose publishers are slowed",
-                (double) groups.stream().filter(Candidate::slowed).count(),
-                "strategy",
-                strategy);
+                groups.stream().filter(Candidate::slowed).count());
     }
 
-    private static void backlog(Series series, GroupState state, GroupSnapshot.Waiting backlog) {
+    private static void backlog(
+            MetricsSink series, GroupState state, GroupSnapshot.Waiting backlog) {
         series.gauge(
                 "backlog_messages",
                 "Messages in the backlog, or the lag if durable",
@@ -139,7 +132,7 @@ public final class GroupMetrics implements MetricsSource {
         series.gauge("paused", "1 while the group is paused", state.paused() ? 1 : 0);
     }
 
-    private static void disk(Series series, @Nullable Group group) {
+    private static void disk(MetricsSink series, @Nullable Group group) {
         PagedUsage usage = group == null ? PagedUsage.NONE : group.paged();
         series.gauge(
                 "disk_bytes", "Bytes of the backlog that have been moved to disk", usage.bytes());
@@ -149,24 +142,28 @@ public final class GroupMetrics implements MetricsSource {
                 usage.quota());
     }
 
-    private static void scale(Series series, GroupState state) {
+    private static void scale(MetricsSink series, GroupState state) {
         GroupFigures load = state.load();
         series.gauge("jobs_in_flight", "Jobs that members have", load.inFlight());
         series.gauge(
                 "useful_workers",
                 "Workers that could be busy now, given the runnable keys",
                 state.usefulWorkers());
-        series.seconds(
-                "oldest_job", "Age of the oldest unfinished message", (double) load.oldest());
-        series.seconds(
-                "longest_running_job",
+        series.gauge(
+                "oldest_job_seconds",
+                "Age of the oldest unfinished message",
+                seconds((double) load.oldest()));
+        series.gauge(
+                "longest_running_job_seconds",
                 "Longest time that a member has had a job",
-                (double) load.longestRunning());
-        series.seconds(
-                "job_time", "Recent mean time of a job; NaN until one has ended", load.jobTime());
+                seconds((double) load.longestRunning()));
+        series.gauge(
+                "job_time_seconds",
+                "Recent mean time of a job; NaN until one has ended",
+                seconds(load.jobTime()));
     }
 
-    private static void members(Series series, List<MemberSnapshot> members) {
+    private static void members(MetricsSink series, List<MemberSnapshot> members) {
         long connected = 0;
         long window = 0;
         long used = 0;
@@ -183,15 +180,17 @@ public final class GroupMetrics implements MetricsSource {
         series.gauge("window_used", "Unacknowledged deliveries of members", used);
     }
 
-    private void counters(Series series, GroupState state, GroupSnapshot snapshot) {
+    private void counters(MetricsSink series, GroupState state, GroupSnapshot snapshot) {
         Group group = groups.find(state.name());
         Tally.Counts counts = state.counts(group == null ? Tally.Counts.NONE : group.totals());
-        series.counter("delivered", "Messages sent to members", counts.delivered());
-        series.counter("acknowledged", "Deliveries acknowledged", counts.acknowledged());
-        series.counter("rejected", "Deliveries answered with an error code", counts.refused());
-        series.counter("redispatched", "Messages returned to the group", counts.redispatched());
+        series.counter("delivered_total", "Messages sent to members", counts.delivered());
+        series.counter("acknowledged_total", "Deliveries acknowledged", counts.acknowledged());
         series.counter(
-                "dropped",
+                "rejected_total", "Deliveries answered with an error code", counts.refused());
+        series.counter(
+                "redispatched_total", "Messages returned to the group", counts.redispatched());
+        series.counter(
+                "dropped_total",
                 "Messages dropped, for any reason",
                 Stream.concat(
                                 snapshot.drops().values().stream(),
@@ -200,47 +199,17 @@ public final class GroupMetrics implements MetricsSource {
                         .sum());
     }
 
-    private record Series(MetricsSink sink, String share, String filter) {
-        void gauge(String name, String help, long value) {
-            sink.gauge(PREFIX + name, help, (double) value, "share", share, "filter", filter);
-        }
+    private static void info(MetricsSink series, GroupState state) {
+        StreamDefinition stream = state.stream();
+        series.with("strategy", state.strategy())
+                .with("stream", stream == null ? "" : stream.name())
+                .gauge(
+                        "info",
+                        "The strategy or type in force, and the stream of a durable group",
+                        1);
+    }
 
-        void seconds(String name, String help, double millis) {
-            sink.gauge(
-                    PREFIX + name + "_seconds",
-                    help,
-                    millis < 0 ? Double.NaN : GroupFigures.seconds(millis),
-                    "share",
-                    share,
-                    "filter",
-                    filter);
-        }
-
-        void info(GroupState state) {
-            StreamDefinition stream = state.stream();
-            sink.gauge(
-                    PREFIX + "info",
-                    "The strategy or type in force, and the stream of a durable group",
-                    1,
-                    "share",
-                    share,
-                    "filter",
-                    filter,
-                    "strategy",
-                    state.strategy(),
-                    "stream",
-                    stream == null ? "" : stream.name());
-        }
-
-        void counter(String name, String help, long value) {
-            sink.counter(
-                    PREFIX + name + "_total",
-                    help,
-                    (double) value,
-                    "share",
-                    share,
-                    "filter",
-                    filter);
-        }
+    private static double seconds(double millis) {
+        return millis < 0 ? Double.NaN : GroupFigures.seconds(millis);
     }
 }

@@ -31,19 +31,17 @@ public final class LossMetrics implements MetricsSource {
             if (cause == null) {
                 continue;
             }
+            MetricsSink ofReason =
+                    sink.with("reason", reason.label())
+                            .with("cause", cause.cause())
+                            .with("fix", cause.fix());
             for (Map.Entry<String, Long> group : byGroup(losses, reason).entrySet()) {
-                sink.gauge(
-                        "rotamq_recently_lost_messages",
-                        "Acknowledged messages dropped, until dismissed or an hour after the last",
-                        (double) group.getValue(),
-                        "reason",
-                        reason.label(),
-                        "group",
-                        group.getKey(),
-                        "cause",
-                        cause.cause(),
-                        "fix",
-                        cause.fix());
+                ofReason.with("group", group.getKey())
+                        .gauge(
+                                "rotamq_recently_lost_messages",
+                                "Acknowledged messages dropped, until dismissed or an hour after"
+                                        + " the last",
+                                group.getValue());
             }
         }
     }

@@ -16,20 +16,17 @@ final class JvmMetrics implements MetricsSource {
     @Override
     public void collect(MetricsSink sink) {
         process(sink);
-        memory(sink, "heap", ManagementFactory.getMemoryMXBean().getHeapMemoryUsage());
-        memory(sink, "nonheap", ManagementFactory.getMemoryMXBean().getNonHeapMemoryUsage());
+        memory(sink.with("area", "heap"), ManagementFactory.getMemoryMXBean().getHeapMemoryUsage());
+        memory(
+                sink.with("area", "nonheap"),
+                ManagementFactory.getMemoryMXBean().getNonHeapMemoryUsage());
         pools(sink);
         buffers(sink);
         collections(sink);
         threads(sink);
-        sink.gauge(
-                "jvm_info",
-                "The Java runtime.",
-                1,
-                "version",
-                Runtime.version().toString(),
-                "vendor",
-                System.getProperty("java.vendor", ""));
+        sink.with("version", Runtime.version().toString())
+                .with("vendor", System.getProperty("java.vendor", ""))
+                .gauge("jvm_info", "The Java runtime.", 1);
     }
 
     private static void process(MetricsSink sink) {
@@ -43,81 +40,63 @@ final class JvmMetrics implements MetricsSource {
                     "process_cpu_seconds_total",
                     "Processor time used, in seconds.",
                     system.getProcessCpuTime() / 1e9);
-            sink.gauge(
-                    "process_open_fds",
-                    "Open files.",
-                    (double) system.getOpenFileDescriptorCount());
+            sink.gauge("process_open_fds", "Open files.", system.getOpenFileDescriptorCount());
             sink.gauge(
                     "process_max_fds",
                     "The most files that may be open.",
-                    (double) system.getMaxFileDescriptorCount());
+                    system.getMaxFileDescriptorCount());
         }
     }
 
-    private static void memory(MetricsSink sink, String area, MemoryUsage usage) {
-        sink.gauge(
-                "jvm_memory_used_bytes", "Memory in use.", (double) usage.getUsed(), "area", area);
+    private static void memory(MetricsSink sink, MemoryUsage usage) {
+        sink.gauge("jvm_memory_used_bytes", "Memory in use.", usage.getUsed());
         sink.gauge(
                 "jvm_memory_committed_bytes",
                 "Memory taken from the system.",
-                (double) usage.getCommitted(),
-                "area",
-                area);
+                usage.getCommitted());
         if (usage.getMax() >= 0) {
-            sink.gauge(
-                    "jvm_memory_max_bytes",
-                    "The most that can be in use.",
-                    (double) usage.getMax(),
-                    "area",
-                    area);
+            sink.gauge("jvm_memory_max_bytes", "The most that can be in use.", usage.getMax());
         }
     }
 
     private static void pools(MetricsSink sink) {
         for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
-            sink.gauge(
+            MetricsSink ofPool = sink.with("pool", pool.getName());
+            ofPool.gauge(
                     "jvm_memory_pool_used_bytes",
                     "Memory in use in a pool.",
-                    (double) pool.getUsage().getUsed(),
-                    "pool",
-                    pool.getName());
+                    pool.getUsage().getUsed());
             MemoryUsage live = pool.getCollectionUsage();
             if (live != null) {
-                sink.gauge(
+                ofPool.gauge(
                         "jvm_memory_pool_collection_used_bytes",
                         "Memory in use in a pool after its last garbage collection.",
-                        (double) live.getUsed(),
-                        "pool",
-                        pool.getName());
+                        live.getUsed());
             }
         }
     }
 
     private static void buffers(MetricsSink sink) {
         for (BufferPoolMXBean pool : ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class)) {
-            sink.gauge(
-                    "jvm_buffer_pool_used_bytes",
-                    "Memory outside the heap in use by buffers.",
-                    (double) pool.getMemoryUsed(),
-                    "pool",
-                    pool.getName());
+            sink.with("pool", pool.getName())
+                    .gauge(
+                            "jvm_buffer_pool_used_bytes",
+                            "Memory outside the heap in use by buffers.",
+                            pool.getMemoryUsed());
         }
     }
 
     private static void collections(MetricsSink sink) {
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
-            sink.counter(
+            MetricsSink ofCollector = sink.with("gc", collector.getName());
+            ofCollector.counter(
                     "jvm_gc_collections_total",
                     "Garbage collections.",
-                    (double) Math.max(0, collector.getCollectionCount()),
-                    "gc",
-                    collector.getName());
-            sink.counter(
+                    Math.max(0, collector.getCollectionCount()));
+            ofCollector.counter(
                     "jvm_gc_collection_seconds_total",
                     "Time spent in garbage collections, in seconds.",
-                    Math.max(0, collector.getCollectionTime()) / 1000.0,
-                    "gc",
-                    collector.getName());
+                    Math.max(0, collector.getCollectionTime()) / 1000.0);
         }
     }
 

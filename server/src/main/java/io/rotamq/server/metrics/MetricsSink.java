@@ -14,44 +14,70 @@ import java.util.Map;
 
 /**
  * Collects the samples of one scrape. A metric can be reported several times with different labels,
- * also by several sources; the first help text is used. Labels alternate between name and value.
+ * also by several sources; the first help text is used.
  *
  * <p>Owned by the thread that answers the scrape.
  */
 public final class MetricsSink {
     private static final String TOTAL = "_total";
 
-    private final Map<String, CounterSnapshot.Builder> counters = new LinkedHashMap<>();
-    private final Map<String, GaugeSnapshot.Builder> gauges = new LinkedHashMap<>();
-    private final Map<String, HistogramSnapshot.Builder> histograms = new LinkedHashMap<>();
+    private final Map<String, CounterSnapshot.Builder> counters;
+    private final Map<String, GaugeSnapshot.Builder> gauges;
+    private final Map<String, HistogramSnapshot.Builder> histograms;
+    private final String prefix;
+    private final Labels labels;
 
-    MetricsSink() {}
+    MetricsSink() {
+        counters = new LinkedHashMap<>();
+        gauges = new LinkedHashMap<>();
+        histograms = new LinkedHashMap<>();
+        prefix = "";
+        labels = Labels.EMPTY;
+    }
+
+    private MetricsSink(MetricsSink scrape, String prefix, Labels labels) {
+        counters = scrape.counters;
+        gauges = scrape.gauges;
+        histograms = scrape.histograms;
+        this.prefix = prefix;
+        this.labels = labels;
+    }
+
+    /** A view of this sink that puts the text before each name. */
+    public MetricsSink prefixed(String text) {
+        return new MetricsSink(this, prefix + text, labels);
+    }
+
+    /** A view of this sink that gives each sample one more label. */
+    public MetricsSink with(String label, String value) {
+        return new MetricsSink(this, prefix, labels.add(label, value));
+    }
 
     /**
      * Reports a counter.
      *
      * @param name in Prometheus' form, ending in {@code _total}
      */
-    public void counter(String name, String help, double value, String... labels) {
+    public void counter(String name, String help, Number value) {
         if (!name.endsWith(TOTAL)) {
             throw new IllegalArgumentException("a counter's name ends in _total: " + name);
         }
-        String base = name.substring(0, name.length() - TOTAL.length());
+        String base = prefix + name.substring(0, name.length() - TOTAL.length());
         counters.computeIfAbsent(base, n -> CounterSnapshot.builder().name(n).help(help))
                 .dataPoint(
                         CounterDataPointSnapshot.builder()
-                                .labels(Labels.of(labels))
-                                .value(value)
+                                .labels(labels)
+                                .value(value.doubleValue())
                                 .build());
     }
 
     /** Reports a gauge. */
-    public void gauge(String name, String help, double value, String... labels) {
-        gauges.computeIfAbsent(name, n -> GaugeSnapshot.builder().name(n).help(help))
+    public void gauge(String name, String help, Number value) {
+        gauges.computeIfAbsent(prefix + name, n -> GaugeSnapshot.builder().name(n).help(help))
                 .dataPoint(
                         GaugeDataPointSnapshot.builder()
-                                .labels(Labels.of(labels))
-                                .value(value)
+                                .labels(labels)
+                                .value(value.doubleValue())
                                 .build());
     }
 
@@ -62,17 +88,12 @@ public final class MetricsSink {
      * @param counts observations per bucket, not cumulative
      */
     public void histogram(
-            String name,
-            String help,
-            double[] upperBounds,
-            long[] counts,
-            double sum,
-            String... labels) {
+            String name, String help, double[] upperBounds, long[] counts, double sum) {
         histograms
-                .computeIfAbsent(name, n -> HistogramSnapshot.builder().name(n).help(help))
+                .computeIfAbsent(prefix + name, n -> HistogramSnapshot.builder().name(n).help(help))
                 .dataPoint(
                         HistogramDataPointSnapshot.builder()
-                                .labels(Labels.of(labels))
+                                .labels(labels)
                                 .classicHistogramBuckets(
                                         ClassicHistogramBuckets.of(upperBounds, counts))
                                 .sum(sum)

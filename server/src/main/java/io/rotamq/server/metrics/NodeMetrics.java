@@ -15,7 +15,6 @@ import java.util.Locale;
 
 /** The core's counters and sizes for {@code /metrics}. */
 public final class NodeMetrics implements MetricsSource, HealthCheck {
-    private static final String PREFIX = "rotamq_";
 
     private final Node node;
 
@@ -24,28 +23,24 @@ public final class NodeMetrics implements MetricsSource, HealthCheck {
     }
 
     @Override
-    public void collect(MetricsSink sink) {
+    public void collect(MetricsSink scrape) {
+        MetricsSink sink = scrape.prefixed("rotamq_");
         for (Counter counter : Counter.values()) {
-            sink.counter(
-                    PREFIX + counter.metric() + "_total",
-                    counter.help(),
-                    (double) node.total(counter));
+            sink.counter(counter.metric() + "_total", counter.help(), node.total(counter));
         }
         for (StrategyName strategy : StrategyName.values()) {
-            sink.counter(
-                    PREFIX + "shared_dispatched_total",
-                    "Messages given to a member of a share group, by strategy",
-                    (double) node.dispatched(strategy),
-                    "strategy",
-                    label(strategy));
+            sink.with("strategy", strategy.name().toLowerCase(Locale.ROOT))
+                    .counter(
+                            "shared_dispatched_total",
+                            "Messages given to a member of a share group, by strategy",
+                            node.dispatched(strategy));
         }
         for (DropReason reason : DropReason.values()) {
-            sink.counter(
-                    PREFIX + "messages_dropped_total",
-                    "Messages discarded, by reason",
-                    (double) node.dropped(reason),
-                    "reason",
-                    reason.label());
+            sink.with("reason", reason.label())
+                    .counter(
+                            "messages_dropped_total",
+                            "Messages discarded, by reason",
+                            node.dropped(reason));
         }
         refusals(sink);
         latencies(sink);
@@ -53,23 +48,17 @@ public final class NodeMetrics implements MetricsSource, HealthCheck {
 
         long connections =
                 node.total(Counter.CONNECTIONS_OPENED) - node.total(Counter.CONNECTIONS_CLOSED);
-        sink.gauge(PREFIX + "connections", "Open network connections", (double) connections);
-        sink.gauge(PREFIX + "sessions", "Sessions, connected or not", node.sessions());
-        sink.gauge(PREFIX + "groups", "Share groups with at least one session", node.groups());
+        sink.gauge("connections", "Open network connections", connections);
+        sink.gauge("sessions", "Sessions, connected or not", node.sessions());
+        sink.gauge("groups", "Share groups with at least one session", node.groups());
 
-        sink.gauge(PREFIX + "retained_messages", "Retained messages", node.retained());
+        sink.gauge("retained_messages", "Retained messages", node.retained());
+        sink.gauge("retained_bytes", "Bytes of retained messages", node.retainedBytes());
+        sink.gauge("waiting_bytes", "Bytes of messages in queues and backlogs", node.memoryUsed());
         sink.gauge(
-                PREFIX + "retained_bytes",
-                "Bytes of retained messages",
-                (double) node.retainedBytes());
-        sink.gauge(
-                PREFIX + "waiting_bytes",
-                "Bytes of messages in queues and backlogs",
-                (double) node.memoryUsed());
-        sink.gauge(
-                PREFIX + "session_bytes",
+                "session_bytes",
                 "Bytes of all sessions, excluding their messages",
-                (double) node.sessionMemoryUsed());
+                node.sessionMemoryUsed());
     }
 
     @Override
@@ -84,7 +73,7 @@ public final class NodeMetrics implements MetricsSource, HealthCheck {
         for (Latency kind : Latency.values()) {
             Histogram histogram = node.latency(kind);
             sink.histogram(
-                    PREFIX + kind.metric() + "_seconds",
+                    kind.metric() + "_seconds",
                     kind.help(),
                     bounds,
                     histogram.counts(),
@@ -98,14 +87,9 @@ public final class NodeMetrics implements MetricsSource, HealthCheck {
             for (ReasonCode code : ReasonCode.values()) {
                 long count = node.refused(operation, code);
                 if (count > 0 || code == ReasonCode.NOT_AUTHORIZED) {
-                    sink.counter(
-                            PREFIX + "refusals_total",
-                            "Operations refused, by reason code",
-                            (double) count,
-                            "operation",
-                            operation.label(),
-                            "reason",
-                            code.name().toLowerCase(Locale.ROOT));
+                    sink.with("operation", operation.label())
+                            .with("reason", code.name().toLowerCase(Locale.ROOT))
+                            .counter("refusals_total", "Operations refused, by reason code", count);
                 }
             }
         }
@@ -113,20 +97,14 @@ public final class NodeMetrics implements MetricsSource, HealthCheck {
 
     private static void disk(MetricsSink sink, PageBudget budget) {
         sink.gauge(
-                PREFIX + "queue_disk_bytes",
-                "Bytes of queues that have been moved to disk",
-                (double) budget.used());
+                "queue_disk_bytes", "Bytes of queues that have been moved to disk", budget.used());
         sink.gauge(
-                PREFIX + "queue_disk_messages",
+                "queue_disk_messages",
                 "Messages of queues that have been moved to disk",
-                (double) budget.messages());
+                budget.messages());
         sink.gauge(
-                PREFIX + "queue_disk_limit_bytes",
+                "queue_disk_limit_bytes",
                 "The current value of storage.queues.max-bytes",
-                (double) budget.limit());
-    }
-
-    private static String label(StrategyName strategy) {
-        return strategy.name().toLowerCase(Locale.ROOT);
+                budget.limit());
     }
 }

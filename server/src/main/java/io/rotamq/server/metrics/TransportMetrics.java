@@ -5,7 +5,6 @@ import io.rotamq.server.net.TransportCounters;
 
 /** The transport's counters for {@code /metrics}. */
 public final class TransportMetrics implements MetricsSource {
-    private static final String PREFIX = "rotamq_transport_";
 
     private final TransportCounters counters;
 
@@ -14,39 +13,37 @@ public final class TransportMetrics implements MetricsSource {
     }
 
     @Override
-    public void collect(MetricsSink sink) {
-        count(sink, "accepted", "Network connections accepted", counters.accepted());
-        count(sink, "refused", "Connections refused at the connection limit", counters.refused());
-        count(sink, "bytes_received", "Bytes read", counters.bytesReceived());
-        count(sink, "bytes_sent", "Bytes written", counters.bytesSent());
-        count(
-                sink,
-                "forced_closes",
+    public void collect(MetricsSink scrape) {
+        MetricsSink sink = scrape.prefixed("rotamq_transport_");
+        sink.counter("accepted_total", "Network connections accepted", counters.accepted());
+        sink.counter(
+                "refused_total", "Connections refused at the connection limit", counters.refused());
+        sink.counter("bytes_received_total", "Bytes read", counters.bytesReceived());
+        sink.counter("bytes_sent_total", "Bytes written", counters.bytesSent());
+        sink.counter(
+                "forced_closes_total",
                 "Connections closed with unsent data",
                 counters.forcedCloses());
-        count(sink, "failures", "Errors that closed one connection", counters.containedFailures());
-        count(sink, "failed_handshakes", "Failed TLS handshakes", counters.failedHandshakes());
-        count(
-                sink,
-                "refused_upgrades",
+        sink.counter(
+                "failures_total",
+                "Errors that closed one connection",
+                counters.containedFailures());
+        sink.counter(
+                "failed_handshakes_total", "Failed TLS handshakes", counters.failedHandshakes());
+        sink.counter(
+                "refused_upgrades_total",
                 "HTTP requests without a WebSocket upgrade",
                 counters.refusedUpgrades());
-        count(
-                sink,
-                "broken_frames",
+        sink.counter(
+                "broken_frames_total",
                 "WebSockets closed for an invalid frame",
                 counters.brokenFrames());
-        count(sink, "moves", "Connections handed to another loop", counters.moves());
-        count(sink, "congestion_pauses", "Pauses of reading", counters.congestionPauses());
-        count(sink, "tls_reloads", "Certificate reloads", counters.tlsReloads());
-        count(
-                sink,
-                "failed_tls_reloads",
+        sink.counter("moves_total", "Connections handed to another loop", counters.moves());
+        sink.counter("congestion_pauses_total", "Pauses of reading", counters.congestionPauses());
+        sink.counter("tls_reloads_total", "Certificate reloads", counters.tlsReloads());
+        sink.counter(
+                "failed_tls_reloads_total",
                 "Failed certificate reloads",
                 counters.failedTlsReloads());
-    }
-
-    private static void count(MetricsSink sink, String name, String help, long value) {
-        sink.counter(PREFIX + name + "_total", help, (double) value);
     }
 }

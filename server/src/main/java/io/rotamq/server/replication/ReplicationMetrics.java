@@ -35,7 +35,7 @@ public record ReplicationMetrics(String node, ReplicationStatus status) implemen
         sink.gauge(
                 "rotamq_replication_replicas_rebuilding",
                 "Replicas that are being copied to a node",
-                (double) rebuilding);
+                rebuilding);
         sink.gauge(
                 "rotamq_replication_replicas_set_aside",
                 "Damaged replicas that this node keeps in replication/damaged",
@@ -48,14 +48,12 @@ public record ReplicationMetrics(String node, ReplicationStatus status) implemen
             lag.values().removeIf(entries -> entries < 0);
             lag.forEach(
                     (replica, entries) ->
-                            sink.gauge(
-                                    "rotamq_replication_lag_entries",
-                                    "Committed log entries that a replica is behind",
-                                    entries.doubleValue(),
-                                    "group",
-                                    group.name(),
-                                    "replica",
-                                    replica));
+                            sink.with("group", group.name())
+                                    .with("replica", replica)
+                                    .gauge(
+                                            "rotamq_replication_lag_entries",
+                                            "Committed log entries that a replica is behind",
+                                            entries));
         }
     }
 }

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /** The metrics of each stream and durable subscription. */
 public final class StreamMetrics implements MetricsSource {
     private static final Logger LOG = LoggerFactory.getLogger(StreamMetrics.class);
-    private static final String SUBSCRIPTION = "rotamq_stream_subscription_";
+
     private static final double MILLIS = 1_000;
 
     private final StreamService streams;
@@ -45,8 +45,8 @@ public final class StreamMetrics implements MetricsSource {
     private void report(MetricsSink sink, List<StreamStatus> statuses) {
         List<Subscription> all = new ArrayList<>();
         for (StreamStatus stream : statuses) {
-            stream(sink, stream);
             String name = stream.definition().name();
+            stream(sink.with("stream", name), stream);
             stream.subscriptions().forEach(each -> all.add(new Subscription(name, each)));
         }
         List<Subscription> selected = limit.select(all);
@@ -58,66 +58,34 @@ public final class StreamMetrics implements MetricsSource {
     }
 
     private static void stream(MetricsSink sink, StreamStatus stream) {
-        String name = stream.definition().name();
-        sink.gauge(
-                "rotamq_stream_messages",
-                "Messages retained",
-                (double) stream.messages(),
-                "stream",
-                name);
-        sink.gauge(
-                "rotamq_stream_bytes",
-                "Bytes retained, before compression",
-                (double) stream.bytes(),
-                "stream",
-                name);
-        sink.counter(
-                "rotamq_stream_appended_total",
-                "Messages stored",
-                (double) stream.appended(),
-                "stream",
-                name);
+        sink.gauge("rotamq_stream_messages", "Messages retained", stream.messages());
+        sink.gauge("rotamq_stream_bytes", "Bytes retained, before compression", stream.bytes());
+        sink.counter("rotamq_stream_appended_total", "Messages stored", stream.appended());
     }
 
-    private static void subscription(MetricsSink sink, String stream, SubscriptionStatus status) {
+    private static void subscription(MetricsSink scrape, String stream, SubscriptionStatus status) {
         SubscriptionDefinition definition = status.definition();
-        String[] labels = {
-            "stream",
-            stream,
-            "share",
-            LabelValues.bounded(definition.share()),
-            "filter",
-            LabelValues.bounded(definition.filter().toString())
-        };
-        sink.gauge(SUBSCRIPTION + "lag", "Unacknowledged messages", (double) status.lag(), labels);
-        sink.gauge(SUBSCRIPTION + "in_flight", "Unanswered deliveries", status.inFlight(), labels);
+        MetricsSink sink =
+                scrape.prefixed("rotamq_stream_subscription_")
+                        .with("stream", stream)
+                        .with("share", LabelValues.bounded(definition.share()))
+                        .with("filter", LabelValues.bounded(definition.filter().toString()));
+        sink.gauge("lag", "Unacknowledged messages", status.lag());
+        sink.gauge("in_flight", "Unanswered deliveries", status.inFlight());
         sink.gauge(
-                SUBSCRIPTION + "oldest_unacknowledged_seconds",
+                "oldest_unacknowledged_seconds",
                 "Age of the oldest unacknowledged message",
-                status.oldestAge() / MILLIS,
-                labels);
+                status.oldestAge() / MILLIS);
         sink.gauge(
-                SUBSCRIPTION + "blocked_keys",
+                "blocked_keys",
                 "Keys whose messages cannot be sent whatever the credit",
-                status.blockedKeys(),
-                labels);
-        sink.gauge(
-                SUBSCRIPTION + "consumers",
-                "Connected consumers",
-                status.consumers().size(),
-                labels);
-        sink.gauge(
-                SUBSCRIPTION + "paused",
-                "1 while it is paused",
-                definition.paused() ? 1 : 0,
-                labels);
+                status.blockedKeys());
+        sink.gauge("consumers", "Connected consumers", status.consumers().size());
+        sink.gauge("paused", "1 while it is paused", definition.paused() ? 1 : 0);
         status.counts()
                 .forEach(
                         (counter, count) ->
                                 sink.counter(
-                                        SUBSCRIPTION + counter.label() + "_total",
-                                        counter.description(),
-                                        (double) count,
-                                        labels));
+                                        counter.label() + "_total", counter.description(), count));
     }
 }
