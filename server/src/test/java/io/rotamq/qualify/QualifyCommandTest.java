@@ -237,7 +237,7 @@ class QualifyCommandTest {
         "--topic-prefix=a/#, --topic-prefix must not contain",
         "--topic-prefix=$SYS, must not start with $",
         "--ca-file=absent.pem, is not a readable file",
-        "--ca-file=pom.xml, valid certificates",
+        "--ca-file=pom.xml, not a PEM file of certificates",
         "--cert=pom.xml, must be given together",
         "--out=pom.xml, it is not a directory"
     })

@@ -172,7 +172,7 @@ class ConfigInputTest {
                     sharing.rules: [{filter: orders/#}]   | to match others too, write "orders/*"
                     sharing.rules: [{filter: $share/b/t}] | prefix; write "t"
                     sharing.rules: [{share: “b”}]         | quotes around the value
-                    sharing.key: "user-property: id"      | spaces or quotes around the value
+                    sharing: {default-strategy: key_shared, key: "user-property: id"} | spaces or quotes around the value
                     security.acl: [{topic: bu\u0308ro}]   | has decomposed accents
                     node.data: ~/data                     | ~ is not expanded
                     node.data: $HOME/data                 | environment variables are not expanded

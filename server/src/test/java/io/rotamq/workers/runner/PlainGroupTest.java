@@ -138,7 +138,9 @@ class PlainGroupTest {
         var first = brokers.broker().client(worker);
         first.subscribe(pool.filter, 1);
         first.leave();
-        brokers.broker().client(ConnectPacket.v5(Fresh.id())).subscribe(pool.filter, 1);
+        var other = brokers.broker().client(ConnectPacket.v5(Fresh.id()));
+        // The group is free only once the broker has handled the DISCONNECT.
+        eventually(() -> other.subscribe(pool.filter, 1));
 
         assertThat(brokers.broker().open().connect(worker).sessionPresent()).isFalse();
     }
