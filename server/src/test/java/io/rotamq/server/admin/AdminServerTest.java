@@ -115,14 +115,14 @@ class AdminServerTest {
     void showsWhatItsSourcesReport() throws Exception {
         sources.add(
                 sink -> {
-                    sink.counter(
-                            "rotamq_dropped_total", "Messages dropped.", 3, "reason", "queue_full");
+                    sink.with("reason", "queue_full")
+                            .counter("rotamq_dropped_total", "Messages dropped.", 3);
                     sink.gauge("rotamq_connections", "Connections.", 17);
                 });
         sources.add(
                 sink ->
-                        sink.counter(
-                                "rotamq_dropped_total", "ignored", 4, "reason", "expi\"red\n"));
+                        sink.with("reason", "expi\"red\n")
+                                .counter("rotamq_dropped_total", "ignored", 4));
 
         HttpResponse<String> response = get("/metrics");
 
