@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,24 +16,30 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Everything that a release offered is still there; additions are free. */
 @Timeout(180)
 class ReleasedInterfaceTest {
-    @ParameterizedTest
-    @EnumSource
-    void settingsKeepTheirKeysAndDefaults(Release release) throws Exception {
-        release.assertNothingLost("settings.txt", CommandSurface.settings());
+    @Test
+    void settingsKeepTheirKeysAndDefaults() throws Exception {
+        Set<String> current = CommandSurface.settings();
+        for (Release release : Release.values()) {
+            release.assertNothingLost("settings.txt", current);
+        }
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void settingsKeepTheirVariablesKeywordsAndRanges(Release release) throws Exception {
-        assertThat(release.lines("setting-values.txt"))
-                .map(CommandSurface::refusal)
-                .containsOnly("");
+    @Test
+    void settingsKeepTheirVariablesKeywordsAndRanges() throws Exception {
+        Set<String> released = new TreeSet<>();
+        for (Release release : Release.values()) {
+            released.addAll(release.lines("setting-values.txt"));
+        }
+
+        assertThat(released).map(CommandSurface::refusal).containsOnly("");
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void commandsKeepTheirFlags(Release release) throws Exception {
-        release.assertNothingLost("flags.txt", CommandSurface.flags());
+    @Test
+    void commandsKeepTheirFlags() throws Exception {
+        Set<String> current = CommandSurface.flags();
+        for (Release release : Release.values()) {
+            release.assertNothingLost("flags.txt", current);
+        }
     }
 
     @Test

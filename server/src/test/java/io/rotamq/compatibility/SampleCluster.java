@@ -93,6 +93,8 @@ final class SampleCluster implements AutoCloseable {
                             "--set=cluster.link.host=" + host,
                             "--set=cluster.link.port=" + FreePort.take(),
                             "--set=cluster.etcd.lease-ttl=10s",
+                            // Three cold nodes check slow password hashes beside other tests.
+                            "--set=limits.connect-timeout=60s",
                             "--set=cluster.etcd.endpoints=" + etcd.endpoint());
             nodes.add(CliProcess.broker(directory, List.of(), options));
         }
