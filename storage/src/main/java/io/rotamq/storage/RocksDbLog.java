@@ -9,9 +9,10 @@ import io.rotamq.core.port.StoreException;
 import io.rotamq.storage.layout.CursorFormat;
 import io.rotamq.storage.layout.LogChunk;
 import io.rotamq.storage.layout.LogKeys;
+import io.rotamq.storage.layout.RowFormat;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
@@ -96,35 +97,34 @@ public final class RocksDbLog implements Log {
 
     @Override
     public void append(long epoch, List<byte[]> records, Answer answer) {
-        append(epoch, records, _ -> {}, answer);
+        append(epoch, new Append(records, Map.of(), List.of()), answer);
     }
 
     @Override
-    public void append(
-            long epoch, List<byte[]> records, String reader, Cursor cursor, Answer answer) {
-        append(
-                epoch,
-                records,
-                batch -> CursorFormat.put(batch, keys.cursor(reader), cursor),
-                answer);
-    }
-
-    private void append(long epoch, List<byte[]> records, Consumer<Batch> extra, Answer answer) {
-        long bytes = 0;
-        for (byte[] record : records) {
+    public void append(long epoch, Append append, Answer answer) {
+        long bytes = RowFormat.bytes(append.rows());
+        for (byte[] record : append.records()) {
             bytes += record.length;
         }
         commits.submit(
                 new LogWrite(epoch, bytes, answer) {
                     @Override
                     long fill(Batch batch) {
-                        extra.accept(batch);
-                        return put(records, batch);
+                        if (append.essential()) {
+                            batch.essential();
+                        }
+                        append.cursors()
+                                .forEach(
+                                        (reader, cursor) ->
+                                                CursorFormat.put(
+                                                        batch, keys.cursor(reader), cursor));
+                        RowFormat.write(batch, keys, append.rows());
+                        return put(append.records(), batch);
                     }
 
                     @Override
                     int waiters() {
-                        return records.size();
+                        return Math.max(append.records().size(), append.rows().isEmpty() ? 0 : 1);
                     }
                 });
     }
@@ -253,6 +253,45 @@ public final class RocksDbLog implements Log {
                                 found.isEmpty()
                                         ? null
                                         : CursorFormat.read(found.getFirst().value()));
+                    }
+
+                    @Override
+                    public void failed(Failure failure) {
+                        reading.failed(failure);
+                    }
+                });
+    }
+
+    @Override
+    public void getRows(List<byte[]> wanted, RowReading reading) {
+        readRows(
+                () -> storeReader.byKey(Kind.CURSOR, wanted.stream().map(keys::row).toList()),
+                reading);
+    }
+
+    @Override
+    public void scanRows(RowRange range, int max, int maxBytes, RowReading reading) {
+        // The bound counts the rows' own keys, not the log's name before each.
+        int prefix = keys.row(new byte[0]).length;
+        readRows(
+                () ->
+                        storeReader.range(
+                                Kind.CURSOR,
+                                keys.row(range.from()),
+                                keys.rowsTo(range),
+                                max,
+                                maxBytes,
+                                entry -> entry.key().length - prefix + entry.value().length),
+                reading);
+    }
+
+    private void readRows(CloseGuard.Operation<List<Store.Entry>> read, RowReading reading) {
+        storeReader.submit(
+                read,
+                new StoreReader.Callback<>() {
+                    @Override
+                    public void read(List<Store.Entry> found) {
+                        reading.read(RowFormat.read(keys, found));
                     }
 
                     @Override

@@ -30,7 +30,13 @@ final class RocksDbOptions implements AutoCloseable {
     /** Kinds whose entries are usually deleted soon after they are written. */
     private static final Set<Kind> QUEUES =
             EnumSet.of(
-                    Kind.MESSAGE, Kind.DELIVERY, Kind.INBOUND, Kind.REPLAY, Kind.BACKLOG, Kind.LOG);
+                    Kind.MESSAGE,
+                    Kind.DELIVERY,
+                    Kind.INBOUND,
+                    Kind.REPLAY,
+                    Kind.BACKLOG,
+                    Kind.LOG,
+                    Kind.CURSOR);
 
     private final Cache cache;
     private final BloomFilter filter = new BloomFilter(10);

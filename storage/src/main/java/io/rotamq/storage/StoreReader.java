@@ -16,6 +16,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
@@ -163,25 +164,41 @@ final class StoreReader {
     /** Entries from {@code from} inclusive to {@code to} exclusive. Call within the guard. */
     List<Entry> range(Kind kind, byte[] from, byte @Nullable [] to, int max)
             throws RocksDBException {
+        return range(kind, from, to, max, Integer.MAX_VALUE, _ -> 0);
+    }
+
+    /** The same, ending with the entry whose size makes the sum reach {@code maxBytes}. */
+    List<Entry> range(
+            Kind kind,
+            byte[] from,
+            byte @Nullable [] to,
+            int max,
+            int maxBytes,
+            ToIntFunction<Entry> size)
+            throws RocksDBException {
         List<Entry> found = new ArrayList<>();
-        try (ReadOptions options = new ReadOptions();
-                Slice end = to == null ? null : new Slice(to)) {
-            if (end != null) {
-                options.setIterateUpperBound(end);
+        try (Slice end = to == null ? null : new Slice(to);
+                ReadOptions options = upTo(end);
+                RocksIterator entries =
+                        database.rocks().newIterator(database.column(kind), options)) {
+            long room = maxBytes;
+            entries.seek(from);
+            while (found.size() < max && entries.isValid()) {
+                found.add(new Entry(entries.key(), entries.value()));
+                room -= size.applyAsInt(found.getLast());
+                if (room <= 0 || found.size() == max) {
+                    break; // the next entry may lie behind many tombstones
+                }
+                entries.next();
             }
-            collect(kind, from, max, options, found);
+            entries.status();
         }
         return found;
     }
 
-    private void collect(Kind kind, byte[] from, int max, ReadOptions options, List<Entry> found)
-            throws RocksDBException {
-        try (RocksIterator entries = database.rocks().newIterator(database.column(kind), options)) {
-            for (entries.seek(from); found.size() < max && entries.isValid(); entries.next()) {
-                found.add(new Entry(entries.key(), entries.value()));
-            }
-            entries.status();
-        }
+    private static ReadOptions upTo(@Nullable Slice end) {
+        ReadOptions options = new ReadOptions();
+        return end == null ? options : options.setIterateUpperBound(end);
     }
 
     /** The entries of those keys that exist. Call within the guard. */

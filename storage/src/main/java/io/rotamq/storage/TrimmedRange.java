@@ -40,13 +40,16 @@ record TrimmedRange(String fromHex, String toHex) {
         List<TrimmedRange> ranges = new ArrayList<>();
         String from = addPages(database, ranges);
         try (RocksIterator entries = database.rocks().newIterator(database.column(Kind.CURSOR))) {
-            for (entries.seekToFirst(); entries.isValid(); entries.next()) {
+            for (entries.seekToFirst(); entries.isValid(); ) {
                 byte[] key = entries.key();
                 LogKeys log = LogKeys.around(key);
                 if (Arrays.equals(key, log.meta())) {
                     long first = LogKeys.firstOffsetIn(entries.value());
                     ranges.add(new TrimmedRange(from, HEX.formatHex(log.record(first))));
                     from = HEX.formatHex(log.record(Long.MAX_VALUE));
+                    entries.seek(log.cursorsTo()); // past its rows, which may be millions
+                } else {
+                    entries.next();
                 }
             }
             entries.status();

@@ -1,12 +1,19 @@
 package io.rotamq.core.port;
 
+import io.rotamq.mqtt.Internal;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An append-only log of records with consecutive offsets, written by one owner at a time. Each
  * owner has an epoch; after a takeover, writes of lower epochs are refused. Any thread may call it.
  * Callbacks run in order on the log's threads, and must neither block nor write.
+ *
+ * <p>A log also has sorted {@linkplain Row rows}, which change atomically with an append and are
+ * not trimmed. A read of rows sees every append that was answered before it began, and may see
+ * later ones, even one that is then refused for an unknown cause.
  */
 public interface Log {
     /** Why an operation was refused. */
@@ -62,6 +69,74 @@ public interface Log {
         void failed(Store.Failure failure);
     }
 
+    /** A value under a key. Keys sort as unsigned bytes. The arrays must not be modified. */
+    @Internal
+    record Row(byte[] key, byte[] value) implements RowChange {
+        /** The lowest key above this row's, where a scan continues. */
+        public byte[] nextKey() {
+            return Arrays.copyOf(key, key.length + 1);
+        }
+    }
+
+    /** A {@link Row} to store, replacing one with the same key, or a deletion. */
+    @Internal
+    sealed interface RowChange {
+        @Internal
+        record Delete(byte[] key) implements RowChange {}
+
+        /** Cheap for any number of rows, but many such deletions slow later reads. */
+        @Internal
+        record DeleteRange(RowRange range) implements RowChange {}
+    }
+
+    /** The keys from {@code from} up to, but excluding, {@code to}; an empty one is no bound. */
+    @Internal
+    record RowRange(byte[] from, byte[] to) {
+        public static final RowRange ALL = new RowRange(new byte[0], new byte[0]);
+
+        public static RowRange withPrefix(byte[] prefix) {
+            int length = prefix.length;
+            while (length > 0 && prefix[length - 1] == (byte) 0xFF) {
+                length--;
+            }
+            byte[] to = Arrays.copyOf(prefix, length);
+            if (length > 0) {
+                to[length - 1]++;
+            }
+            return new RowRange(prefix, to);
+        }
+
+        /** What remains to be scanned after a row. */
+        public RowRange after(Row row) {
+            return new RowRange(row.nextKey(), to);
+        }
+    }
+
+    /**
+     * What one append commits atomically. Any part may be empty.
+     *
+     * @param rows applied in order
+     * @param essential it is bookkeeping for what is stored already, so a nearly full disk takes it
+     */
+    @Internal
+    record Append(
+            List<byte[]> records,
+            Map<String, Cursor> cursors,
+            List<RowChange> rows,
+            boolean essential) {
+        public Append(List<byte[]> records, Map<String, Cursor> cursors, List<RowChange> rows) {
+            this(records, cursors, rows, false);
+        }
+    }
+
+    /** Receives rows. Called once. */
+    @Internal
+    interface RowReading {
+        void read(List<Row> rows);
+
+        void failed(Store.Failure failure);
+    }
+
     /**
      * Durably makes this epoch the owner. Answers with the end of the log, which includes every
      * append of lower epochs.
@@ -102,7 +177,7 @@ public interface Log {
         saveCursor(epoch, name, new Cursor(0, new long[0]), answer);
     }
 
-    /** Frees the records and cursors of a log whose name will not be used again. */
+    /** Frees the records, cursors and rows of a log whose name will not be used again. */
     default void delete(long epoch, Answer answer) {
         trim(epoch, Long.MAX_VALUE, answer);
     }
@@ -110,7 +185,28 @@ public interface Log {
     /** Appends records and saves a cursor, both or neither. Needed in a cluster only. */
     default void append(
             long epoch, List<byte[]> records, String name, Cursor cursor, Answer answer) {
-        answer.refused(unsupported("append with a cursor"));
+        append(epoch, new Append(records, Map.of(name, cursor), List.of()), answer);
+    }
+
+    /** Commits all parts or none; the answer is the offset of the first record, or the end. */
+    @Internal
+    default void append(long epoch, Append append, Answer answer) {
+        answer.refused(new Refusal.Failed(unsupported("append with cursors or rows")));
+    }
+
+    /** Reads those of the rows that exist, in the order of the keys given. */
+    @Internal
+    default void getRows(List<byte[]> keys, RowReading reading) {
+        reading.failed(unsupported("read rows"));
+    }
+
+    /**
+     * Reads the first rows of a range: at most {@code max}, ending with the one whose key and value
+     * reach {@code maxBytes}. The result is empty only if the range is.
+     */
+    @Internal
+    default void scanRows(RowRange range, int max, int maxBytes, RowReading reading) {
+        reading.failed(unsupported("read rows"));
     }
 
     /**
@@ -118,11 +214,10 @@ public interface Log {
      * end.
      */
     default void startAt(long epoch, long offset, Answer answer) {
-        answer.refused(unsupported("start at an offset"));
+        answer.refused(new Refusal.Failed(unsupported("start at an offset")));
     }
 
-    private static Refusal unsupported(String operation) {
-        return new Refusal.Failed(
-                new Store.Failure(Store.Failure.Cause.CLOSED, "this log cannot " + operation));
+    private static Store.Failure unsupported(String operation) {
+        return new Store.Failure(Store.Failure.Cause.CLOSED, "this log cannot " + operation);
     }
 }

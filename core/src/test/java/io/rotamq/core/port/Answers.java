@@ -102,6 +102,22 @@ final class Answers {
         };
     }
 
+    /** Notes rows, as text. */
+    Log.RowReading rows() {
+        open.incrementAndGet();
+        return new Log.RowReading() {
+            @Override
+            public void read(List<Log.Row> rows) {
+                hear(rows.stream().map(e -> text(e.key()) + "=" + text(e.value())).toList() + "");
+            }
+
+            @Override
+            public void failed(Failure failure) {
+                hear("failed: " + failure.cause());
+            }
+        };
+    }
+
     Log.CursorReading cursor() {
         open.incrementAndGet();
         return new Log.CursorReading() {

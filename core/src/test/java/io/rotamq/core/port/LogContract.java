@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rotamq.core.port.Log.Cursor;
+import io.rotamq.core.port.Log.Row;
+import io.rotamq.core.port.Log.RowChange;
+import io.rotamq.core.port.Log.RowRange;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -173,14 +177,16 @@ public abstract class LogContract {
     }
 
     @Test
-    public void deletesRecordsAndCursors() {
+    public void deletesRecordsCursorsAndRows() {
         log.takeover(1, answers.answer("owner"));
+        change(row("a", "1"));
         append(1, "a", "b");
         save("one", new Cursor(1, new long[0]));
         log.delete(1, answers.answer("delete"));
         settle();
 
         assertThat(read(0, 10)).startsWith("[]");
+        assertThat(scan(RowRange.ALL, 10, 100)).isEqualTo("[]");
         assertThat(cursor("one")).isEqualTo("no cursor");
     }
 
@@ -238,6 +244,96 @@ public abstract class LogContract {
         assertThat(answers.heard().get(2)).startsWith("two failed: ");
     }
 
+    @Test
+    public void commitsRowsWithTheirRecordsAndCursorsOrNothing() {
+        log.takeover(2, answers.answer("owner"));
+        log.append(
+                2,
+                new Log.Append(
+                        records("a"),
+                        Map.of("c", new Cursor(7, new long[0])),
+                        List.of(row("k", "1"))),
+                answers.answer("append"));
+        log.append(
+                1,
+                new Log.Append(records("b"), Map.of(), List.of(row("k", "2"), row("l", "3"))),
+                answers.answer("late"));
+        settle();
+
+        assertThat(answers.heard()).endsWith("append at 0", "late fenced by 2");
+        assertThat(read(0, 10)).isEqualTo("[0:a] end 1");
+        assertThat(cursor("c")).isEqualTo("7[]");
+        assertThat(scan(RowRange.ALL, 10, 100)).isEqualTo("[k=1]");
+    }
+
+    @Test
+    public void appliesChangesOfRowsInOrderAndUsesNoOffset() {
+        log.takeover(1, answers.answer("owner"));
+        append(1, "record");
+        change(row("a", "1"), row("b", "2"), row("ca", "3"), row("cb", "4"), row("d", ""));
+        change(
+                row("a", "5"),
+                new RowChange.Delete(bytes("b")),
+                new RowChange.Delete(bytes("absent")),
+                new RowChange.DeleteRange(RowRange.withPrefix(bytes("c"))),
+                row("cb", "6"));
+
+        assertThat(answers.heard().getLast()).isEqualTo("rows at 1");
+        log.getRows(records("d", "b", "ca", "cb", "a"), answers.rows());
+        settle();
+        assertThat(answers.heard().getLast()).isEqualTo("[d=, cb=6, a=5]");
+        assertThat(read(0, 10)).isEqualTo("[0:record] end 1");
+    }
+
+    @Test
+    public void scansRowsInUnsignedOrderWithinTheBounds() {
+        log.takeover(1, answers.answer("owner"));
+        save("b", new Cursor(1, new long[0]));
+        change(row("é", "5"), row("b", "2"), row("c", "4"), row("ba", "3"), row("a", "1"));
+
+        assertThat(scan(RowRange.ALL, 10, 100)).isEqualTo("[a=1, b=2, ba=3, c=4, é=5]");
+        assertThat(scan(RowRange.ALL, 2, 100)).isEqualTo("[a=1, b=2]");
+        assertThat(scan(RowRange.ALL, 10, 1)).isEqualTo("[a=1]");
+        assertThat(scan(RowRange.ALL, 10, 5)).isEqualTo("[a=1, b=2, ba=3]");
+        assertThat(scan(RowRange.ALL.after(row("b", "")), 1, 100)).isEqualTo("[ba=3]");
+        assertThat(scan(RowRange.withPrefix(bytes("b")), 10, 100)).isEqualTo("[b=2, ba=3]");
+        assertThat(scan(RowRange.withPrefix(new byte[] {'b', -1}), 10, 100)).isEqualTo("[]");
+        assertThat(scan(new RowRange(bytes("c"), bytes("b")), 10, 100)).isEqualTo("[]");
+    }
+
+    @Test
+    public void keepsRowsThroughTrimsAndRestarts() {
+        log.takeover(1, answers.answer("owner"));
+        append(1, "a", "b");
+        change(row("k", "1"));
+        trim(2);
+        log.startAt(1, 40, answers.answer("start"));
+        settle();
+        close();
+        log = open();
+
+        assertThat(scan(RowRange.ALL, 10, 100)).isEqualTo("[k=1]");
+    }
+
+    private void change(RowChange... rows) {
+        log.append(1, new Log.Append(List.of(), Map.of(), List.of(rows)), answers.answer("rows"));
+        settle();
+    }
+
+    private String scan(RowRange range, int max, int maxBytes) {
+        log.scanRows(range, max, maxBytes, answers.rows());
+        settle();
+        return answers.heard().getLast();
+    }
+
+    private static Row row(String key, String value) {
+        return new Row(bytes(key), bytes(value));
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
     private void append(long epoch, String... texts) {
         log.append(epoch, records(texts), answers.answer("append"));
         settle();
@@ -274,6 +370,6 @@ public abstract class LogContract {
     }
 
     private static List<byte[]> records(String... texts) {
-        return Stream.of(texts).map(text -> text.getBytes(StandardCharsets.UTF_8)).toList();
+        return Stream.of(texts).map(LogContract::bytes).toList();
     }
 }

@@ -2,17 +2,22 @@ package io.rotamq.core.port;
 
 import io.rotamq.core.port.Store.Failure;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A log in memory; {@link #run} does what was handed over, as with {@link MemoryStore}. */
 public final class MemoryLog implements Log {
     private final TreeMap<Long, byte[]> records = new TreeMap<>();
     private final Map<String, Cursor> cursors = new HashMap<>();
+    private final TreeMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
     private final Queue<Runnable> queue = new ArrayDeque<>();
     private long owner;
     private long end;
@@ -37,9 +42,16 @@ public final class MemoryLog implements Log {
         return work != null;
     }
 
-    /** How many records and cursors it holds. */
+    /** How many records, cursors and rows it holds. */
     public int size() {
-        return records.size() + cursors.size();
+        return records.size() + cursors.size() + rows.size();
+    }
+
+    /** The committed rows of a range. */
+    public List<Row> rows(RowRange range) {
+        return within(range).entrySet().stream()
+                .map(e -> new Row(e.getKey(), e.getValue()))
+                .toList();
     }
 
     /** What the next process finds after a crash: none of what was queued. */
@@ -47,6 +59,7 @@ public final class MemoryLog implements Log {
         MemoryLog next = new MemoryLog();
         next.records.putAll(records);
         next.cursors.putAll(cursors);
+        next.rows.putAll(rows);
         next.owner = owner;
         next.end = end;
         return next;
@@ -76,16 +89,74 @@ public final class MemoryLog implements Log {
     }
 
     @Override
-    public void append(long epoch, List<byte[]> batch, String name, Cursor cursor, Answer answer) {
+    public void append(long epoch, Append append, Answer answer) {
         queue.add(
                 () ->
                         owned(
                                 epoch,
                                 answer,
                                 () -> {
-                                    cursors.put(name, cursor);
-                                    return store(batch);
+                                    cursors.putAll(append.cursors());
+                                    append.rows().forEach(this::change);
+                                    return store(append.records());
                                 }));
+    }
+
+    private void change(RowChange change) {
+        switch (change) {
+            case Row(byte[] key, byte[] value) -> rows.put(key.clone(), value.clone());
+            case RowChange.Delete(byte[] key) -> rows.remove(key);
+            case RowChange.DeleteRange(RowRange range) -> within(range).clear();
+        }
+    }
+
+    private SortedMap<byte[], byte[]> within(RowRange range) {
+        if (range.to().length == 0) {
+            return rows.tailMap(range.from());
+        }
+        boolean reversed = Arrays.compareUnsigned(range.from(), range.to()) > 0;
+        return rows.subMap(range.from(), reversed ? range.from() : range.to());
+    }
+
+    @Override
+    public void getRows(List<byte[]> keys, RowReading reading) {
+        readRows(
+                () ->
+                        keys.stream()
+                                .filter(rows::containsKey)
+                                .map(key -> new Row(key.clone(), rows.get(key).clone()))
+                                .toList(),
+                reading);
+    }
+
+    @Override
+    public void scanRows(RowRange range, int max, int maxBytes, RowReading reading) {
+        readRows(() -> scan(range, max, maxBytes), reading);
+    }
+
+    private List<Row> scan(RowRange range, int max, int maxBytes) {
+        List<Row> found = new ArrayList<>();
+        long bytes = 0;
+        for (Map.Entry<byte[], byte[]> row : within(range).entrySet()) {
+            found.add(new Row(row.getKey().clone(), row.getValue().clone()));
+            bytes += row.getKey().length + row.getValue().length;
+            if (found.size() == max || bytes >= maxBytes) {
+                break;
+            }
+        }
+        return found;
+    }
+
+    private void readRows(Supplier<List<Row>> read, RowReading reading) {
+        queue.add(
+                () -> {
+                    Failure broken = failure;
+                    if (broken == null) {
+                        reading.read(read.get());
+                    } else {
+                        reading.failed(broken);
+                    }
+                });
     }
 
     @Override
@@ -191,6 +262,7 @@ public final class MemoryLog implements Log {
                                 answer,
                                 () -> {
                                     cursors.clear();
+                                    rows.clear();
                                     records.clear();
                                     return end;
                                 }));

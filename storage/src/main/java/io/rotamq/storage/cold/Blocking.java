@@ -56,6 +56,27 @@ public final class Blocking {
         return join(result);
     }
 
+    /** The first rows of a range. */
+    static List<Log.Row> rows(Log log, Log.RowRange range) throws IOException {
+        CompletableFuture<List<Log.Row>> result = new CompletableFuture<>();
+        log.scanRows(
+                range,
+                Integer.MAX_VALUE,
+                SegmentWriter.BLOCK_BYTES,
+                new Log.RowReading() {
+                    @Override
+                    public void read(List<Log.Row> rows) {
+                        result.complete(rows);
+                    }
+
+                    @Override
+                    public void failed(Store.Failure failure) {
+                        fail(result, failure.message());
+                    }
+                });
+        return join(result);
+    }
+
     /** The position of a cursor; 0 if it was never saved. */
     static long position(Log log, String name) throws IOException {
         return cursor(log, name).map(Log.Cursor::position).orElse(0L);

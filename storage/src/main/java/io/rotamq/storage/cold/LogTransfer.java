@@ -3,11 +3,12 @@ package io.rotamq.storage.cold;
 import io.rotamq.core.port.Log;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongConsumer;
 
 /**
- * Moves an idle log to another store, with its offsets. Segments stay where they are, and only
- * their manifest entries move. Each step blocks, and can be repeated after a crash.
+ * Moves an idle log to another store, with its offsets and rows. Segments stay where they are, and
+ * only their manifest entries move. Each step blocks, and can be repeated after a crash.
  */
 public final class LogTransfer {
     private LogTransfer() {}
@@ -34,6 +35,7 @@ public final class LogTransfer {
             next = Blocking.call(answer -> to.append(epoch, records, answer)) + records.size();
             progress.accept(head.end() - next);
         }
+        copyRows(from, to, epoch);
         for (String name : cursors) {
             copyCursor(from, to, epoch, name);
         }
@@ -57,6 +59,25 @@ public final class LogTransfer {
     public static void delete(Log log) throws IOException {
         long epoch = Blocking.takeover(local(log));
         Blocking.call(answer -> log.delete(epoch, answer));
+    }
+
+    /** An interrupted copy may have left rows that the source has deleted since. */
+    private static void copyRows(Log from, Log to, long epoch) throws IOException {
+        Log.RowRange all = Log.RowRange.ALL;
+        if (!Blocking.rows(to, all).isEmpty()) {
+            changeRows(to, epoch, List.of(new Log.RowChange.DeleteRange(all)));
+        }
+        for (List<Log.Row> page = Blocking.rows(from, all);
+                !page.isEmpty();
+                page = Blocking.rows(from, all.after(page.getLast()))) {
+            changeRows(to, epoch, List.copyOf(page));
+        }
+    }
+
+    private static void changeRows(Log log, long epoch, List<Log.RowChange> rows)
+            throws IOException {
+        Blocking.call(
+                answer -> log.append(epoch, new Log.Append(List.of(), Map.of(), rows), answer));
     }
 
     private static void copyCursor(Log from, Log to, long epoch, String name) throws IOException {

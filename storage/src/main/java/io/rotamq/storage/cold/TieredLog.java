@@ -96,9 +96,18 @@ final class TieredLog implements Log {
     }
 
     @Override
-    public void append(
-            long epoch, List<byte[]> records, String reader, Cursor cursor, Answer answer) {
-        local.append(epoch, records, reader, cursor, appended(records.size(), answer));
+    public void append(long epoch, Append append, Answer answer) {
+        local.append(epoch, append, appended(append.records().size(), answer));
+    }
+
+    @Override
+    public void getRows(List<byte[]> keys, RowReading reading) {
+        local.getRows(keys, reading);
+    }
+
+    @Override
+    public void scanRows(RowRange range, int max, int maxBytes, RowReading reading) {
+        local.scanRows(range, max, maxBytes, reading);
     }
 
     @Override

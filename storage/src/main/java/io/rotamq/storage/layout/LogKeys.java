@@ -1,17 +1,19 @@
 package io.rotamq.storage.layout;
 
+import io.rotamq.core.port.Log;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
  * The keys of one log. Each starts with the length and name of the log. Then follows the key of a
- * {@link LogChunk} (kind LOG), or {@code m} for the epoch and first offset, or {@code c} and the
- * name of a cursor (both of kind CURSOR).
+ * {@link LogChunk} (kind LOG), or {@code m} for the epoch and first offset, {@code c} and the name
+ * of a cursor, or {@code r} and the key of a row (all of kind CURSOR).
  */
 public final class LogKeys {
     private static final int META = 'm';
     private static final int CURSOR = 'c';
+    private static final int ROW = 'r';
 
     private final byte[] name;
 
@@ -52,6 +54,20 @@ public final class LogKeys {
 
     public byte[] cursor(String reader) {
         return key(CURSOR, reader.getBytes(StandardCharsets.UTF_8));
+    }
+
+    public byte[] row(byte[] key) {
+        return key(ROW, key);
+    }
+
+    /** The exclusive end of a range of rows. */
+    public byte[] rowsTo(Log.RowRange range) {
+        return range.to().length == 0 ? key(ROW + 1, range.to()) : row(range.to());
+    }
+
+    /** Reverses {@link #row}. */
+    public byte[] rowKeyIn(byte[] stored) {
+        return Arrays.copyOfRange(stored, Short.BYTES + name.length + 1, stored.length);
     }
 
     /** Precedes all the log's keys of kind CURSOR. */

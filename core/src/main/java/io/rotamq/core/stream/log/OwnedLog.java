@@ -7,6 +7,7 @@ import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -54,8 +55,37 @@ public final class OwnedLog {
         log.append(epoch, records, answer(then));
     }
 
-    void append(List<byte[]> records, String name, Log.Cursor cursor, Callback<Long> then) {
-        log.append(epoch, records, name, cursor, answer(then));
+    void append(Log.Append append, Callback<Long> then) {
+        log.append(epoch, append, answer(then));
+    }
+
+    /** Changes rows alone, as bookkeeping that a nearly full disk still takes. */
+    public void changeRows(List<Log.RowChange> rows, Callback<Long> then) {
+        append(new Log.Append(List.of(), Map.of(), rows, true), then);
+    }
+
+    /** As {@link Log#getRows}. */
+    public void getRows(List<byte[]> keys, Callback<List<Log.Row>> then) {
+        log.getRows(keys, rows(then));
+    }
+
+    /** As {@link Log#scanRows}. */
+    public void scanRows(Log.RowRange range, int max, int maxBytes, Callback<List<Log.Row>> then) {
+        log.scanRows(range, max, maxBytes, rows(then));
+    }
+
+    private Log.RowReading rows(Callback<List<Log.Row>> then) {
+        return new Log.RowReading() {
+            @Override
+            public void read(List<Log.Row> rows) {
+                loop.execute(() -> then.done(rows));
+            }
+
+            @Override
+            public void failed(Store.Failure failure) {
+                fail(then, failure.message());
+            }
+        };
     }
 
     /** Whether the latest refusal was for a nearly full disk. */

@@ -9,6 +9,7 @@ import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -200,11 +201,16 @@ public final class Partition implements PartitionWriter {
 
     /** Appends a batch and saves a cursor atomically; the result is the first offset. */
     public void append(List<byte[]> records, String name, Log.Cursor cursor, Callback<Long> then) {
+        append(new Log.Append(records, Map.of(name, cursor), List.of()), then);
+    }
+
+    /** Commits records, cursors and rows atomically; the result is the first offset. */
+    public void append(Log.Append append, Callback<Long> then) {
         if (state != State.OPEN || positionUnknown) {
             then.failed(StreamException.unavailable("the partition takes no appends now"));
             return;
         }
-        log.append(records, name, cursor, beginAppend(records, then));
+        log.append(append, beginAppend(append.records(), then));
     }
 
     /** Stamps the records and returns the callback for their append. */

@@ -1,0 +1,29 @@
+package io.rotamq.core.stream.log;
+
+import io.rotamq.core.port.Log;
+import java.nio.ByteBuffer;
+
+/** The users of a partition's rows. The code is the first byte of a key, and never changes. */
+public enum RowTable {
+    /** Delayed publishes, by due time. */
+    DELAYED('d'),
+    /** How many delayed publishes there are. */
+    DELAYED_TOTALS('t'),
+    /** When jobs may be delivered again, by subscription and offset. */
+    JOB_DELAY('j');
+
+    private final byte code;
+
+    RowTable(char code) {
+        this.code = (byte) code;
+    }
+
+    /** Begins a key, with room for exactly {@code length} more bytes. */
+    public ByteBuffer key(int length) {
+        return ByteBuffer.allocate(1 + length).put(code);
+    }
+
+    public Log.RowRange all() {
+        return Log.RowRange.withPrefix(new byte[] {code});
+    }
+}
