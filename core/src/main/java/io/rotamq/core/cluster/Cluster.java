@@ -20,6 +20,7 @@ import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.core.retained.RetainedReplication;
 import io.rotamq.core.route.Routes.Announcer;
 import io.rotamq.core.share.Group;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -105,6 +106,12 @@ public final class Cluster {
     /** Sets the listener for the records of group rules; before {@link #start}. */
     public void ruleListener(RecordListener listener) {
         watcher.ruleListener = listener;
+    }
+
+    /** Gives the access records every entry and change of the registry; before {@link #start}. */
+    @Internal
+    public void accessListener(RecordListener listener) {
+        watcher.accessListener = listener;
     }
 
     /** Gives presence every entry and change of the registry; before {@link #start}. */

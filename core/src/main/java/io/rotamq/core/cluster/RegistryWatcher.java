@@ -35,6 +35,7 @@ final class RegistryWatcher implements Registry.Watcher {
     @Nullable OwnerListener ownerListener;
     RecordListener ruleListener = RecordListener.NONE;
     RecordListener streamListener = RecordListener.NONE;
+    RecordListener accessListener = RecordListener.NONE;
     Registry.@Nullable Watcher presence;
 
     RegistryWatcher(Cluster cluster, MembershipIndex index, RegistryAnnouncer announcer) {
@@ -48,6 +49,7 @@ final class RegistryWatcher implements Registry.Watcher {
     public void snapshot(List<Entry> entries, long revision) {
         membership.outdated(null);
         applying = true;
+        accessListener.snapshot(entries, revision); // before any client is admitted
         // Other nodes may have refilled the registry beyond its old revision.
         boolean wiped = completeness().snapshot(entries) || revision < membership.revision();
         index.snapshot(entries, wiped);
@@ -118,6 +120,7 @@ final class RegistryWatcher implements Registry.Watcher {
 
     @Override
     public void changed(List<Change> changes, long revision) {
+        accessListener.changed(changes, revision);
         index.changed(changes);
         streamListener.changed(changes, revision);
         if (presence != null) {

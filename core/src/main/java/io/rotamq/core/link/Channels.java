@@ -15,6 +15,7 @@ public final class Channels {
     public static final int ADOPTION = 3;
     public static final int REPLICATION = 4;
     public static final int ATTEMPTS = 5;
+    public static final int ACCESS = 6;
 
     /** Called on one link thread at a time for each peer; must not block. */
     public interface Listener {

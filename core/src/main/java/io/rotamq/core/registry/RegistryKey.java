@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 public sealed interface RegistryKey {
     char SEPARATOR = '\0';
 
+    /** Begins the keys of users, access rules, certificates and bans, which the server encodes. */
+    String ACCESS_PREFIX = "u" + SEPARATOR;
+
     /** A node's registration; leased. */
     record OfNode(String node) implements RegistryKey {}
 

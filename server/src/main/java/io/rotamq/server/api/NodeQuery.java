@@ -1,5 +1,6 @@
 package io.rotamq.server.api;
 
+import io.rotamq.mqtt.Internal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** A question that every node can answer; see {@link Nodes#register}. Any thread. */
@@ -66,6 +68,14 @@ public final class NodeQuery<Q, A> {
             }
         }
         return new Answers<>(answers, unreachable);
+    }
+
+    /** Asks one peer; null if it fails or is late. */
+    @Internal
+    public @Nullable A ask(String peer, Q question, Duration timeout) {
+        Nodes.Envelope reply =
+                nodes.ask(peer, name, ApiJson.MAPPER.valueToTree(question), timeout).join();
+        return reply.status() == 200 ? ApiJson.MAPPER.treeToValue(reply.body(), answerType) : null;
     }
 
     JsonNode answer(JsonNode question) throws ApiException {

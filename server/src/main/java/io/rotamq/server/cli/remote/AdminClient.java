@@ -1,5 +1,6 @@
 package io.rotamq.server.cli.remote;
 
+import io.rotamq.mqtt.Internal;
 import io.rotamq.server.cli.terminal.ExitStatus;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -28,7 +29,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The HTTP client for a running broker's admin port. */
-final class AdminClient implements AutoCloseable {
+@Internal
+public final class AdminClient implements AutoCloseable {
     private static final Duration CONNECT = Duration.ofSeconds(5);
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -54,13 +56,13 @@ final class AdminClient implements AutoCloseable {
     }
 
     /** A request failed. Stackless; {@link #status()} is the exit status. */
-    static final class Failed extends Exception {
+    public static final class Failed extends Exception {
         private static final long serialVersionUID = 1L;
         private final int status;
 
         private final boolean forbidden;
 
-        Failed(String message, int status) {
+        public Failed(String message, int status) {
             this(message, status, false);
         }
 
@@ -75,7 +77,7 @@ final class AdminClient implements AutoCloseable {
             return forbidden;
         }
 
-        int status() {
+        public int status() {
             return status;
         }
     }
@@ -85,19 +87,19 @@ final class AdminClient implements AutoCloseable {
         return List.copyOf(warnings);
     }
 
-    JsonNode get(String path, Map<String, String> parameters) throws Failed {
+    public JsonNode get(String path, Map<String, String> parameters) throws Failed {
         return ask("GET", path + query(parameters), BodyPublishers.noBody());
     }
 
-    JsonNode patch(String path, Map<String, ?> object) throws Failed {
+    public JsonNode patch(String path, Map<String, ?> object) throws Failed {
         return ask("PATCH", path, BodyPublishers.ofByteArray(JSON.writeValueAsBytes(object)));
     }
 
-    JsonNode post(String path, Map<String, ?> object) throws Failed {
+    public JsonNode post(String path, Map<String, ?> object) throws Failed {
         return ask("POST", path, BodyPublishers.ofByteArray(JSON.writeValueAsBytes(object)));
     }
 
-    JsonNode delete(String path, Map<String, String> parameters) throws Failed {
+    public JsonNode delete(String path, Map<String, String> parameters) throws Failed {
         return ask("DELETE", path + query(parameters), BodyPublishers.noBody());
     }
 

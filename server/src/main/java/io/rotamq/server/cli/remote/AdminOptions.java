@@ -1,6 +1,7 @@
 package io.rotamq.server.cli.remote;
 
 import io.rotamq.formats.tls.PemReader;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.server.config.ConfigurationReader;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.settings.Configuration;
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that say where the admin port of a running broker is. */
-final class AdminOptions {
+@Internal
+public final class AdminOptions {
     private static final String DEFAULT = "http://127.0.0.1:8080";
 
     @Option(

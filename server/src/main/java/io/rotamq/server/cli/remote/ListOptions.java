@@ -1,5 +1,6 @@
 package io.rotamq.server.cli.remote;
 
+import io.rotamq.mqtt.Internal;
 import io.rotamq.server.cli.terminal.ExitStatus;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -12,7 +13,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Search and limit of a command that reads a paged list. */
-final class ListOptions {
+@Internal
+public final class ListOptions {
     private static final int PAGE = 1_000;
 
     @Option(
@@ -29,7 +31,8 @@ final class ListOptions {
     }
 
     /** Follows the cursors, and returns the last page with the array {@code key} of all pages. */
-    JsonNode fetch(AdminClient broker, String path, Map<String, String> parameters, String key)
+    public JsonNode fetch(
+            AdminClient broker, String path, Map<String, String> parameters, String key)
             throws AdminClient.Failed {
         Map<String, String> query = new HashMap<>(parameters);
         query.put("search", search);

@@ -1,5 +1,6 @@
 package io.rotamq.server.cli.remote;
 
+import io.rotamq.mqtt.Internal;
 import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.cli.terminal.JsonTables;
@@ -19,18 +20,19 @@ import tools.jackson.databind.JsonNode;
  * A command that calls the admin API of a running broker, or whose subcommands do. A subcommand
  * that prints one answer is a method.
  */
-abstract class RemoteCommand {
-    final CommandContext context;
+@Internal
+public abstract class RemoteCommand {
+    protected final CommandContext context;
 
-    RemoteCommand(CommandContext context) {
+    protected RemoteCommand(CommandContext context) {
         this.context = context;
     }
 
     /** Prints its usage if no subcommand is given. */
-    abstract static class WithUsage extends RemoteCommand implements Callable<Integer> {
+    public abstract static class WithUsage extends RemoteCommand implements Callable<Integer> {
         @Spec private CommandSpec spec = CommandSpec.create();
 
-        WithUsage(CommandContext context) {
+        protected WithUsage(CommandContext context) {
             super(context);
         }
 
@@ -42,13 +44,13 @@ abstract class RemoteCommand {
     }
 
     /** The options of a method that prints one answer of the admin API. */
-    static final class JsonOptions {
+    public static final class JsonOptions {
         static final String JSON = "Print JSON, for programs.";
 
-        @Mixin AdminOptions admin = new AdminOptions();
+        @Mixin public AdminOptions admin = new AdminOptions();
 
         @Option(names = "--json", description = JSON)
-        boolean json;
+        public boolean json;
 
         @Spec(Spec.Target.MIXEE)
         private CommandSpec command = CommandSpec.create();
@@ -60,12 +62,12 @@ abstract class RemoteCommand {
     }
 
     /** Sends requests and prints their results. */
-    interface Calls {
+    public interface Calls {
         void execute(AdminClient broker) throws AdminClient.Failed;
     }
 
     /** Obtains the one answer that a command prints. */
-    interface Request {
+    public interface Request {
         JsonNode send(AdminClient broker) throws AdminClient.Failed;
     }
 
@@ -74,7 +76,7 @@ abstract class RemoteCommand {
      *
      * @param subcommands commands, or names of this command's methods
      */
-    CommandLine withSubcommands(Object... subcommands) {
+    protected CommandLine withSubcommands(Object... subcommands) {
         CommandLine command = new CommandLine(this);
         for (Object each : subcommands) {
             command.addSubcommand(each instanceof String name ? method(name) : each);
@@ -87,7 +89,7 @@ abstract class RemoteCommand {
     }
 
     /** Returns the exit status. */
-    int run(AdminOptions admin, Calls calls) {
+    protected int run(AdminOptions admin, Calls calls) {
         try (AdminClient broker = admin.client(context.environment())) {
             calls.execute(broker);
             broker.warnings().forEach(context::warn);
@@ -101,11 +103,11 @@ abstract class RemoteCommand {
         }
     }
 
-    int run(JsonOptions options, Request request, Consumer<JsonNode> table) {
+    protected int run(JsonOptions options, Request request, Consumer<JsonNode> table) {
         return run(options.admin, broker -> print(request.send(broker), options.json, table));
     }
 
-    void print(JsonNode answer, boolean json, Consumer<JsonNode> table) {
+    protected void print(JsonNode answer, boolean json, Consumer<JsonNode> table) {
         if (json) {
             // JSON escapes only the ASCII controls; the escapes added here are JSON too.
             answer.toPrettyString().lines().forEach(this::printLine);
@@ -115,16 +117,16 @@ abstract class RemoteCommand {
     }
 
     /** A table of an answer's items. */
-    Consumer<JsonNode> items(String... columns) {
+    protected Consumer<JsonNode> items(String... columns) {
         return answer -> JsonTables.rows(answer.path("items"), context.out(), columns);
     }
 
     /** The same, and how many items there are in all. */
-    Consumer<JsonNode> page(String... columns) {
+    protected Consumer<JsonNode> page(String... columns) {
         return items(columns).andThen(answer -> printLine(ListOptions.footer(answer)));
     }
 
-    void printLine(String line) {
+    protected void printLine(String line) {
         context.out().println(Table.escapeControls(line));
     }
 }
