@@ -1,5 +1,6 @@
 package io.rotamq.server.config;
 
+import io.rotamq.server.config.bridge.BridgeSettings;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.EnvironmentVariables;
 import io.rotamq.server.config.parser.RawValue;
@@ -107,6 +108,7 @@ public final class ConfigurationSource {
         all.remove(SecuritySettings.FILTER_DELIVERIES);
         all.addAll(RateSettings.RELOADABLE);
         all.add(LogSettings.LEVEL);
+        all.add(BridgeSettings.BRIDGES);
         all.add(AdminSettings.TOKENS_FILE);
         return Set.copyOf(all);
     }

@@ -57,6 +57,7 @@ final class ReferencePage {
             - `sharing.*`, except `sharing.enabled`; rules set with `rotamq groups set` stay in force
             - `limits.rate.*`, except `limits.rate.connections`
             - `admin.tokens-file`
+            - `bridges`
             - `log.level`
 
             It also reads the users file and the certificates again. If any of these files is invalid, nothing changes and the log says

@@ -5,6 +5,7 @@ import io.rotamq.core.port.GroupSettings.Settle;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.server.config.bridge.BridgeSettings;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.Glob;
 import io.rotamq.server.config.parser.RawValue;
@@ -49,6 +50,7 @@ public final class Lint {
         CaveatCheck.check(values, Settings.ALL);
         lint.zeroLimits();
         lint.rules();
+        lint.bridges(configuration);
         lint.deadLetters(configuration);
         lint.exposedAdmin(configuration.admin(), configuration.node().adminAccess());
     }
@@ -127,6 +129,25 @@ public final class Lint {
         values.warn(
                 limit,
                 "0 does not mean unlimited: " + effect + "; allowed: " + limit.type().allowed());
+    }
+
+    /** A bridge's queue is that of a session. */
+    private void bridges(Configuration configuration) {
+        if (configuration.bridges().isEmpty()) {
+            return;
+        }
+        if (!configuration.storage().enabled()) {
+            values.warn(
+                    BridgeSettings.BRIDGES,
+                    "without storage.enabled, a restart loses their queues and generated client"
+                            + " identifiers");
+        }
+        if (configuration.sessions().fixedLength() || configuration.sessions().fixedBytes()) {
+            values.warn(
+                    BridgeSettings.BRIDGES,
+                    "the session.max-queued limits bound their queues too, so a long outage loses"
+                            + " messages");
+        }
     }
 
     private void rules() throws ConfigurationException {

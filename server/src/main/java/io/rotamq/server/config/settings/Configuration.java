@@ -1,9 +1,12 @@
 package io.rotamq.server.config.settings;
 
+import io.rotamq.server.config.bridge.BridgeDefinition;
+import io.rotamq.server.config.bridge.BridgeSettings;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.Values;
 import io.rotamq.server.config.sharing.SharingSettings;
 import java.nio.file.Path;
+import java.util.List;
 
 /** The values of all settings, validated and immutable. */
 public record Configuration(
@@ -21,7 +24,8 @@ public record Configuration(
         RetainedSettings retained,
         SysSettings sys,
         SecuritySettings security,
-        LogSettings log) {
+        LogSettings log,
+        List<BridgeDefinition> bridges) {
 
     /** The store has its own subdirectory, because {@code node.data} may be a mount point. */
     public Path storeDirectory() {
@@ -48,6 +52,7 @@ public record Configuration(
                 RetainedSettings.of(values),
                 SysSettings.of(values),
                 SecuritySettings.of(values),
-                LogSettings.of(values));
+                LogSettings.of(values),
+                BridgeSettings.of(values));
     }
 }

@@ -1,6 +1,7 @@
 package io.rotamq.server.config.settings;
 
 import io.rotamq.core.port.GroupOption;
+import io.rotamq.server.config.bridge.BridgeSettings;
 import io.rotamq.server.config.parser.Schema;
 import io.rotamq.server.config.parser.Section;
 import io.rotamq.server.config.parser.Setting;
@@ -27,6 +28,7 @@ public final class Settings {
                     SubscriptionSettings.SECTION,
                     SharingSettings.SECTION,
                     StreamSettings.SECTION,
+                    BridgeSettings.SECTION,
                     RetainedSettings.SECTION,
                     SysSettings.SECTION,
                     LogSettings.SECTION,
