@@ -10,6 +10,7 @@ import io.rotamq.storage.layout.CursorFormat;
 import io.rotamq.storage.layout.LogChunk;
 import io.rotamq.storage.layout.LogKeys;
 import io.rotamq.storage.layout.RowFormat;
+import io.rotamq.storage.layout.StateFormat;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,9 @@ public final class RocksDbLog implements Log {
 
     private long next;
     private long first;
+
+    /** Why the appends that follow a refused one are refused too. Of the storage thread. */
+    private @Nullable Failure refusedAppend;
 
     /** Everything before it is committed. */
     private volatile long end;
@@ -108,6 +112,25 @@ public final class RocksDbLog implements Log {
         }
         commits.submit(
                 new LogWrite(epoch, bytes, answer) {
+                    @Override
+                    void prepare() {
+                        if (!append.follows() && !append.essential()) {
+                            refusedAppend = null;
+                        }
+                        if (append.follows() && refusedAppend != null) {
+                            refuse(refusedAppend);
+                        }
+                        super.prepare();
+                    }
+
+                    @Override
+                    void undo() {
+                        refusedAppend =
+                                new Failure(
+                                        Failure.Cause.NEARLY_FULL, "an earlier append was refused");
+                        super.undo();
+                    }
+
                     @Override
                     long fill(Batch batch) {
                         if (append.essential()) {
@@ -285,20 +308,78 @@ public final class RocksDbLog implements Log {
                 reading);
     }
 
-    private void readRows(CloseGuard.Operation<List<Store.Entry>> read, RowReading reading) {
+    @Override
+    public void readState(byte[] from, int maxBytes, RowReading reading) {
         storeReader.submit(
-                read,
-                new StoreReader.Callback<>() {
-                    @Override
-                    public void read(List<Store.Entry> found) {
-                        reading.read(RowFormat.read(keys, found));
-                    }
+                () ->
+                        StateFormat.read(
+                                keys,
+                                storeReader.range(
+                                        Kind.CURSOR,
+                                        keys.state(from),
+                                        keys.stateTo(),
+                                        Integer.MAX_VALUE,
+                                        maxBytes,
+                                        entry -> entry.key().length + entry.value().length)),
+                rowsTo(reading));
+    }
 
+    @Override
+    public void writeState(long epoch, List<Row> state, Answer answer) {
+        if (!state.stream().allMatch(StateFormat::isCursor)) {
+            answer.refused(
+                    new Refusal.Failed(
+                            new Failure(
+                                    Failure.Cause.UNKNOWN,
+                                    "the log has messages in a cold tier, but storage.cold is not"
+                                            + " set here")));
+            return;
+        }
+        commits.submit(
+                new LogWrite(epoch, RowFormat.bytes(List.copyOf(state)), answer) {
                     @Override
-                    public void failed(Failure failure) {
-                        reading.failed(failure);
+                    long fill(Batch batch) {
+                        StateFormat.write(batch.essential(), keys, state);
+                        return next;
                     }
                 });
+    }
+
+    @Override
+    public void clear(long epoch, boolean records, Row kept, Answer answer) {
+        commits.submit(
+                new LogWrite(epoch, 0, answer) {
+                    @Override
+                    long fill(Batch batch) {
+                        if (records) {
+                            batch.deleteRange(
+                                    Kind.LOG, keys.record(first), keys.record(Long.MAX_VALUE));
+                            first = 0;
+                            next = 0;
+                        }
+                        batch.deleteRange(Kind.CURSOR, keys.cursorsFrom(), keys.cursorsTo());
+                        RowFormat.write(batch, keys, List.of(kept));
+                        return putMeta(batch.essential());
+                    }
+                });
+    }
+
+    private void readRows(CloseGuard.Operation<List<Store.Entry>> read, RowReading reading) {
+        storeReader.submit(() -> RowFormat.read(keys, read.run()), rowsTo(reading));
+    }
+
+    private static StoreReader.Callback<List<Row>> rowsTo(RowReading reading) {
+        return new StoreReader.Callback<>() {
+            @Override
+            public void read(List<Row> found) {
+                reading.read(found);
+            }
+
+            @Override
+            public void failed(Failure failure) {
+                reading.failed(failure);
+            }
+        };
     }
 
     private long putMeta(Batch batch) {
@@ -342,7 +423,7 @@ public final class RocksDbLog implements Log {
             firstBefore = first;
             ownerBefore = owner;
             if (isAllowed()) {
-                result = fill(batch);
+                result = isRefused() ? 0 : fill(batch);
             } else {
                 refusal = new Refusal.Fenced(owner);
             }
@@ -367,7 +448,7 @@ public final class RocksDbLog implements Log {
                 answer.refused(reason);
                 return;
             }
-            end = Math.max(end, next);
+            end = next;
             start = first;
             answer.done(result);
         }

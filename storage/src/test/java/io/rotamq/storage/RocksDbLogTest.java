@@ -10,6 +10,7 @@ import io.rotamq.core.port.Store.State;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -99,6 +100,27 @@ class RocksDbLogTest extends LogContract {
         await().until(() -> all.state() instanceof State.Accepting);
         append(log, "d");
         assertThat(heard).containsExactly("0", "0", "refused", "7", "1");
+    }
+
+    @Test
+    void refusesTheAppendsThatFollowARefusedOneThoughThereIsSpaceAgain() {
+        RocksDbStore all = Objects.requireNonNull(store);
+        RocksDbLog log = all.log("test");
+        Log.Append append = new Log.Append(List.of(Recorder.bytes("a")), Map.of(), List.of());
+        log.takeover(1, answer());
+        freeBytes = RESERVE - 1;
+        await().until(() -> all.state() instanceof State.NearlyFull);
+        log.append(1, append, answer());
+        await().until(() -> heard.size() == 2);
+        freeBytes = Long.MAX_VALUE;
+        await().until(() -> all.state() instanceof State.Accepting);
+
+        log.append(1, append.following(), answer());
+        log.append(1, append, answer());
+        log.append(1, append.following(), answer());
+
+        await().until(() -> heard.size() == 5);
+        assertThat(heard).containsExactly("0", "refused", "refused", "0", "1");
     }
 
     @Test

@@ -117,15 +117,29 @@ public interface Log {
      *
      * @param rows applied in order
      * @param essential it is bookkeeping for what is stored already, so a nearly full disk takes it
+     * @param follows earlier appends are unanswered, and it must be refused if one of them is
      */
     @Internal
     record Append(
             List<byte[]> records,
             Map<String, Cursor> cursors,
             List<RowChange> rows,
-            boolean essential) {
+            boolean essential,
+            boolean follows) {
+        public Append(
+                List<byte[]> records,
+                Map<String, Cursor> cursors,
+                List<RowChange> rows,
+                boolean essential) {
+            this(records, cursors, rows, essential, false);
+        }
+
         public Append(List<byte[]> records, Map<String, Cursor> cursors, List<RowChange> rows) {
             this(records, cursors, rows, false);
+        }
+
+        public Append following() {
+            return new Append(records, cursors, rows, essential, true);
         }
     }
 
@@ -215,6 +229,40 @@ public interface Log {
      */
     default void startAt(long epoch, long offset, Answer answer) {
         answer.refused(new Refusal.Failed(unsupported("start at an offset")));
+    }
+
+    /**
+     * This log for a move between stores: it has only the local records, and from a takeover on
+     * nothing is offloaded.
+     */
+    @Internal
+    default Log untiered() {
+        return this;
+    }
+
+    /**
+     * Reads what a log has besides records and rows, in a form that only {@link #writeState}
+     * understands: its cursors, and where its offloaded records are. Pages as {@link #scanRows}.
+     */
+    @Internal
+    default void readState(byte[] from, int maxBytes, RowReading reading) {
+        reading.failed(unsupported("read its state"));
+    }
+
+    /** Stores a page of another log's state. A nearly full disk takes it. */
+    @Internal
+    default void writeState(long epoch, List<Row> state, Answer answer) {
+        answer.refused(new Refusal.Failed(unsupported("write its state")));
+    }
+
+    /**
+     * Atomically replaces the state and all rows by one row. The answer is the end.
+     *
+     * @param records whether the records go too, so that the log begins again at offset 0
+     */
+    @Internal
+    default void clear(long epoch, boolean records, Row kept, Answer answer) {
+        answer.refused(new Refusal.Failed(unsupported("be cleared")));
     }
 
     private static Store.Failure unsupported(String operation) {

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Notes what a store or a log answers, in the order of the answers, from any thread. */
@@ -104,10 +105,15 @@ final class Answers {
 
     /** Notes rows, as text. */
     Log.RowReading rows() {
+        return rows(_ -> {});
+    }
+
+    Log.RowReading rows(Consumer<List<Log.Row>> then) {
         open.incrementAndGet();
         return new Log.RowReading() {
             @Override
             public void read(List<Log.Row> rows) {
+                then.accept(rows);
                 hear(rows.stream().map(e -> text(e.key()) + "=" + text(e.value())).toList() + "");
             }
 

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -313,6 +314,47 @@ public abstract class LogContract {
         log = open();
 
         assertThat(scan(RowRange.ALL, 10, 100)).isEqualTo("[k=1]");
+    }
+
+    @Test
+    public void isClearedDownToOneRowWithOrWithoutItsRecords() {
+        log.takeover(1, answers.answer("owner"));
+        append(1, "a", "b");
+        change(row("k", "1"));
+        save("reader", new Cursor(1, new long[0]));
+
+        log.untiered().clear(1, false, row("m", "2"), answers.answer("clear"));
+        settle();
+        assertThat(read(0, 10)).isEqualTo("[0:a, 1:b] end 2");
+        assertThat(cursor("reader")).isEqualTo("no cursor");
+        assertThat(scan(RowRange.ALL, 10, 100)).isEqualTo("[m=2]");
+
+        log.untiered().clear(1, true, row("m", "3"), answers.answer("clear"));
+        settle();
+        close();
+        log = open();
+        log.takeover(2, answers.answer("owner"));
+        append(2, "c");
+        assertThat(read(0, 10)).isEqualTo("[0:c] end 1");
+        assertThat(scan(RowRange.ALL, 10, 100)).isEqualTo("[m=3]");
+    }
+
+    @Test
+    public void givesItsCursorsBackFromItsState() {
+        log.takeover(1, answers.answer("owner"));
+        save("reader", new Cursor(7, new long[] {5}, bytes("state")));
+        change(row("k", "1"));
+        List<Row> state = new CopyOnWriteArrayList<>();
+        log.untiered().readState(new byte[0], 1_000, answers.rows(state::addAll));
+        settle();
+        log.untiered().clear(1, true, row("m", "2"), answers.answer("clear"));
+        settle();
+
+        log.untiered().writeState(1, state, answers.answer("state"));
+        settle();
+
+        assertThat(state).hasSize(1);
+        assertThat(cursor("reader")).isEqualTo("7[5]state");
     }
 
     private void change(RowChange... rows) {

@@ -1,9 +1,14 @@
 package io.rotamq.core.port;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.rotamq.core.port.Store.Failure;
+import io.rotamq.core.stream.peer.Decoder;
+import io.rotamq.core.stream.peer.Encoder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +27,7 @@ public final class MemoryLog implements Log {
     private long owner;
     private long end;
     private @Nullable Failure failure;
+    private @Nullable Failure refusedAppend;
 
     /** Does all that was handed over; says how much that was. */
     public int run() {
@@ -91,14 +97,87 @@ public final class MemoryLog implements Log {
     @Override
     public void append(long epoch, Append append, Answer answer) {
         queue.add(
+                () -> {
+                    if (failure != null || !(append.follows() || append.essential())) {
+                        refusedAppend = failure;
+                    }
+                    if (append.follows() && refusedAppend != null) {
+                        answer.refused(new Refusal.Failed(refusedAppend));
+                        return;
+                    }
+                    owned(
+                            epoch,
+                            answer,
+                            () -> {
+                                cursors.putAll(append.cursors());
+                                append.rows().forEach(this::change);
+                                return store(append.records());
+                            });
+                });
+    }
+
+    @Override
+    public void readState(byte[] from, int maxBytes, RowReading reading) {
+        readRows(
+                () ->
+                        cursors.entrySet().stream()
+                                .map(
+                                        each ->
+                                                new Row(
+                                                        each.getKey().getBytes(UTF_8),
+                                                        encode(each.getValue())))
+                                .filter(row -> Arrays.compareUnsigned(row.key(), from) >= 0)
+                                .sorted(Comparator.comparing(Row::key, Arrays::compareUnsigned))
+                                .limit(2)
+                                .toList(),
+                reading);
+    }
+
+    private static byte[] encode(Cursor cursor) {
+        Encoder out = new Encoder().number(cursor.position());
+        out.list(Arrays.stream(cursor.acknowledged()).boxed().toList(), out::number);
+        return out.bytes(cursor.state()).toBytes();
+    }
+
+    @Override
+    public void writeState(long epoch, List<Row> state, Answer answer) {
+        queue.add(
                 () ->
                         owned(
                                 epoch,
                                 answer,
                                 () -> {
-                                    cursors.putAll(append.cursors());
-                                    append.rows().forEach(this::change);
-                                    return store(append.records());
+                                    for (Row row : state) {
+                                        Decoder in = new Decoder(row.value());
+                                        cursors.put(
+                                                new String(row.key(), UTF_8),
+                                                new Cursor(
+                                                        in.number(),
+                                                        in.list(in::number).stream()
+                                                                .mapToLong(word -> word)
+                                                                .toArray(),
+                                                        in.bytes()));
+                                    }
+                                    return end;
+                                }));
+    }
+
+    @Override
+    public void clear(long epoch, boolean withRecords, Row kept, Answer answer) {
+        queue.add(
+                () ->
+                        owned(
+                                epoch,
+                                answer,
+                                () -> {
+                                    cursors.clear();
+                                    rows.clear();
+                                    change(kept);
+                                    if (withRecords) {
+                                        records.clear();
+                                        end = 0;
+                                    }
+                                    return end;
                                 }));
     }
 

@@ -162,9 +162,17 @@ final class Manifest {
         segments.remove(log);
     }
 
+    /** A log's segments, once an upload that is being committed is among them. */
+    synchronized List<Segment> segments(String log) {
+        return List.copyOf(segmentsOf(log).values());
+    }
+
     /** Adds the segments that another manifest has of a log. */
-    synchronized void copy(Manifest source, String log) throws IOException {
-        List<Segment> copied = List.copyOf(source.segmentsOf(log).values());
+    void copy(Manifest source, String log) throws IOException {
+        addAll(source.segments(log));
+    }
+
+    synchronized void addAll(List<Segment> copied) throws IOException {
         Batch batch = new Batch();
         copied.forEach(segment -> batch.put(Store.Kind.META, key(segment), segment.encode()));
         write(batch);

@@ -73,13 +73,16 @@ final class Offloader {
             marker.require();
             status.transferred(TierOperation.UPLOAD, segment.bytes());
         }
-        manifest.commitUpload(segment, upload.rollback(), upload.log()::start);
+        // The manifest of a log that is moving to another store has been read already.
+        TieredLog log = upload.log();
+        manifest.commitUpload(
+                segment, upload.rollback(), () -> log.owner() > 0 ? log.start() : Long.MAX_VALUE);
         unfinished = null;
-        trimLocal(upload.log(), segment.end());
+        trimLocal(log, segment.end());
     }
 
     private static void trimLocal(TieredLog log, long to) throws IOException {
-        if (!log.isDeleted()) {
+        if (!log.isDeleted() && log.owner() > 0) {
             Blocking.call(answer -> log.local().trim(log.owner(), to, answer));
         }
     }

@@ -68,6 +68,16 @@ final class TieredLog implements Log {
         return start() == Long.MAX_VALUE;
     }
 
+    /** Ends offloading until the next takeover. */
+    void disown() {
+        owner = 0;
+    }
+
+    /** For a log whose state has been replaced; blocks. */
+    void reloadStart() throws IOException {
+        start.set(Blocking.position(local, START_CURSOR));
+    }
+
     void advanceStart(long to) {
         start.accumulateAndGet(to, Math::max);
     }
@@ -98,6 +108,11 @@ final class TieredLog implements Log {
     @Override
     public void append(long epoch, Append append, Answer answer) {
         local.append(epoch, append, appended(append.records().size(), answer));
+    }
+
+    @Override
+    public Log untiered() {
+        return new UntieredLog(this, local);
     }
 
     @Override

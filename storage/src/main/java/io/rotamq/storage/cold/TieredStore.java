@@ -51,7 +51,13 @@ public final class TieredStore implements Logs {
     }
 
     void addUsage(Map<String, ColdUsage> usage) {
-        logs.keySet().forEach(name -> usage.put(name, manifest.usage(name)));
+        // A log that has moved between two stores is open in both.
+        for (String name : logs.keySet()) {
+            usage.merge(
+                    name,
+                    manifest.usage(name),
+                    (old, own) -> own.equals(ColdUsage.NONE) ? old : own);
+        }
     }
 
     TierMarker marker() {

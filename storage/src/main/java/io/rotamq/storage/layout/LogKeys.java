@@ -12,7 +12,7 @@ import java.util.Arrays;
  */
 public final class LogKeys {
     private static final int META = 'm';
-    private static final int CURSOR = 'c';
+    static final int CURSOR = 'c';
     private static final int ROW = 'r';
 
     private final byte[] name;
@@ -54,6 +54,16 @@ public final class LogKeys {
 
     public byte[] cursor(String reader) {
         return key(CURSOR, reader.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The first cursor whose key, without the log's name, is at or above this one. */
+    public byte[] state(byte[] key) {
+        return key.length == 0 ? key(CURSOR, key) : prefixed(key.length).put(key).array();
+    }
+
+    /** Follows all cursors. */
+    public byte[] stateTo() {
+        return key(CURSOR + 1, new byte[0]);
     }
 
     public byte[] row(byte[] key) {

@@ -15,13 +15,14 @@ import io.rotamq.core.stream.peer.StreamPeers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends this node's records for one partition to its leader. One batch is in flight at a time, and
- * is repeated to each new leader, which keeps the order and lets the leader deduplicate by one
- * number. Owned by the stream's shard.
+ * Sends this node's records for one partition to its leader. A few batches are in flight, each
+ * naming the one before it, and all are repeated to each new leader. That keeps the order and lets
+ * the leader deduplicate by one number. Owned by the stream's shard.
  */
 final class AppendForwarder implements PartitionWriter {
     /** Enough for several elections. */
@@ -31,6 +32,9 @@ final class AppendForwarder implements PartitionWriter {
     private static final long MAX_FILL_MILLIS = 1_000;
     private static final int MAX_BATCH_BYTES = 1 << 20;
     private static final int RECORD_OVERHEAD = 24;
+
+    /** Later records wait for a reply, so batches grow with the load. */
+    private static final int MAX_IN_FLIGHT = 4;
 
     /** A partition may queue this much even if stalled ones have used up the node's budget. */
     private static final int MIN_QUEUED_BYTES = 64 << 10;
@@ -47,6 +51,13 @@ final class AppendForwarder implements PartitionWriter {
     private @Nullable PendingBatch filling;
     private @Nullable Peer sentTo;
     private long sentEpoch;
+
+    /** How many of the first batches {@link #sentTo} has. */
+    private int inFlight;
+
+    /** 1 until that leader has said that it keeps the order of several. */
+    private int window = 1;
+
     private long queuedBytes;
     private boolean closed;
 
@@ -117,36 +128,59 @@ final class AppendForwarder implements PartitionWriter {
         return batches.isEmpty();
     }
 
-    /** Sends the oldest batch unless the current leader has it. */
+    /** Sends the batches that the current leader lacks, as far as the window allows. */
     void send() {
-
-        PendingBatch batch = batches.peek();
         Peer leader = peers.leader(partition);
-        if (batch == null
-                || leader == null
-                || (leader.equals(sentTo) && sentEpoch == peers.epoch(partition))) {
+        if (batches.isEmpty() || leader == null) {
             return;
         }
-        seal(batch);
-        sentTo = leader;
-        sentEpoch = peers.epoch(partition);
-        peers.send(
-                leader,
-                new Append(partition, producer.incarnation(), batch.sequence, batch.records));
+        if (!leader.equals(sentTo) || sentEpoch != peers.epoch(partition)) {
+            sentTo = leader;
+            sentEpoch = peers.epoch(partition);
+            inFlight = 0;
+            window = 1;
+        }
+        Iterator<PendingBatch> oldestFirst = batches.iterator();
+        long previous = 0;
+        for (int i = 0; i < window && oldestFirst.hasNext(); i++) {
+            PendingBatch batch = oldestFirst.next();
+            if (i == inFlight) {
+                inFlight++;
+                seal(batch);
+                peers.send(
+                        leader,
+                        new Append(
+                                partition,
+                                producer.incarnation(),
+                                batch.sequence,
+                                batch.records,
+                                previous));
+            }
+            previous = batch.sequence;
+        }
     }
 
     void receive(Peer from, Appended reply) {
-        if (batches.isEmpty() || batches.element().sequence != reply.sequence()) {
+        if (!awaits(reply)) {
             return;
         }
         if (reply.result() == AppendResult.STORED) {
-            finish(null);
+            while (awaits(reply)) {
+                finish(null);
+            }
+            if (reply.pipelined() && from.equals(sentTo)) {
+                window = MAX_IN_FLIGHT;
+            }
             send();
         } else if (reply.result() == AppendResult.DISK_FULL) {
             failAll("the disk of a replica is nearly full");
         } else if (from.equals(sentTo)) {
             sentTo = null;
         }
+    }
+
+    private boolean awaits(Appended reply) {
+        return !batches.isEmpty() && batches.element().sequence <= reply.sequence();
     }
 
     void tick(long now) {
@@ -192,7 +226,7 @@ final class AppendForwarder implements PartitionWriter {
     private void finish(@Nullable String problem) {
         PendingBatch batch = batches.remove();
         seal(batch);
-        sentTo = null;
+        inFlight = Math.max(0, inFlight - 1);
         charge(-batch.bytes);
         if (problem != null) {
             report(problem, batch.records.size() - batch.listeners.size());

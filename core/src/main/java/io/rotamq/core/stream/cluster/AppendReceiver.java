@@ -1,75 +1,104 @@
 package io.rotamq.core.stream.cluster;
 
-import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Log;
-import io.rotamq.core.stream.OperationQueue;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.peer.PeerMessage.Append;
 import io.rotamq.core.stream.peer.PeerMessage.AppendResult;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends one node's batches to a partition, each once. The sequence of the latest is committed
- * with it as a cursor, where the next leader finds it. Owned by the stream's shard.
+ * Appends one node's batches to a partition, each once and in order, without waiting for the commit
+ * of the one before. The sequence of the latest is committed with it as a cursor, where the next
+ * leader finds it. Owned by the stream's shard.
  */
 final class AppendReceiver {
+    private static final Log.Cursor NONE = new Log.Cursor(0, new long[0]);
+
     private final Partition partition;
     private final String cursorName;
-    private final OperationQueue queue;
+    private final Deque<Received> waiting = new ArrayDeque<>();
 
-    /** Null if it has to be read from the log. */
+    /** Of the last batch given to the partition; null if it has to be read from the log. */
     private Log.@Nullable Cursor latest;
 
-    AppendReceiver(Partition partition, String node, EventLoop loop) {
+    /** The appends, or the read, that the log has not answered. */
+    private int pending;
+
+    private record Received(Append batch, Consumer<AppendResult> reply) {}
+
+    AppendReceiver(Partition partition, String node) {
         this.partition = partition;
         this.cursorName = "producer-" + node;
-        this.queue = new OperationQueue(loop);
     }
 
     void receive(Append batch, Consumer<AppendResult> reply) {
-        queue.submit(
-                done -> append(batch, done),
-                Callback.<Log.Cursor>of(
-                        cursor -> {
-                            latest = cursor;
-                            reply.accept(AppendResult.STORED);
-                        },
-                        _ -> {
-                            latest = null;
-                            reply.accept(
-                                    partition.log().wasFull()
-                                            ? AppendResult.DISK_FULL
-                                            : AppendResult.RETRY);
-                        }));
+        waiting.add(new Received(batch, reply));
+        drain();
     }
 
-    private void append(Append batch, Callback<Log.Cursor> then) {
-        if (latest == null) {
-            partition
-                    .log()
-                    .cursor(
-                            cursorName,
-                            then.after(saved -> appendAfter(saved.orElse(null), batch, then)));
-        } else {
-            appendAfter(latest, batch, then);
+    private void drain() {
+        while (!waiting.isEmpty() && latest != null) {
+            Append batch = waiting.element().batch();
+            byte[] incarnation =
+                    ByteBuffer.allocate(Long.BYTES).putLong(batch.incarnation()).array();
+            long sequence = Arrays.equals(latest.state(), incarnation) ? latest.position() : 0;
+            if (batch.previous() > sequence) {
+                waiting.remove().reply().accept(AppendResult.RETRY);
+            } else if (batch.sequence() > sequence) {
+                append(
+                        waiting.remove(),
+                        new Log.Cursor(batch.sequence(), new long[0], incarnation));
+            } else if (pending == 0) {
+                // A repeat, or a batch that its sender no longer waits for.
+                waiting.remove().reply().accept(AppendResult.STORED);
+            } else {
+                return;
+            }
+        }
+        if (!waiting.isEmpty() && pending == 0) {
+            readLatest();
         }
     }
 
-    private void appendAfter(
-            Log.@Nullable Cursor previous, Append batch, Callback<Log.Cursor> then) {
-        byte[] incarnation = ByteBuffer.allocate(Long.BYTES).putLong(batch.incarnation()).array();
-        // A lower sequence is of a batch that its sender no longer waits for.
-        if (previous != null
-                && Arrays.equals(previous.state(), incarnation)
-                && batch.sequence() <= previous.position()) {
-            then.done(previous);
-            return;
-        }
-        Log.Cursor next = new Log.Cursor(batch.sequence(), new long[0], incarnation);
-        partition.append(batch.records(), cursorName, next, then.after(_ -> then.done(next)));
+    private void append(Received received, Log.Cursor cursor) {
+        latest = cursor;
+        pending++;
+        partition.append(
+                received.batch().records(),
+                cursorName,
+                cursor,
+                Callback.of(_ -> answered(received, AppendResult.STORED), _ -> failed(received)));
+    }
+
+    private void readLatest() {
+        pending++;
+        partition
+                .log()
+                .cursor(
+                        cursorName,
+                        Callback.of(
+                                saved -> {
+                                    pending--;
+                                    latest = saved.orElse(NONE);
+                                    drain();
+                                },
+                                _ -> failed(waiting.remove())));
+    }
+
+    private void failed(Received received) {
+        latest = null;
+        answered(received, partition.log().wasFull() ? AppendResult.DISK_FULL : AppendResult.RETRY);
+    }
+
+    private void answered(Received received, AppendResult result) {
+        pending--;
+        received.reply().accept(result);
+        drain();
     }
 }

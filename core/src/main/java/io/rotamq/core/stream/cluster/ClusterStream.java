@@ -237,7 +237,7 @@ final class ClusterStream {
                     handler.handle(new Decoder(request.body()), requests.replyTo(from, request));
             case Reply reply -> requests.receive(reply);
             case Refusal refusal -> requests.receive(refusal);
-            case CatalogUpdate _, CatalogApplied _ -> {}
+            case CatalogUpdate _, CatalogApplied _, PeerMessage.Copied _ -> {}
         }
         waits.poll();
     }

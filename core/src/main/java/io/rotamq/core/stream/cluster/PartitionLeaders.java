@@ -99,7 +99,9 @@ final class PartitionLeaders {
     void receive(Peer from, Append batch) {
         Consumer<AppendResult> reply =
                 result ->
-                        peers.send(from, new Appended(batch.partition(), batch.sequence(), result));
+                        peers.send(
+                                from,
+                                new Appended(batch.partition(), batch.sequence(), result, true));
         Term term = terms.get(batch.partition());
         if (term == null || peers.ownEpoch(batch.partition()) == 0) {
             reply.accept(AppendResult.RETRY);
@@ -130,7 +132,7 @@ final class PartitionLeaders {
 
         AppendReceiver receiver(String node) {
             return receivers.computeIfAbsent(
-                    node, _ -> new AppendReceiver(Objects.requireNonNull(partition), node, loop));
+                    node, _ -> new AppendReceiver(Objects.requireNonNull(partition), node));
         }
 
         void open() {

@@ -9,6 +9,7 @@ import io.rotamq.core.stream.model.StreamRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,7 @@ public final class OwnedLog {
     private final EventLoop loop;
     private long epoch = 1;
     private volatile boolean full;
+    private @Nullable Consumer<List<Log.RowChange>> rowWatcher;
 
     public OwnedLog(Log log, EventLoop loop) {
         this.log = log;
@@ -55,8 +57,44 @@ public final class OwnedLog {
         log.append(epoch, records, answer(then));
     }
 
-    void append(Log.Append append, Callback<Long> then) {
-        log.append(epoch, append, answer(then));
+    /** The log of an open partition takes records only through that {@link Partition}. */
+    public void append(Log.Append append, Callback<Long> then) {
+        log.append(epoch, append, answer(append.rows().isEmpty() ? then : watched(append, then)));
+    }
+
+    private Callback<Long> watched(Log.Append append, Callback<Long> then) {
+        return then.after(
+                first -> {
+                    if (rowWatcher != null) {
+                        rowWatcher.accept(append.rows());
+                    }
+                    then.done(first);
+                });
+    }
+
+    /** Reports the changes of rows that are committed from now on, in order; null ends that. */
+    public void watchRows(@Nullable Consumer<List<Log.RowChange>> watcher) {
+        rowWatcher = watcher;
+    }
+
+    /** As {@link Log#readState}. */
+    public void readState(byte[] from, int maxBytes, Callback<List<Log.Row>> then) {
+        log.readState(from, maxBytes, rows(then));
+    }
+
+    /** As {@link Log#writeState}. */
+    public void writeState(List<Log.Row> state, Callback<Long> then) {
+        log.writeState(epoch, state, answer(then));
+    }
+
+    /** As {@link Log#clear}. */
+    public void clear(boolean records, Log.Row kept, Callback<Long> then) {
+        log.clear(epoch, records, kept, answer(then));
+    }
+
+    /** As {@link Log#startAt}. */
+    public void startAt(long offset, Callback<Long> then) {
+        log.startAt(epoch, offset, answer(then));
     }
 
     /** Changes rows alone, as bookkeeping that a nearly full disk still takes. */
@@ -93,7 +131,7 @@ public final class OwnedLog {
         return full;
     }
 
-    void trim(long to, Callback<Long> then) {
+    public void trim(long to, Callback<Long> then) {
         log.trim(epoch, to, answer(then));
     }
 
@@ -101,7 +139,7 @@ public final class OwnedLog {
         log.delete(epoch, answer(then));
     }
 
-    void read(long from, int max, int maxBytes, Callback<List<Log.Entry>> then) {
+    public void read(long from, int max, int maxBytes, Callback<List<Log.Entry>> then) {
         log.read(
                 from,
                 max,

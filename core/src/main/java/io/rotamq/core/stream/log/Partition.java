@@ -204,13 +204,17 @@ public final class Partition implements PartitionWriter {
         append(new Log.Append(records, Map.of(name, cursor), List.of()), then);
     }
 
-    /** Commits records, cursors and rows atomically; the result is the first offset. */
+    /**
+     * Commits records, cursors and rows atomically; the result is the first offset. If it fails, so
+     * do the appends that are pending behind it.
+     */
     public void append(Log.Append append, Callback<Long> then) {
         if (state != State.OPEN || positionUnknown) {
             then.failed(StreamException.unavailable("the partition takes no appends now"));
             return;
         }
-        log.append(append, beginAppend(append.records(), then));
+        Log.Append ordered = pendingAppends > 0 ? append.following() : append;
+        log.append(ordered, beginAppend(append.records(), then));
     }
 
     /** Stamps the records and returns the callback for their append. */

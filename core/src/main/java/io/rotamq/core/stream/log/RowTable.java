@@ -7,6 +7,8 @@ import java.nio.ByteBuffer;
 public enum RowTable {
     /** Delayed publishes, by due time. */
     DELAYED('d'),
+    /** Which move brought the partition into this slot, or took it away. */
+    MOVE('m'),
     /** How many delayed publishes there are. */
     DELAYED_TOTALS('t'),
     /** When jobs may be delivered again, by subscription and offset. */

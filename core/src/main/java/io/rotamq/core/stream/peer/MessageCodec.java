@@ -9,6 +9,7 @@ import io.rotamq.core.stream.peer.PeerMessage.CatalogApplied;
 import io.rotamq.core.stream.peer.PeerMessage.CatalogUpdate;
 import io.rotamq.core.stream.peer.PeerMessage.Claims;
 import io.rotamq.core.stream.peer.PeerMessage.ConsumerInfo;
+import io.rotamq.core.stream.peer.PeerMessage.Copied;
 import io.rotamq.core.stream.peer.PeerMessage.Deliveries;
 import io.rotamq.core.stream.peer.PeerMessage.Dispatched;
 import io.rotamq.core.stream.peer.PeerMessage.Evict;
@@ -60,11 +61,17 @@ final class MessageCodec {
                             .number(m.partition())
                             .number(m.incarnation())
                             .number(m.sequence())
-                            .list(m.records(), out::bytes);
+                            .list(m.records(), out::bytes)
+                            .number(m.previous());
             case Appended m ->
-                    out.number('a').number(m.partition()).number(m.sequence()).constant(m.result());
+                    out.number('a')
+                            .number(m.partition())
+                            .number(m.sequence())
+                            .constant(m.result())
+                            .flag(m.pipelined());
             case Sizes m -> StatusCodec.writeSizes(out.number('S'), m);
             case Purged m -> out.number('P').integers(m.partitions());
+            case Copied m -> out.number('O').number(m.partition()).number(m.offset());
             case Request m -> out.number('R').number(m.id()).bytes(m.body());
             case Reply m -> out.number('r').number(m.id()).bytes(m.body());
             case Refusal m -> out.number('x').number(m.id()).constant(m.kind()).text(m.reason());
@@ -96,10 +103,22 @@ final class MessageCodec {
             case 'C' -> new CatalogUpdate(in.text());
             case 'c' -> new CatalogApplied(in.number(), in.number());
             case 'L' -> new Claims(in.list(in::number));
-            case 'A' -> new Append(in.integer(), in.number(), in.number(), in.list(in::bytes));
-            case 'a' -> new Appended(in.integer(), in.number(), in.constant(AppendResult.values()));
+            case 'A' ->
+                    new Append(
+                            in.integer(),
+                            in.number(),
+                            in.number(),
+                            in.list(in::bytes),
+                            in.hasMore() ? in.number() : 0);
+            case 'a' ->
+                    new Appended(
+                            in.integer(),
+                            in.number(),
+                            in.constant(AppendResult.values()),
+                            in.hasMore() && in.flag());
             case 'S' -> StatusCodec.readSizes(in);
             case 'P' -> new Purged(in.list(in::integer));
+            case 'O' -> new Copied(in.integer(), in.number());
             case 'R' -> new Request(in.number(), in.bytes());
             case 'r' -> new Reply(in.number(), in.bytes());
             case 'x' ->

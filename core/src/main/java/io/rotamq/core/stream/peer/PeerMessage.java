@@ -18,11 +18,22 @@ public sealed interface PeerMessage {
     /** By partition, the epoch under which the sender leads it; 0 where it does not. */
     record Claims(List<Long> epochs) implements PeerMessage {}
 
-    /** A batch for a partition's leader; a retry has the same incarnation and sequence. */
-    record Append(int partition, long incarnation, long sequence, List<byte[]> records)
+    /**
+     * A batch for a partition's leader; a retry has the same incarnation and sequence.
+     *
+     * @param previous the sequence of an unanswered batch that must be stored first; 0 if none
+     */
+    record Append(
+            int partition, long incarnation, long sequence, List<byte[]> records, long previous)
             implements PeerMessage {}
 
-    record Appended(int partition, long sequence, AppendResult result) implements PeerMessage {}
+    /**
+     * If a batch is stored, so are those before it.
+     *
+     * @param pipelined the leader obeys {@link Append#previous}, which earlier releases ignore
+     */
+    record Appended(int partition, long sequence, AppendResult result, boolean pipelined)
+            implements PeerMessage {}
 
     /** What became of an {@link Append}. */
     enum AppendResult {
@@ -50,6 +61,9 @@ public sealed interface PeerMessage {
 
     /** The partitions of a deleted stream whose logs are gone. */
     record Purged(List<Integer> partitions) implements PeerMessage {}
+
+    /** The records of a moving partition have been copied up to this offset. */
+    record Copied(int partition, long offset) implements PeerMessage {}
 
     record Request(long id, byte[] body) implements PeerMessage {}
 
