@@ -270,6 +270,20 @@ declare namespace Api {
     "correlation-data-base64"?: string;
     "user-properties": { name: string; value: string }[];
   }
+  interface LiveMessage extends Message {
+    type: "message";
+    time: string;
+    qos: number;
+    bytes: number;
+    retained: boolean;
+  }
+  type SubscriberEvent =
+    LiveMessage | { type: "subscribed" } | { type: "skipped"; messages: number } | { type: "ended"; reason: string };
+  interface ListedSubscription extends Omit<Subscription, "generation"> {
+    "client-id": string;
+    node: string;
+    connected: boolean;
+  }
   interface RetainedSummary {
     topic: string;
     qos: number;

@@ -4,6 +4,7 @@ import "./suites/losses.js";
 import "./suites/workers.js";
 import "./suites/operations.js";
 import "./suites/clients.js";
+import "./suites/test-client.js";
 import "./suites/streams.js";
 import "./suites/incident.js";
 import "./suites/markup.js";

@@ -10,7 +10,7 @@ import { publishView } from "./views/publish.js";
 import { retainedView } from "./views/retained.js";
 import { settingsView } from "./views/settings.js";
 import { streamView, streamsView } from "./views/streams.js";
-
+import { subscriptionsView } from "./views/subscriptions.js";
 import { traceView } from "./views/trace.js";
 import { tracesView } from "./views/traces.js";
 
@@ -34,10 +34,11 @@ export const SECTIONS = [
     views: { streams: streamsView, stream: streamView },
   },
   { label: "Clients", icon: "M4 5h16v11H4zM8 20h8M12 16v4", views: { clients: clientsView, client: clientView } },
+  { label: "Subscriptions", icon: "M4 5h16l-6 8v6l-4-2v-4z", views: { subscriptions: subscriptionsView } },
   { label: "Retained", icon: "M6 4h12v16l-6-4-6 4z", views: { retained: retainedView } },
   { label: "Cluster", icon: "M4 4h16v6H4zM4 14h16v6H4zM8 7h.1M8 17h.1", views: { cluster: clusterView } },
   { label: "Explain", icon: "M4 10a6 6 0 1 0 12 0 6 6 0 1 0-12 0M15 15l5 5", views: { explain: explainView } },
   { label: "Trace", icon: "M4 6h8M8 12h9M13 18h7", views: { traces: tracesView, trace: traceView } },
-  { label: "Publish", icon: "M4 4l17 8-17 8 3-8zM7 12h6", views: { publish: publishView } },
+  { label: "Test client", icon: "M4 4l17 8-17 8 3-8zM7 12h6", views: { publish: publishView } },
   { label: "Settings", icon: "M4 8h16M4 16h16M9 5v6M15 13v6", views: { settings: settingsView } },
 ];

@@ -2,7 +2,7 @@ paths:
   /api/v1/clients:
     get:
       operationId: listClients
-      summary: List the sessions of all nodes; a search matches client identifiers and user names
+      summary: List the sessions of all nodes; a search matches client identifiers, user names and the start of addresses
       parameters:
         - $ref: "#/components/parameters/search"
         - $ref: "#/components/parameters/limit"
@@ -121,7 +121,7 @@ components:
         queued: {type: integer}
         in-flight: {type: integer, description: "Deliveries that are unacknowledged, or not yet settled explicitly"}
         window: {type: integer}
-        login: {type: [string, "null"], description: "anonymous, unverified, password, token, certificate or http"}
+        login: {type: [string, "null"], description: "anonymous, unverified, password, token, certificate, http or admin"}
         connected-at: {type: [string, "null"], format: date-time}
         disconnected-at: {type: [string, "null"], format: date-time}
         disconnect-reason: {type: [string, "null"]}

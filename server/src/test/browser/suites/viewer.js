@@ -17,6 +17,7 @@ test("a viewer can read, but has no enabled control that changes anything", asyn
     ["Delete", "retained"],
     ["Start trace", "traces"],
     ["Publish", "publish"],
+    ["Subscribe", "publish"],
     ["Save", "settings"],
   ];
   for (const [label, view, query] of controls) {

@@ -26,8 +26,35 @@ export class ApiError extends Error {
  * @returns {Promise<T>}
  */
 export async function request(method, path, { query, body, signal } = {}) {
+  const limited = signal && AbortSignal.any([signal, AbortSignal.timeout(READ_TIMEOUT_MILLIS)]);
+  return (await send(method, withQuery(path, query), body, limited)).json();
+}
+
+/**
+ * Posts a request whose response is JSON lines without an end.
+ * @template T
+ * @param {string} path @param {object} body @param {AbortSignal} signal
+ * @returns {Promise<AsyncIterable<T>>}
+ */
+export async function openLines(path, body, signal) {
+  const response = await send("POST", path, body, signal);
+  return parseLines((response.body ?? new ReadableStream()).pipeThrough(new TextDecoderStream()).getReader());
+}
+
+/** @param {ReadableStreamDefaultReader<string>} reader */
+async function* parseLines(reader) {
+  let rest = "";
+  for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
+    const lines = (rest + chunk.value).split("\n");
+    rest = lines.pop() ?? "";
+    for (const line of lines) if (line) yield JSON.parse(line);
+  }
+}
+
+/** @param {string} method @param {string} path @param {object} [body] @param {AbortSignal} [signal] */
+async function send(method, path, body, signal) {
   const token = sessionStorage.getItem(TOKEN);
-  const response = await fetch(withQuery(`api/v1${path}`, query), {
+  const response = await fetch(`api/v1${path}`, {
     method,
     headers: {
       ...(token && { Authorization: `Bearer ${token}` }),
@@ -35,11 +62,11 @@ export async function request(method, path, { query, body, signal } = {}) {
     },
     body: body && JSON.stringify(body),
     cache: "no-store",
-    signal: signal && AbortSignal.any([signal, AbortSignal.timeout(READ_TIMEOUT_MILLIS)]),
+    signal,
   }).catch(() => {
     throw new ApiError(0, "The broker does not respond.");
   });
-  if (response.ok) return response.json();
+  if (response.ok) return response;
   if (response.status === 401) {
     sessionStorage.removeItem(TOKEN);
     unauthorized();

@@ -37,6 +37,7 @@ const LOGINS = {
   token: "Token",
   certificate: "Client certificate",
   http: "HTTP hook",
+  admin: "The test client of an admin",
 };
 
 /** @param {Page} page */
@@ -59,7 +60,7 @@ export function clientsView(page) {
     patch(bans, banned && bansCard(banned.items, page));
   });
   return [
-    heading("Clients", "Connected clients and offline sessions. Search by client id or user.", banButton()),
+    heading("Clients", "Connected clients and offline sessions. Search by client id, user or address.", banButton()),
     list.element,
     bans,
     card("Recent refusals", refusals),
@@ -182,17 +183,21 @@ function jobsTable(jobs) {
 export function subscriptionsTable(subscriptions) {
   if (!subscriptions.length) return empty("No subscriptions", "This client receives nothing until it subscribes.");
   return table(subscriptions, (each) => each.filter, {
-    Filter: (each) =>
-      h(
-        "span.tags",
-        filterLink(each.filter),
-        each["no-local"] && badge("No Local"),
-        each["retain-as-published"] && badge("Retain As Published"),
-      ),
+    Filter: filterWithOptions,
     QoS: (each) => String(each.qos),
     Identifier: (each) => String(each.identifier ?? NONE),
     Generation: (each) => String(each.generation),
   });
+}
+
+/** @param {Omit<Api.Subscription, "generation">} subscription */
+export function filterWithOptions(subscription) {
+  return h(
+    "span.tags",
+    filterLink(subscription.filter),
+    subscription["no-local"] && badge("No Local"),
+    subscription["retain-as-published"] && badge("Retain As Published"),
+  );
 }
 
 /** @param {string} filter */

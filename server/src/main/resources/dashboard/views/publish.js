@@ -1,16 +1,19 @@
 /** @import { Page } from "../lib/page.js" */
 import { change } from "../components/dialogs.js";
 import { checkbox, field, form, input, qosField, select } from "../components/forms.js";
-import { heading, link, notice } from "../components/widgets.js";
+import { Subscriber } from "../components/subscriber.js";
+import { card, heading, link, notice } from "../components/widgets.js";
 import { h } from "../lib/dom.js";
 import { dateTime } from "../lib/format.js";
 
 /** @param {Page} page */
-export function publishView({ params }) {
+export function publishView(page) {
+  const { params } = page;
+  const subscriber = new Subscriber(page);
   const message = form(
     { label: "Publish", admin: true, submit: publish },
     field("Topic", input("topic", { required: true, value: params.topic, placeholder: "jobs/resize" })),
-    field("Payload", h("textarea", { name: "payload", rows: 6, spellcheck: "false" })),
+    field("Payload", h("textarea", { name: "payload", rows: 3, spellcheck: "false" })),
     h(
       "div.row",
       field("Encoding", select("encoding", { payload: "UTF-8 text", "payload-base64": "Base64" })),
@@ -29,7 +32,11 @@ export function publishView({ params }) {
       field("User properties", h("textarea", { name: "user-properties", rows: 3 }), "One name=value per line."),
     ),
   );
-  return [heading("Publish", "Sends one message as the client $http."), h("section.card.narrow", message)];
+  return [
+    heading("Test client", "Subscribes and publishes through this page. Access rules do not apply to it."),
+    h("div.columns", subscriber.controls, card("Publish", message)),
+    subscriber.messages,
+  ];
 }
 
 /** @param {Record<string, string>} values */

@@ -40,6 +40,7 @@ import io.rotamq.server.status.Membership;
 import io.rotamq.server.status.Phase;
 import io.rotamq.server.stream.StreamMetrics;
 import io.rotamq.server.stream.StreamService;
+import io.rotamq.server.subscription.SubscriptionRoutes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,6 +151,7 @@ final class AdminWiring {
         all.add(new GroupRoutes(groups, nodes));
         all.add(new PoolRoutes(groups));
         all.add(new ClientRoutes(node.admin(), nodes));
+        all.add(new SubscriptionRoutes(node, nodes));
         all.add(new RetainedRoutes(node.admin(), nodes));
         all.add(new SharingRoutes(groups));
         all.add(new ReplicationRoutes(membership == null ? null : membership.replication()));

@@ -11,7 +11,9 @@ public enum LoginMethod {
     PASSWORD,
     TOKEN,
     CERTIFICATE,
-    HTTP;
+    HTTP,
+    /** An admin of the API, to whom the logins and rules of MQTT clients do not apply. */
+    ADMIN;
 
     public String label() {
         return name().toLowerCase(Locale.ROOT);

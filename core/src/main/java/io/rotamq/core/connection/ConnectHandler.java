@@ -94,7 +94,8 @@ public final class ConnectHandler {
         Identity identity =
                 authenticator.resolveRules(
                         identify(connect, (Authenticator.Result.Accepted) result, info));
-        Authenticator.Result.Refused restriction = authenticator.restriction(identity);
+        Authenticator.Result.Refused restriction =
+                identity.isAdmin() ? null : authenticator.restriction(identity);
         if (restriction != null) {
             refuse(connect, client, identity, restriction.reasonCode(), restriction.reason());
             return;

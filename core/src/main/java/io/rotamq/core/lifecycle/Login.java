@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 public record Login(Identity identity, long credentialVersion) {
     /** Why the login is no longer valid; null if it is. */
     public @Nullable String revocation(Authenticator authenticator) {
+        if (identity.isAdmin()) {
+            return null;
+        }
         if (authenticator.reauthenticate(identity)
                 instanceof Authenticator.Result.Refused refused) {
             return refused.reason();

@@ -67,7 +67,10 @@ public final class SessionAuthorization {
                         || (authorizer.decidesByName()
                                 && session.state().record().username() != null);
         boolean deleted = isDeleted(client);
-        if (!identified || session.hasEnded() || (!deleted && authorizer.allowsEverything())) {
+        if (!identified
+                || client.isAdmin()
+                || session.hasEnded()
+                || (!deleted && authorizer.allowsEverything())) {
             return;
         }
         Set<SubscriptionFilter> revoked = new HashSet<>();

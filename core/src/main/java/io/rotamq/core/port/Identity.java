@@ -1,6 +1,7 @@
 package io.rotamq.core.port;
 
 import io.rotamq.core.client.LoginGrant;
+import io.rotamq.core.client.LoginMethod;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.BiConsumer;
@@ -71,6 +72,11 @@ public record Identity(
     public String principal() {
         String name = Objects.requireNonNullElse(username, "");
         return grant.rules() == null ? name : name + RULES_SEPARATOR + grant.rules();
+    }
+
+    /** Whether this is the test client of the admin API, which checks its access itself. */
+    public boolean isAdmin() {
+        return grant.method() == LoginMethod.ADMIN;
     }
 
     /** False for an {@linkplain #offline offline} identity. */

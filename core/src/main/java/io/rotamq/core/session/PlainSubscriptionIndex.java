@@ -80,6 +80,7 @@ public final class PlainSubscriptionIndex {
 
     boolean mayReceive(Session session, TopicName topic) {
         return deliveryAcl == null
+                || session.identity().isAdmin()
                 || deliveryAcl.receive(session.identity(), topic)
                         instanceof Authorizer.Decision.Allowed;
     }

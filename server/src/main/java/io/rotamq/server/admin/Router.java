@@ -13,7 +13,6 @@ import io.rotamq.core.port.StoreException;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiModule;
 import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.api.Caller;
 import io.rotamq.server.api.Content;
 import io.rotamq.server.api.Responses;
 import io.rotamq.server.api.Route;
@@ -93,9 +92,14 @@ final class Router implements Handler {
             PathMatchers.MatchResult match = matcher.getValue().match(http.prologue().uriPath());
             if (match.accepted()) {
                 Route route = select(matcher.getKey(), http.prologue().method().text(), response);
-                Caller caller = access.get().authorize(route, source(http));
+                ApiRequest request =
+                        new ApiRequest(
+                                http,
+                                route,
+                                match.path(),
+                                () -> access.get().authorize(route, source(http)));
                 checkQuery(route, http);
-                return run(route, new ApiRequest(http, route, match.path(), caller), http);
+                return run(route, request, http);
             }
         }
         throw ApiException.notFound("there is no such route; see " + Route.API + "/openapi.json");

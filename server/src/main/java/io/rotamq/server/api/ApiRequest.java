@@ -3,9 +3,12 @@ package io.rotamq.server.api;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.RoutedPath;
 import io.helidon.webserver.http.ServerRequest;
+import io.netty.util.NetUtil;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.server.text.Tokens;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -25,19 +28,38 @@ public final class ApiRequest {
     private final ServerRequest http;
     private final Route route;
     private final RoutedPath path;
+    private final Authorization authorization;
     private final Caller caller;
     private @Nullable JsonNode body;
     private @Nullable String auditDetail;
 
-    public ApiRequest(ServerRequest http, Route route, RoutedPath path, Caller caller) {
+    /** Decides who the caller is, and whether the route is open to them. */
+    @Internal
+    public interface Authorization {
+        Caller authorize() throws ApiException;
+    }
+
+    public ApiRequest(ServerRequest http, Route route, RoutedPath path, Authorization authorization)
+            throws ApiException {
+        this.authorization = authorization;
         this.http = http;
         this.route = route;
         this.path = path;
-        this.caller = caller;
+        this.caller = authorization.authorize();
     }
 
     public Caller caller() {
         return caller;
+    }
+
+    /** For a long response, which must end when the caller's token is revoked. */
+    public void reauthorize() throws ApiException {
+        authorization.authorize();
+    }
+
+    /** The caller's {@code host:port}. */
+    public String remoteAddress() {
+        return NetUtil.toSocketAddressString((InetSocketAddress) http.remotePeer().address());
     }
 
     public void require(Role least) throws ApiException {

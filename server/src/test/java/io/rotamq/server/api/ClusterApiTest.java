@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterApiTest {
     private static final String GROUP = "?share=g&filter=t";
 
-    private static ApiBroker node(EtcdProcess etcd, String name, String... more) {
+    static ApiBroker node(EtcdProcess etcd, String name, String... more) {
         return new ApiBroker(
                 Stream.concat(
                                 Stream.of(

@@ -1,5 +1,6 @@
 package io.rotamq.server.api.resource;
 
+import io.netty.util.NetUtil;
 import io.rotamq.core.admin.NodeAdmin;
 import io.rotamq.core.admin.Outcome;
 import io.rotamq.core.admin.SessionDetails;
@@ -7,6 +8,8 @@ import io.rotamq.core.admin.SessionStatus;
 import io.rotamq.core.admin.ShardAdmin;
 import io.rotamq.core.client.Refusal;
 import io.rotamq.core.lifecycle.SessionEntry;
+import io.rotamq.core.port.ConnectionInfo;
+import io.rotamq.core.port.Identity;
 import io.rotamq.server.api.Answers;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiJson;
@@ -21,6 +24,7 @@ import io.rotamq.server.api.paging.PageCollector;
 import io.rotamq.server.api.paging.PageRequest;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -155,13 +159,24 @@ public final class ClientRoutes implements ApiModule {
                     case "rate-limited" -> entry.isRateLimited();
                     default -> true;
                 };
-        return inState
-                        && matches(
-                                selection.page(),
-                                entry.clientId(),
-                                entry.session().identity().username())
-                ? Optional.of(entry.clientId())
-                : Optional.empty();
+        Identity client = entry.session().identity();
+        boolean found =
+                matches(selection.page(), entry.clientId(), client.username())
+                        || hasAddress(client.connection(), selection.page().search());
+        return inState && found ? Optional.of(entry.clientId()) : Optional.empty();
+    }
+
+    /** Only the start of an address matches, or else a search for "7" would find most clients. */
+    private static boolean hasAddress(ConnectionInfo connection, String search) {
+        if (!search.contains(".") && !search.contains(":")) {
+            return false;
+        }
+        byte[] literal = NetUtil.createByteArrayFromIpAddressString(search);
+        return literal == null
+                ? connection.remoteAddress().startsWith(search)
+                        || connection.host().startsWith(search)
+                : Arrays.equals(
+                        literal, NetUtil.createByteArrayFromIpAddressString(connection.host()));
     }
 
     private static boolean matches(PageRequest page, @Nullable String... names) {

@@ -1,27 +1,20 @@
 package io.rotamq.server.api.resource;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.rotamq.core.admin.NodeAdmin;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiModule;
 import io.rotamq.server.api.ApiRequest;
 import io.rotamq.server.api.Futures;
+import io.rotamq.server.api.MessageViews;
 import io.rotamq.server.api.NodeQuery;
 import io.rotamq.server.api.Nodes;
-import io.rotamq.server.api.PropertyViews;
 import io.rotamq.server.api.Route;
 import io.rotamq.server.api.paging.Page;
 import io.rotamq.server.api.paging.PageCollector;
 import io.rotamq.server.api.paging.PageRequest;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -84,27 +77,15 @@ public final class RetainedRoutes implements ApiModule {
                 message.topic().toString(),
                 message.qos(),
                 payload.length,
-                text(payload, PREVIEW_LENGTH));
+                MessageViews.text(payload, PREVIEW_LENGTH));
     }
 
     private Map<String, Object> show(TopicName topic) throws ApiException {
         Message message =
                 admin.retained(topic)
                         .orElseThrow(() -> Refusals.missing(subject(topic), List.of()));
-        byte[] payload = message.publish().payload();
-        Map<String, Object> view = new LinkedHashMap<>();
-        view.put("topic", topic.toString());
-        view.put("qos", message.qos());
-        view.put("bytes", payload.length);
+        Map<String, Object> view = MessageViews.of(message.publish());
         view.put("expires-in", admin.remainingExpiry(message));
-        view.putAll(PropertyViews.of(message.publish().properties()));
-        view.put("user-properties", UserProperties.decode(message.publish().properties()));
-        String text = text(payload, payload.length);
-        if (text == null) {
-            view.put("payload-base64", Base64.getEncoder().encodeToString(payload));
-        } else {
-            view.put("payload", text);
-        }
         return view;
     }
 
@@ -114,14 +95,6 @@ public final class RetainedRoutes implements ApiModule {
         }
         Refusals.check(Futures.call(then -> admin.deleteRetained(topic, then)), subject(topic));
         return new Deleted(topic.toString(), ping.askAll(true).unreachable());
-    }
-
-    /** The first characters; null if they are not UTF-8. */
-    private static @Nullable String text(byte[] payload, int length) {
-        CharBuffer text = CharBuffer.allocate(length);
-        return UTF_8.newDecoder().decode(ByteBuffer.wrap(payload), text, true).isError()
-                ? null
-                : text.flip().toString();
     }
 
     private static String subject(TopicName topic) {

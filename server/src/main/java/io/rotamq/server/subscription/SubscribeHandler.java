@@ -1,0 +1,145 @@
+package io.rotamq.server.subscription;
+
+import io.helidon.webserver.http.Handler;
+import io.rotamq.core.Node;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.server.api.ApiException;
+import io.rotamq.server.api.ApiJson;
+import io.rotamq.server.api.ApiRequest;
+import io.rotamq.server.api.Futures;
+import io.rotamq.server.api.MessageViews;
+import io.rotamq.server.api.Route;
+import io.rotamq.server.api.resource.SessionReader;
+import io.rotamq.server.subscription.LocalSubscriber.Delivery;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * {@code POST /subscribe}: answers with one JSON line per event, for as long as the caller reads.
+ * The subscription ends with the response, so it needs no state that a load balancer could miss.
+ */
+final class SubscribeHandler implements Route.Handler {
+    private static final int MAX_SUBSCRIBERS = 16;
+    private static final Duration POLL = Duration.ofMillis(100);
+    private static final int POLLS_PER_HEARTBEAT = 10;
+
+    private final Node node;
+    private final String nodeName;
+    private final Semaphore subscribers = new Semaphore(MAX_SUBSCRIBERS);
+
+    SubscribeHandler(Node node, String nodeName) {
+        this.node = node;
+        this.nodeName = nodeName;
+    }
+
+    @Override
+    public Object handle(ApiRequest request) throws ApiException, IOException {
+        String filter = plainFilter(request.fields("filter").getOrDefault("filter", ""));
+        if (!subscribers.tryAcquire()) {
+            throw ApiException.conflict(
+                    "this node has " + MAX_SUBSCRIBERS + " subscriptions over HTTP; end one first");
+        }
+        int shard = ThreadLocalRandom.current().nextInt(node.shards());
+        LocalSubscriber subscriber =
+                new LocalSubscriber(node.shard(shard), request.remoteAddress(), filter);
+        var _ = subscriber.ended.thenRun(subscribers::release);
+        subscriber.start();
+        String clientId;
+        try {
+            clientId = Futures.await(subscriber.subscribed);
+        } catch (ApiException e) {
+            subscriber.disconnect();
+            throw e;
+        }
+        return (Handler)
+                (_, response) -> {
+                    response.header("Content-Type", "application/x-ndjson")
+                            .header("X-Accel-Buffering", "no"); // or nginx holds the lines back
+                    try (OutputStream out = new BufferedOutputStream(response.outputStream())) {
+                        write(out, "subscribed", Map.of("client-id", clientId, "node", nodeName));
+                        String reason = forward(request, subscriber, clientId, out);
+                        write(out, "ended", Map.of("reason", reason));
+                    } finally {
+                        subscriber.disconnect();
+                    }
+                };
+    }
+
+    private static String plainFilter(String text) throws ApiException {
+        SubscriptionFilter filter = SubscriptionFilter.parse(text);
+        if (filter == null) {
+            throw ApiRequest.invalid("filter", text, "an MQTT topic filter, such as sensors/#");
+        }
+        if (filter.isShared()) {
+            throw ApiException.badRequest(
+                    "filter: a member would take jobs from the group's workers; to watch them,"
+                            + " subscribe to "
+                            + filter.filter());
+        }
+        return text;
+    }
+
+    /** Returns why the subscription ended, unless the caller has gone. */
+    private String forward(
+            ApiRequest request, LocalSubscriber subscriber, String clientId, OutputStream out)
+            throws IOException {
+        long reported = 0;
+        try {
+            for (long polls = 0; ; polls++) {
+                request.reauthorize();
+                boolean last = subscriber.ended.isDone();
+                for (Delivery each : Futures.<List<Delivery>>call(subscriber::poll)) {
+                    Map<String, Object> message = MessageViews.of(each.publish());
+                    message.put("time", Instant.now().toString());
+                    message.put("retained", each.retained());
+                    write(out, "message", message);
+                }
+                if (last) {
+                    return subscriber.ended.join();
+                }
+                if (polls % POLLS_PER_HEARTBEAT == 0) {
+                    reported = heartbeat(out, reported, dropped(clientId));
+                }
+                out.flush();
+                LockSupport.parkNanos(POLL.toNanos());
+            }
+        } catch (ApiException e) {
+            return subscriber.ended.getNow(e.getMessage());
+        }
+    }
+
+    /** Returns {@code dropped}, which is now reported. */
+    private static long heartbeat(OutputStream out, long reported, long dropped)
+            throws IOException {
+        if (dropped > reported) {
+            write(out, "skipped", Map.of("messages", dropped - reported));
+        }
+        out.write('\n'); // only a write shows that the caller has gone
+        return dropped;
+    }
+
+    private long dropped(String clientId) throws ApiException {
+        return new SessionReader(node.admin())
+                .read(List.of(clientId), session -> session.drops().values()).stream()
+                        .flatMapToLong(counts -> counts.stream().mapToLong(Long::longValue))
+                        .sum();
+    }
+
+    private static void write(OutputStream out, String type, Map<String, ?> fields)
+            throws IOException {
+        Map<String, Object> event = new LinkedHashMap<>();
+        event.put("type", type);
+        event.putAll(fields);
+        out.write(ApiJson.MAPPER.writeValueAsBytes(event));
+        out.write('\n');
+    }
+}

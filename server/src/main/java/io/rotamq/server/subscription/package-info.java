@@ -1,0 +1,5 @@
+/** Plain subscriptions in the admin API: the list of all, and subscribing over HTTP. */
+@NullMarked
+package io.rotamq.server.subscription;
+
+import org.jspecify.annotations.NullMarked;
