@@ -29,6 +29,12 @@
     <property name="checks" value="ParameterNumber"/>
   </module>
 
+  <!-- The record has grown, and its released constructor must stay. -->
+  <module name="SuppressionSingleFilter">
+    <property name="files" value="[/\\]StreamDefinition\.java$"/>
+    <property name="checks" value="ParameterNumber"/>
+  </module>
+
   <module name="TreeWalker">
     <module name="MethodLength">
       <property name="max" value="60"/>

@@ -30,6 +30,8 @@ components:
         filter: {type: string}
         stream: {type: string, description: The name of a new stream}
         partitions: {type: integer, description: Of a new stream}
+        deduplicate: {$ref: "#/components/schemas/Deduplicate"}
+        sequence: {$ref: "#/components/schemas/Sequence"}
         start: {type: string, description: "By default latest, but earliest for the first group of a stream with until-acknowledged"}
     CreatedGroup:
       type: object

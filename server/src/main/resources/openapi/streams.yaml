@@ -198,6 +198,23 @@ components:
         max-bytes: {type: string}
         max-messages: {type: integer}
         until-acknowledged: {type: boolean}
+    Deduplicate:
+      description: Absent while it is off. A request removes it with null, or with the id none.
+      type: [object, "null"]
+      properties:
+        id: {type: string, description: "user-property:NAME, topic-level:N or json:FIELD"}
+        window: {type: string}
+    Sequence:
+      description: Absent while it is off. A request removes it with null, or with the number none.
+      type: [object, "null"]
+      properties:
+        number: {type: string, description: "user-property:NAME, topic-level:N or json:FIELD"}
+        generation: {type: string}
+        first: {type: [string, integer], description: any or a number}
+        gap-timeout: {type: string}
+        on-gap: {type: string, enum: [skip, stop]}
+        max-parked: {type: integer}
+        rejected-topic: {type: string}
     StreamOptions:
       type: object
       properties:
@@ -207,6 +224,8 @@ components:
         key: {type: string}
         retention: {$ref: "#/components/schemas/Retention"}
         client-subscriptions: {type: boolean}
+        deduplicate: {$ref: "#/components/schemas/Deduplicate"}
+        sequence: {$ref: "#/components/schemas/Sequence"}
     Stream:
       allOf: [{$ref: "#/components/schemas/StreamOptions"}]
       type: object
@@ -368,6 +387,8 @@ components:
         partitions: {type: integer}
         key: {type: string}
         retention: {$ref: "#/components/schemas/Retention"}
+        deduplicate: {$ref: "#/components/schemas/Deduplicate"}
+        sequence: {$ref: "#/components/schemas/Sequence"}
         dry-run: {type: boolean}
     MadeDurable:
       type: object

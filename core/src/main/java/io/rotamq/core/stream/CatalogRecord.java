@@ -78,6 +78,9 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
                 .u32(stream.subscriptions().size());
         stream.subscriptions().forEach(each -> put(out, each));
         stream.subscriptions().forEach(each -> putExtensions(out, each));
+        stream.gate()
+                .encode()
+                .forEach((name, value) -> text(text(out.u64(stream.id()), name), value));
         out.end();
     }
 
@@ -116,15 +119,22 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
         }
     }
 
-    private static List<SubscriptionDefinition> withExtensions(
-            List<SubscriptionDefinition> subscriptions, ByteBuffer in) {
+    /** An identifier is that of the stream or of one of its subscriptions. */
+    private static StreamDefinition withExtensions(StreamDefinition base, ByteBuffer in) {
+        StreamDefinition stream = base;
         while (in.hasRemaining()) {
             long id = in.getLong();
             String name = text(in);
             String value = text(in);
-            subscriptions.replaceAll(each -> each.id() == id ? extended(each, name, value) : each);
+            SubscriptionDefinition subscription = stream.subscription(id).orElse(null);
+            if (subscription != null) {
+                stream = stream.with(extended(subscription, name, value));
+            }
+            if (id == stream.id()) {
+                stream = stream.with(stream.gate().decode(name, value));
+            }
         }
-        return subscriptions;
+        return stream;
     }
 
     private static SubscriptionDefinition extended(
@@ -221,16 +231,21 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
             boolean deleted = flag(in);
             return Optional.of(
                     new CatalogRecord(
-                            new StreamDefinition(
-                                    in.getLong(),
-                                    text(in),
-                                    list(in, CatalogRecord::filter),
-                                    in.getInt(),
-                                    key(in),
-                                    new Retention(
-                                            in.getLong(), in.getLong(), in.getLong(), flag(in)),
-                                    flag(in),
-                                    withExtensions(list(in, CatalogRecord::subscription), in)),
+                            withExtensions(
+                                    new StreamDefinition(
+                                            in.getLong(),
+                                            text(in),
+                                            list(in, CatalogRecord::filter),
+                                            in.getInt(),
+                                            key(in),
+                                            new Retention(
+                                                    in.getLong(),
+                                                    in.getLong(),
+                                                    in.getLong(),
+                                                    flag(in)),
+                                            flag(in),
+                                            list(in, CatalogRecord::subscription)),
+                                    in),
                             deleted));
         } catch (BufferUnderflowException
                 | IndexOutOfBoundsException

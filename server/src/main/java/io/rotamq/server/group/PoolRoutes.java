@@ -9,6 +9,8 @@ import io.rotamq.server.api.ApiModule;
 import io.rotamq.server.api.ApiRequest;
 import io.rotamq.server.api.Route;
 import io.rotamq.server.api.resource.Refusals;
+import io.rotamq.server.config.parser.Setting;
+import io.rotamq.server.config.settings.GateSettings;
 import io.rotamq.server.config.settings.StreamOptions;
 import io.rotamq.server.stream.Pools;
 import java.io.IOException;
@@ -25,7 +27,9 @@ public final class PoolRoutes implements ApiModule {
     private static final String[] FIELDS =
             Stream.concat(
                             Stream.of("share", "filter", "type", "start", "stream", "partitions"),
-                            GroupOption.ALL.stream().map(GroupOption::key))
+                            Stream.concat(
+                                    GroupOption.ALL.stream().map(GroupOption::key),
+                                    GateSettings.ALL.stream().map(Setting::key)))
                     .toArray(String[]::new);
 
     private final GroupDirectory groups;

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /** Plans how a plain group becomes durable: in which stream, and with which options. */
 @Internal
 public final class GroupConversion {
-    private static final List<String> STREAM_OPTIONS = List.of("partitions", "key", "retention");
+    private static final List<String> STREAM_OPTIONS =
+            List.of("partitions", "key", "retention", "deduplicate", "sequence");
 
     private final SubscriptionFilter group;
     private final GroupSettings settings;
@@ -149,7 +150,7 @@ public final class GroupConversion {
                 StreamOptions.stream(StreamOptions.describe(stream), streamOptions);
         if (!StreamOptions.describe(asked).equals(StreamOptions.describe(stream))) {
             throw StreamException.conflict(
-                    "%s: stream %s captures these topics already, with other options; leave them out"
+                    "%s: stream %s captures these topics already, with other options; leave them out, or change them with rotamq streams update"
                             .formatted(String.join(", ", streamOptions.keySet()), stream.name()));
         }
         return stream;

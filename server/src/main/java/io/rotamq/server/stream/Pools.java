@@ -194,7 +194,7 @@ public record Pools(Streams streams, StreamService service) {
                     switch (option.getKey().split("\\.", 2)[0]) {
                         case START -> true; // as in the file, it counts only at creation
                         case "stream" -> option.getValue().strip().equals(stream.name());
-                        case KEY, "partitions", "retention" ->
+                        case KEY, "partitions", "retention", "deduplicate", "sequence" ->
                                 StreamOptions.describe(
                                                 StreamOptions.stream(
                                                         StreamOptions.describe(stream), one))

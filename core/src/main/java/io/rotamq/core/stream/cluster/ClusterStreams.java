@@ -12,6 +12,7 @@ import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
@@ -105,6 +106,7 @@ public final class ClusterStreams implements StreamBackend {
         // A trial, to refuse at once what is invalid.
         List<Consumer<Callback<Boolean>>> checks = new ArrayList<>();
         for (StreamDefinition next : change.apply(before).resolve(before, () -> 0).streams()) {
+            refuseGateIfMixed(next, before);
             for (SubscriptionDefinition added : before.missing(next)) {
                 checks.add(startCheck(next, added.start()));
             }
@@ -115,6 +117,19 @@ public final class ClusterStreams implements StreamBackend {
                 checks,
                 Consumer::accept,
                 then.<List<Boolean>>after(_ -> node.update(update, committed)));
+    }
+
+    private void refuseGateIfMixed(StreamDefinition next, Catalog before) throws StreamException {
+        List<String> older = cluster.nodesBelow(GateOptions.FEATURE_LEVEL);
+        if (next.gate().isOn()
+                && !older.isEmpty()
+                && before.find(next.name())
+                        .filter(old -> old.gate().equals(next.gate()))
+                        .isEmpty()) {
+            throw StreamException.conflict(
+                    "stream %s: deduplicate and sequence need a newer RotaMQ on every node; upgrade %s"
+                            .formatted(next.name(), String.join(", ", older)));
+        }
     }
 
     private Consumer<Callback<Boolean>> startCheck(StreamDefinition definition, Position start)

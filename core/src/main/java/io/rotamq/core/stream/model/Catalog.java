@@ -141,6 +141,11 @@ public final class Catalog {
                         "stream %s holds the dead letters of stream %s; change that dead-letter-topic first"
                                 .formatted(name, stream.name()));
             }
+            if (stream.gate().rejectedTopics().stream().anyMatch(removed::captures)) {
+                throw StreamException.conflict(
+                        "stream %s holds the rejected messages of stream %s; change that rejected-topic first"
+                                .formatted(name, stream.name()));
+            }
         }
         Catalog next = new Catalog(streams.values());
         next.streams.remove(name);
@@ -148,8 +153,8 @@ public final class Catalog {
     }
 
     /**
-     * Makes this catalog the successor of another: adds a stream for each dead-letter topic that
-     * none captures, checks the result, and gives what is new an identifier.
+     * Makes this catalog the successor of another: adds a stream for each dead-letter or rejected
+     * topic that none captures, checks the result, and gives what is new an identifier.
      */
     public Catalog resolve(Catalog previous, LongSupplier ids) throws StreamException {
         Catalog next = new Catalog(streams.values());
@@ -160,6 +165,7 @@ public final class Catalog {
                             topic ->
                                     next.captureDeadLetters(
                                             stream.name(), topic, stream.clientSubscriptions()));
+            next.captureRejected(stream);
         }
         CatalogRules.checkTogether(next, previous);
         next.streams.replaceAll(
@@ -202,8 +208,25 @@ public final class Catalog {
         if (capturing(topic).isPresent()) {
             return;
         }
-        String name = freeName(origin, "-dead");
-        TopicFilter filter = Objects.requireNonNull(TopicFilter.parse(topic.toString()));
+        addStore(
+                freeName(origin, "-dead"),
+                Objects.requireNonNull(TopicFilter.parse(topic.toString())),
+                clientSubscriptions);
+    }
+
+    private void captureRejected(StreamDefinition origin) {
+        GateOptions.Sequence sequence = origin.gate().sequence();
+        if (sequence != null
+                && origin.gate().rejectedTopics().stream()
+                        .anyMatch(each -> capturing(each).isEmpty())) {
+            addStore(
+                    freeName(origin.name(), "-rejected"),
+                    sequence.rejectedFilter(),
+                    origin.clientSubscriptions());
+        }
+    }
+
+    private void addStore(String name, TopicFilter filter, boolean clientSubscriptions) {
         streams.put(
                 name,
                 new StreamDefinition(

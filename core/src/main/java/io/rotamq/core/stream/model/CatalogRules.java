@@ -49,6 +49,7 @@ final class CatalogRules {
                 throw invalid(stream, "topics: " + filter + " is reserved for the broker");
             }
         }
+        checkRejectedTopics(stream);
         if (stream.subscriptions().size() > StreamDefinition.MAX_SUBSCRIPTIONS) {
             throw invalid(
                     stream,
@@ -60,6 +61,21 @@ final class CatalogRules {
                 throw invalid(stream, subscription.group() + " is declared twice");
             }
             checkSubscription(stream, subscription);
+        }
+    }
+
+    private static void checkRejectedTopics(StreamDefinition stream) throws StreamException {
+        for (TopicName topic : stream.gate().rejectedTopics()) {
+            if (RESERVED.matcher(topic.toString()).matches()
+                    || topic.toString().startsWith("$delayed/")) {
+                throw invalid(stream, "rejected-topic " + topic + " is reserved for the broker");
+            }
+            if (stream.captures(topic)) {
+                throw invalid(
+                        stream,
+                        "it captures its own rejected-topic %s; choose another, such as $rejected/%s"
+                                .formatted(topic, stream.name()));
+            }
         }
     }
 

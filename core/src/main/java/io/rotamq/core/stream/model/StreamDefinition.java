@@ -25,13 +25,49 @@ public record StreamDefinition(
         RoutingKey key,
         Retention retention,
         boolean clientSubscriptions,
-        List<SubscriptionDefinition> subscriptions) {
+        List<SubscriptionDefinition> subscriptions,
+        GateOptions gate) {
     public static final int MAX_PARTITIONS = 256;
     public static final int MAX_SUBSCRIPTIONS = 256;
 
     public StreamDefinition {
         topics = List.copyOf(topics);
         subscriptions = List.copyOf(subscriptions);
+    }
+
+    public StreamDefinition(
+            long id,
+            String name,
+            List<TopicFilter> topics,
+            int partitions,
+            RoutingKey key,
+            Retention retention,
+            boolean clientSubscriptions,
+            List<SubscriptionDefinition> subscriptions) {
+        this(
+                id,
+                name,
+                topics,
+                partitions,
+                key,
+                retention,
+                clientSubscriptions,
+                subscriptions,
+                GateOptions.NONE);
+    }
+
+    @Internal
+    public StreamDefinition with(GateOptions next) {
+        return new StreamDefinition(
+                id,
+                name,
+                topics,
+                partitions,
+                key,
+                retention,
+                clientSubscriptions,
+                subscriptions,
+                next);
     }
 
     public String logName(int partition) {
@@ -116,7 +152,7 @@ public record StreamDefinition(
 
     StreamDefinition with(long newId, List<SubscriptionDefinition> all) {
         return new StreamDefinition(
-                newId, name, topics, partitions, key, retention, clientSubscriptions, all);
+                newId, name, topics, partitions, key, retention, clientSubscriptions, all, gate);
     }
 
     public StreamDefinition without(SubscriptionFilter group) {

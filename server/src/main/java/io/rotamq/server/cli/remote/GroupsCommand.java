@@ -33,8 +33,11 @@ final class GroupsCommand extends RemoteCommand.WithUsage {
     static CommandLine commandLine(CommandContext context) {
         GroupsCommand command = new GroupsCommand(context);
         return command.withSubcommands(
-                OptionFlags.add(
-                        new PoolCommands.Create(context), GroupOption.ALL, GroupOptions.POOL),
+                OptionFlags.addGate(
+                        OptionFlags.add(
+                                new PoolCommands.Create(context),
+                                GroupOption.ALL,
+                                GroupOptions.POOL)),
                 new Listing(context),
                 new Show(context),
                 OptionFlags.add(new SetGroupCommand(context), GroupOption.ALL, null),

@@ -3,6 +3,8 @@ package io.rotamq.server.cli.remote;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.OptionType;
+import io.rotamq.server.config.parser.Setting;
+import io.rotamq.server.config.settings.GateSettings;
 import io.rotamq.server.config.sharing.OptionHelp;
 import io.rotamq.server.config.sharing.OptionSettings;
 import java.util.List;
@@ -40,6 +42,23 @@ final class OptionFlags {
                             option.key(),
                             label(option.type()),
                             help(option, defaults)));
+        }
+        return spec;
+    }
+
+    /** Adds the flags of a stream's options {@code deduplicate} and {@code sequence}. */
+    static CommandSpec addGate(CommandSpec spec) {
+        for (GateSettings.Flag flag : GateSettings.FLAGS) {
+            Setting<?> setting = flag.setting();
+            String help =
+                    setting.doc()
+                            + (flag.label().equals("SOURCE")
+                                    ? " user-property:NAME, topic-level:N, json:FIELD or none."
+                                    : "")
+                            + (setting.defaultText().isEmpty()
+                                    ? ""
+                                    : " Default: " + setting.defaultText() + ".");
+            spec.addOption(flag(flag.name(), setting.key(), flag.label(), help));
         }
         return spec;
     }

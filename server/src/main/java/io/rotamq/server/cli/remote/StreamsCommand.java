@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
@@ -34,10 +35,10 @@ final class StreamsCommand extends RemoteCommand.WithUsage {
     static CommandLine commandLine(CommandContext context) {
         StreamsCommand command = new StreamsCommand(context);
         return command.withSubcommands(
-                "create",
+                OptionFlags.addGate(CommandSpec.forAnnotatedObject(command.method("create"))),
                 "list",
                 "show",
-                "update",
+                OptionFlags.addGate(CommandSpec.forAnnotatedObject(command.method("update"))),
                 "delete",
                 new Read(context),
                 new StreamFindCommand(context),
@@ -139,6 +140,7 @@ final class StreamsCommand extends RemoteCommand.WithUsage {
                 api,
                 broker -> {
                     Map<String, Object> request = flags.request();
+                    request.putAll(api.groupOptions());
                     put(request, "name", stream.name);
                     put(request, "partitions", partitions);
                     put(request, "key", key);
@@ -151,7 +153,11 @@ final class StreamsCommand extends RemoteCommand.WithUsage {
     int update(@Mixin JsonOptions api, @Mixin StreamArguments stream, @Mixin StreamFlags flags) {
         return run(
                 api,
-                broker -> broker.patch(stream.path(), flags.request()),
+                broker -> {
+                    Map<String, Object> request = flags.request();
+                    request.putAll(api.groupOptions());
+                    return broker.patch(stream.path(), request);
+                },
                 answer -> StreamTables.stream(answer, context.out()));
     }
 

@@ -58,9 +58,18 @@ public final class StreamTables {
                                         "messages",
                                         "client-subscriptions")));
         out.println("Retention: " + text(stream, "retention"));
+        gate("Deduplicate", stream, "deduplicate", out);
+        gate("Sequence", stream, "sequence", out);
+        gate("Gate", stream, "gate", out);
         offsets(stream.path("offsets")).print(out);
         incomplete(stream, out);
         stream.path("subscriptions").forEach(each -> subscription(each, out));
+    }
+
+    private static void gate(String label, JsonNode stream, String field, PrintWriter out) {
+        if (stream.has(field)) {
+            out.println(Table.escapeControls(label + ": " + text(stream, field)));
+        }
     }
 
     private static Table offsets(JsonNode partitions) {

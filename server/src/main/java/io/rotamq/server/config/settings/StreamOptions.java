@@ -142,17 +142,21 @@ public final class StreamOptions {
 
     static final Schema STREAM =
             Schema.of(
-                    List.of(
-                            NAME,
-                            TOPICS,
-                            PARTITIONS,
-                            KEY,
-                            MAX_AGE,
-                            MAX_BYTES,
-                            MAX_MESSAGES,
-                            UNTIL_ACKNOWLEDGED,
-                            CLIENT_SUBSCRIPTIONS,
-                            SUBSCRIPTIONS));
+                    Stream.of(
+                                    List.<Setting<?>>of(
+                                            NAME,
+                                            TOPICS,
+                                            PARTITIONS,
+                                            KEY,
+                                            MAX_AGE,
+                                            MAX_BYTES,
+                                            MAX_MESSAGES,
+                                            UNTIL_ACKNOWLEDGED,
+                                            CLIENT_SUBSCRIPTIONS),
+                                    GateSettings.ALL,
+                                    List.<Setting<?>>of(SUBSCRIPTIONS))
+                            .flatMap(List::stream)
+                            .toList());
 
     private StreamOptions() {}
 
@@ -192,7 +196,8 @@ public final class StreamOptions {
                 values.get(KEY),
                 retention,
                 values.get(CLIENT_SUBSCRIPTIONS),
-                subscriptions);
+                subscriptions,
+                GateSettings.read(values, values.get(NAME).strip()));
     }
 
     /** Reads a subscription from a request, which overrides the options in {@code base}. */
@@ -238,6 +243,7 @@ public final class StreamOptions {
         options.put(KEY.key(), KEY.type().show(stream.key()));
         options.put("retention", retention);
         options.put(CLIENT_SUBSCRIPTIONS.key(), stream.clientSubscriptions());
+        options.putAll(GateSettings.describe(stream.gate()));
         return options;
     }
 
