@@ -14,6 +14,7 @@ import io.rotamq.server.api.Route;
 import io.rotamq.server.clock.ClockMonitor;
 import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.config.settings.Configuration;
+import io.rotamq.server.folder.NodeServices;
 import io.rotamq.server.logging.RateLimitedEventLog;
 import io.rotamq.server.net.BoundEndpoint;
 import io.rotamq.server.net.ConnectPrecheck;
@@ -64,6 +65,7 @@ public final class Broker implements RunningBroker {
     private volatile Phase phase = Phase.STARTING;
     private @Nullable Endpoints endpoints;
     private @Nullable AdminServer admin;
+    private @Nullable NodeServices services;
     private @Nullable Adoptions adoptions;
     private @Nullable AdminWiring adminWiring;
     private List<Endpoint> listening = List.of();
@@ -131,15 +133,28 @@ public final class Broker implements RunningBroker {
             @Nullable Bans bans,
             StoreOpener opener)
             throws StartException {
-        // First, so that liveness probes succeed during a long recovery.
-        AdminServer admin = AdminWiring.listen(configuration);
+        NodeServices services = openServices(configuration);
+        AdminServer admin = null;
         try {
-            return start(configuration, clock, security, bans, opener, admin);
+            // Early, so that liveness probes succeed during a long recovery.
+            admin = AdminWiring.listen(configuration);
+            Broker broker = start(configuration, clock, security, bans, opener, admin);
+            broker.services = services;
+            return broker;
         } catch (StartException | RuntimeException e) {
             if (admin != null) {
                 admin.stop();
             }
+            services.close();
             throw e;
+        }
+    }
+
+    static NodeServices openServices(Configuration configuration) throws StartException {
+        try {
+            return NodeServices.open(configuration);
+        } catch (IOException e) {
+            throw new StartException(String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -323,6 +338,10 @@ public final class Broker implements RunningBroker {
         clock.close();
         if (data != null) {
             data.close();
+        }
+        if (services != null) {
+            services.close();
+            services = null;
         }
         events.close();
     }

@@ -1,6 +1,7 @@
 package io.rotamq.server;
 
 import io.rotamq.server.config.settings.Configuration;
+import io.rotamq.server.folder.NodeServices;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +20,7 @@ public final class RestartingBroker implements RunningBroker {
     private static final Duration RETRY = Duration.ofSeconds(2);
 
     private final Starter starter;
+    private final NodeServices services;
     private volatile Configuration configuration;
     private volatile @Nullable RunningBroker current;
     private volatile boolean stopping;
@@ -28,15 +30,21 @@ public final class RestartingBroker implements RunningBroker {
         RunningBroker start(Configuration configuration) throws StartException;
     }
 
-    private RestartingBroker(Starter starter, Configuration configuration) {
+    private RestartingBroker(Starter starter, Configuration configuration) throws StartException {
         this.starter = starter;
+        this.services = Broker.openServices(configuration);
         this.configuration = configuration;
     }
 
     public static RunningBroker start(Starter starter, Configuration configuration)
             throws StartException {
         RestartingBroker broker = new RestartingBroker(starter, configuration);
-        broker.startNext();
+        try {
+            broker.startNext();
+        } catch (StartException | RuntimeException e) {
+            broker.services.close();
+            throw e;
+        }
         return broker;
     }
 
@@ -83,6 +91,7 @@ public final class RestartingBroker implements RunningBroker {
     public void stop() {
         stopping = true;
         stopCurrent();
+        services.close();
     }
 
     @Override

@@ -5,6 +5,8 @@ import io.rotamq.server.config.lint.Lint;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.Setting;
 import io.rotamq.server.config.parser.Values;
+import io.rotamq.server.config.peers.ImpliedSettings;
+import io.rotamq.server.config.peers.ThisHost;
 import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.config.settings.Settings;
 import java.nio.file.Path;
@@ -28,7 +30,8 @@ public final class ConfigurationReader {
         return new ConfigurationSource(file, environment, commandLine).load();
     }
 
-    static LoadedConfiguration loaded(Values values) throws ConfigurationException {
+    static LoadedConfiguration loaded(Values written) throws ConfigurationException {
+        Values values = ImpliedSettings.add(written, Settings.SCHEMA, ThisHost::read);
         Configuration configuration = Configuration.of(values);
         ConsistencyCheck.check(configuration, values);
         Lint.check(configuration, values);
@@ -42,6 +45,6 @@ public final class ConfigurationReader {
                 setting.key(),
                 setting.type().yaml(values.get(setting)),
                 values.origin(setting).describe(),
-                values.isSet(setting));
+                values.isSet(setting) && !values.isImplied(setting));
     }
 }

@@ -4,8 +4,10 @@ import io.rotamq.formats.tls.PemReader;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.server.config.ConfigurationReader;
 import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.server.config.peers.Authorities;
 import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.config.settings.Listener;
+import io.rotamq.server.config.settings.TlsSettings;
 import io.rotamq.server.text.FileErrors;
 import io.rotamq.server.text.TextFile;
 import io.rotamq.server.text.Tokens;
@@ -36,7 +38,7 @@ public final class AdminOptions {
     @Option(
             names = {"-c", "--config"},
             paramLabel = "FILE",
-            description = "Take the admin port from this configuration file.")
+            description = "Take the admin port and its CA from this configuration file.")
     private @Nullable Path file;
 
     @Option(
@@ -77,10 +79,28 @@ public final class AdminOptions {
             if (caFile != null && !"https".equalsIgnoreCase(base.getScheme())) {
                 throw new BadAddress("--ca-file needs an https URL in --admin, not " + base);
             }
-            return new AdminClient(base, token, caFile == null ? null : PemReader.trusting(caFile));
+            Path trusted =
+                    caFile == null && "https".equalsIgnoreCase(base.getScheme())
+                            ? ownAuthority(environment)
+                            : caFile;
+            return new AdminClient(
+                    base, token, trusted == null ? null : PemReader.trusting(trusted));
         } catch (IOException e) {
             throw new BadAddress(FileErrors.describe(e));
         }
+    }
+
+    /** The CA from which the configured nodes issue their admin port's certificate, if they do. */
+    private @Nullable Path ownAuthority(Map<String, String> environment) throws BadAddress {
+        if (file == null) {
+            return null;
+        }
+        Configuration configuration = read(file, environment);
+        TlsSettings tls = configuration.node().adminAccess().tls();
+        Authorities.Authority clients = configuration.authorities().clients();
+        return tls != null && clients != null && clients.issued().equals(tls.certificate())
+                ? clients.certificate()
+                : null;
     }
 
     /** The base URL, without a trailing slash. */
@@ -122,16 +142,19 @@ public final class AdminOptions {
     }
 
     private static URI configured(Path file, Map<String, String> environment) throws BadAddress {
+        Configuration configuration = read(file, environment);
+        Listener admin = configuration.admin();
+        if (!admin.enabled() || admin.port() == 0) {
+            throw new BadAddress(file + ": there is no fixed admin port; give it with --admin");
+        }
+        String scheme = configuration.node().adminAccess().tls() == null ? "http://" : "https://";
+        return URI.create(scheme + reachable(admin.host()) + ":" + admin.port());
+    }
+
+    private static Configuration read(Path file, Map<String, String> environment)
+            throws BadAddress {
         try {
-            Configuration configuration =
-                    ConfigurationReader.read(file, environment, List.of()).configuration();
-            Listener admin = configuration.admin();
-            if (!admin.enabled() || admin.port() == 0) {
-                throw new BadAddress(file + ": there is no fixed admin port; give it with --admin");
-            }
-            String scheme =
-                    configuration.node().adminAccess().tls() == null ? "http://" : "https://";
-            return URI.create(scheme + reachable(admin.host()) + ":" + admin.port());
+            return ConfigurationReader.read(file, environment, List.of()).configuration();
         } catch (ConfigurationException e) {
             throw new BadAddress(String.valueOf(e.getMessage()));
         }

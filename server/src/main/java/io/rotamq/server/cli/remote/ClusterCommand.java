@@ -3,6 +3,7 @@ package io.rotamq.server.cli.remote;
 import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.cli.terminal.Table;
+import io.rotamq.server.folder.InitCommand;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Map;
@@ -18,7 +19,7 @@ import tools.jackson.databind.JsonNode;
 /** {@code rotamq cluster}. */
 @Command(
         name = "cluster",
-        description = "Shows the cluster of a running broker, or drains a node.",
+        description = "Creates a cluster's folder, shows a running cluster, or drains a node.",
         addMethodSubcommands = false)
 final class ClusterCommand extends RemoteCommand.WithUsage {
 
@@ -28,7 +29,7 @@ final class ClusterCommand extends RemoteCommand.WithUsage {
 
     static CommandLine commandLine(CommandContext context) {
         ClusterCommand command = new ClusterCommand(context);
-        return command.withSubcommands("status", new Remove(context));
+        return command.withSubcommands(new InitCommand(context), "status", new Remove(context));
     }
 
     @Command(

@@ -72,7 +72,7 @@ final class CaveatCheck {
             throws ConfigurationException {
         Map<List<String>, List<Setting<?>>> unused = new LinkedHashMap<>();
         for (Setting<?> setting : settings) {
-            if (!written.contains(setting) || isDefault(setting)) {
+            if (!written.contains(setting) || isDefault(setting) || values.isImplied(setting)) {
                 continue;
             }
             Optional<List<String>> missing =

@@ -1,8 +1,10 @@
 package io.rotamq.server.config.lint;
 
+import io.rotamq.formats.tls.PemReader;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.Setting;
 import io.rotamq.server.config.parser.Values;
+import io.rotamq.server.config.peers.Authorities;
 import io.rotamq.server.config.settings.AdminSettings;
 import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.config.settings.JwtSettings;
@@ -18,10 +20,12 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Checks that settings agree with each other, and that the files they name are readable. */
 public final class ConsistencyCheck {
@@ -37,6 +41,7 @@ public final class ConsistencyCheck {
             throws ConfigurationException {
         ConsistencyCheck consistency = new ConsistencyCheck(configuration, values);
         consistency.portsDiffer();
+        consistency.authoritiesAreUsable();
         consistency.tlsIsComplete();
         consistency.adminFilesExist();
         consistency.anonymousAccessIsExplicit();
@@ -89,6 +94,63 @@ public final class ConsistencyCheck {
                 reported, values.get(reported) + " is the port of " + conflicting.key() + " too");
     }
 
+    private void authoritiesAreUsable() throws ConfigurationException {
+        Authorities authorities = configuration.authorities();
+        authorityIsUsable(
+                authorities.cluster(),
+                Authorities.CLUSTER_CERTIFICATE,
+                Authorities.CLUSTER_KEY,
+                configuration.tls().clientCa());
+        authorityIsUsable(
+                authorities.clients(),
+                Authorities.CLIENT_CERTIFICATE,
+                Authorities.CLIENT_KEY,
+                configuration.cluster().link().ca());
+    }
+
+    /** {@code others} verifies the other kind of certificate: devices', or nodes'. */
+    private void authorityIsUsable(
+            Authorities.@Nullable Authority authority,
+            Setting<Optional<Path>> certificate,
+            Setting<Optional<Path>> key,
+            @Nullable Path others)
+            throws ConfigurationException {
+        if (authority == null) {
+            return;
+        }
+        fileIsReadable(certificate);
+        fileIsReadable(key);
+        try {
+            X509Certificate own = authority.read().own().certificate();
+            if (others != null
+                    && trustedBy(others)
+                            .anyMatch(
+                                    other ->
+                                            other.getPublicKey().equals(own.getPublicKey())
+                                                    || other.getSubjectX500Principal()
+                                                            .equals(
+                                                                    own
+                                                                            .getIssuerX500Principal()))) {
+                throw values.conflict(
+                        certificate,
+                        "nodes and devices need separate CAs, or a device could join the cluster; "
+                                + others
+                                + " trusts this one too");
+            }
+        } catch (IOException e) {
+            throw values.conflict(certificate, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** An unusable file is reported by what it is meant for. */
+    private static Stream<X509Certificate> trustedBy(Path file) {
+        try {
+            return Stream.of(PemReader.certificates(file));
+        } catch (IOException e) {
+            return Stream.empty();
+        }
+    }
+
     private void tlsIsComplete() throws ConfigurationException {
         Listeners all = configuration.listeners();
         if (!all.tls().enabled() && !all.wss().enabled()) {
@@ -122,7 +184,8 @@ public final class ConsistencyCheck {
     }
 
     private void fileIsReadable(Setting<Optional<Path>> setting) throws ConfigurationException {
-        Optional<Path> file = values.get(setting);
+        Optional<Path> file =
+                values.get(setting).filter(path -> !configuration.authorities().issues(path));
         if (file.isPresent() && !Files.isRegularFile(file.get())) {
             throw values.conflict(setting, fileProblem(file.get(), values.text(setting)));
         }

@@ -1,5 +1,6 @@
 package io.rotamq.server.config.parser;
 
+import io.rotamq.mqtt.Internal;
 import java.nio.file.Path;
 
 /** Where a value comes from. */
@@ -35,4 +36,13 @@ public sealed interface Origin {
      * An origin outside any file, such as a command-line argument without the value of a secret.
      */
     record Named(String describe) implements Origin {}
+
+    /** Nobody wrote the value: it follows from the setting with that key. */
+    @Internal
+    record Implied(String key) implements Origin {
+        @Override
+        public String describe() {
+            return "implied by " + key;
+        }
+    }
 }

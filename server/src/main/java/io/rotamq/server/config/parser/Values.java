@@ -75,6 +75,12 @@ public final class Values {
         return get(setting).equals(defaultOf(setting));
     }
 
+    /** Whether its value follows from another setting. */
+    @Internal
+    public boolean isImplied(Setting<?> setting) {
+        return origin(setting) instanceof Origin.Implied;
+    }
+
     public Origin origin(Setting<?> setting) {
         Value<?> value = values.get(setting);
         return value == null ? DEFAULT : value.origin();

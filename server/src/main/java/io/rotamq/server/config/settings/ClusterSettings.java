@@ -7,6 +7,8 @@ import io.rotamq.server.config.parser.Section;
 import io.rotamq.server.config.parser.Setting;
 import io.rotamq.server.config.parser.ValueTypes;
 import io.rotamq.server.config.parser.Values;
+import io.rotamq.server.config.peers.Authorities;
+import io.rotamq.server.config.peers.PeerSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +30,8 @@ public record ClusterSettings(
         Etcd etcd,
         Link link,
         Timeouts timeouts,
-        Replication replication) {
+        Replication replication,
+        PeerSettings peers) {
     private static final Pattern NODE = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
     /**
@@ -119,7 +122,8 @@ public record ClusterSettings(
                     "",
                     "This node's unique name: up to 64 letters, digits, dots, dashes and"
                         + " underscores. Group members on other nodes are ordered by their node's"
-                        + " name.");
+                        + " name. With `cluster.peers`, the default is the peer that has this"
+                        + " host's name or address, or else the host's name.");
     static final Setting<String> PREFIX =
             Setting.of(
                     "cluster.prefix",
@@ -163,7 +167,14 @@ public record ClusterSettings(
                     "Cluster",
                     "See [Cluster](../operations/cluster.md).",
                     Stream.of(
-                                    List.<Setting<?>>of(ENABLED, NODE_NAME, PREFIX),
+                                    List.<Setting<?>>of(
+                                            ENABLED,
+                                            PeerSettings.PEERS,
+                                            NODE_NAME,
+                                            PREFIX,
+                                            Authorities.CLUSTER_CERTIFICATE,
+                                            Authorities.CLUSTER_KEY,
+                                            PeerSettings.ETCD_PROGRAM),
                                     ClusterEtcdOptions.SETTINGS,
                                     ClusterLinkOptions.SETTINGS,
                                     List.<Setting<?>>of(
@@ -198,7 +209,11 @@ public record ClusterSettings(
                                 values.get(PEER_WAIT),
                                 values.get(AGREEMENT_WAIT),
                                 values.get(TAKEOVER_WAIT)),
-                        ReplicationOptions.of(values));
+                        ReplicationOptions.of(values),
+                        PeerSettings.of(
+                                values,
+                                values.get(NODE_NAME),
+                                values.get(ClusterEtcdOptions.ENDPOINTS)));
         if (settings.enabled()) {
             check(settings, values);
         }
@@ -218,5 +233,31 @@ public record ClusterSettings(
         ClusterEtcdOptions.check(settings.etcd(), values);
         ReplicationOptions.check(settings, values);
         ClusterLinkOptions.check(settings.link(), values);
+        if (settings.peers().supervisedEtcd()) {
+            checkSupervisedEtcd(settings.link(), values);
+        } else if (settings.peers().listed().isEmpty() && settings.replication().replicas() > 1) {
+            values.warn(
+                    ReplicationOptions.REPLICAS,
+                    "without cluster.peers, nodes that come back empty beside an empty etcd can"
+                        + " found a second cluster, which acknowledges messages that the first"
+                        + " one's subscribers never get; list the nodes in cluster.peers, and keep"
+                        + " cluster.etcd.endpoints set");
+        }
+    }
+
+    private static void checkSupervisedEtcd(Link link, Values values)
+            throws ConfigurationException {
+        if (link.ca() == null) {
+            throw values.conflict(
+                    PeerSettings.PEERS,
+                    "the peers' etcd needs mutual TLS: set cluster.ca.certificate and"
+                        + " cluster.ca.private-key, which rotamq cluster init writes, or name an"
+                        + " external etcd in cluster.etcd.endpoints");
+        }
+        if (link.privateKeyPassword() != null) {
+            throw values.conflict(
+                    ClusterLinkOptions.KEY_PASSWORD,
+                    "the peers' etcd cannot read an encrypted key");
+        }
     }
 }

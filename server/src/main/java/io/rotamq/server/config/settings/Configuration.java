@@ -4,6 +4,7 @@ import io.rotamq.server.config.bridge.BridgeDefinition;
 import io.rotamq.server.config.bridge.BridgeSettings;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.Values;
+import io.rotamq.server.config.peers.Authorities;
 import io.rotamq.server.config.sharing.SharingSettings;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,6 +16,7 @@ public record Configuration(
         ClusterSettings cluster,
         Listeners listeners,
         TlsSettings tls,
+        Authorities authorities,
         Listener admin,
         ProtocolSettings mqtt,
         LimitSettings limits,
@@ -43,6 +45,7 @@ public record Configuration(
                 ClusterSettings.of(values),
                 Listeners.of(values),
                 TlsSettings.of(values),
+                Authorities.of(values, values.get(NodeSettings.DATA)),
                 AdminSettings.of(values),
                 ProtocolSettings.of(values),
                 LimitSettings.of(values),

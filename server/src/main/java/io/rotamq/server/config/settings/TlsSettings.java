@@ -9,6 +9,7 @@ import io.rotamq.server.config.parser.Section;
 import io.rotamq.server.config.parser.Setting;
 import io.rotamq.server.config.parser.ValueTypes;
 import io.rotamq.server.config.parser.Values;
+import io.rotamq.server.config.peers.Authorities;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -149,7 +150,11 @@ public record TlsSettings(
                             CLIENT_CERTIFICATE,
                             VERSIONS,
                             CIPHERS,
-                            RELOAD_INTERVAL));
+                            RELOAD_INTERVAL,
+                            Authorities.CLIENT_CERTIFICATE,
+                            Authorities.CLIENT_KEY,
+                            Authorities.HOSTS,
+                            Authorities.VALIDITY));
 
     static TlsSettings of(Values values) throws ConfigurationException {
         String password = values.get(PRIVATE_KEY_PASSWORD);

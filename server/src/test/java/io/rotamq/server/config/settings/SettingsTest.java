@@ -3,12 +3,14 @@ package io.rotamq.server.config.settings;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.cluster.supervisor.Peer;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.server.config.ConfigurationReader;
 import io.rotamq.server.config.Configurations;
 import io.rotamq.server.config.LoadedConfiguration;
 import io.rotamq.server.config.parser.Setting;
 import io.rotamq.server.config.sharing.OptionSettings;
+import io.rotamq.server.folder.ClusterFolder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -211,6 +213,14 @@ class SettingsTest {
                     entry("cluster.agreement-wait", "3s"),
                     entry("cluster.takeover-wait", "3s"),
                     entry("cluster.replicas", "3"),
+                    entry("cluster.peers", "[a=one, b=two:7000]"),
+                    entry("cluster.etcd.program", "some.pem"),
+                    entry("cluster.ca.certificate", "cluster-ca.pem"),
+                    entry("cluster.ca.private-key", "cluster-ca.key"),
+                    entry("tls.ca.certificate", "client-ca.pem"),
+                    entry("tls.ca.private-key", "client-ca.key"),
+                    entry("tls.ca.hosts", "mqtt.example"),
+                    entry("tls.ca.validity", "1d"),
                     entry("cluster.bootstrap-wait", "1m"),
                     entry("cluster.replication.port", "7884"),
                     entry("cluster.replication.advertise", "node.example:7884"),
@@ -227,6 +237,7 @@ class SettingsTest {
                 .containsExactlyInAnyOrderElementsOf(Settings.SCHEMA.settings().keySet());
         Files.createFile(directory.resolve("some.pem"));
         Files.createFile(directory.resolve("other.pem"));
+        ClusterFolder.create(directory, Peer.parseAll("a=one"), List.of());
         for (Map.Entry<String, String> other : OTHER_VALUES.entrySet()) {
             Configuration defaults =
                     Configurations.ofFile(
@@ -253,12 +264,13 @@ class SettingsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "streams|storage.cold..*|cluster.replicas|.*authorize.url",
+                "streams|storage.cold..*|cluster.(replicas|peers)|.*authorize.url",
                 "(storage|cluster).enabled|storage.cold.s3..*|.*filter-deliveries",
                 "streams|storage.(enabled|cold.directory|cold.s3.credentials)|.*filter-deliveries",
                 "streams|storage.(enabled|cold.directory|cold.s3..*-key)|.*filter-deliveries"
             })
     void showWhatCanBeReadAgain(String omitted) throws Exception {
+        ClusterFolder.create(directory, Peer.parseAll("a=one"), List.of());
         Files.createFile(directory.resolve("some.pem"));
         String all =
                 OTHER_VALUES.entrySet().stream()
@@ -299,13 +311,23 @@ class SettingsTest {
                         setting -> {
                             assertThat(setting.key())
                                     .matches(
-                                            "[a-z0-9]+(-[a-z0-9]+)*(\\.[a-z0-9]+(-[a-z0-9]+)*)+|streams");
+                                            "[a-z0-9]+(-[a-z0-9]+)*(\\.[a-z0-9]+(-[a-z0-9]+)*)+|streams|bridges");
                             assertThat(setting.doc()).endsWith(".");
                         });
     }
 
     /** What a setting of admin TLS or of the cold tier needs and allows. */
     private static String prerequisites(String key) {
+        if (key.equals("cluster.peers")) {
+            return "cluster.etcd.endpoints: external\n";
+        }
+        if (key.matches(".*\\.ca\\.(certificate|private-key)")) {
+            String other =
+                    key.endsWith("key")
+                            ? key.replace("private-key", "certificate")
+                            : key.replace("certificate", "private-key");
+            return other + ": " + OTHER_VALUES.get(other) + "\n";
+        }
         if (key.matches("security.http.*(method|headers|body)")) {
             return key.replaceAll("[a-z]+$", "url: http://127.0.0.1:2/\n");
         }

@@ -1,0 +1,145 @@
+package io.rotamq.server.folder;
+
+import io.rotamq.cluster.supervisor.Peer;
+import io.rotamq.server.cli.terminal.CommandContext;
+import io.rotamq.server.cli.terminal.ExitStatus;
+import io.rotamq.server.config.parser.ValueTypes;
+import io.rotamq.server.text.FileErrors;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code rotamq cluster init}. */
+@Command(
+        name = "init",
+        description = {
+            "Writes the folder from which every node of a new cluster starts.",
+            "It holds the configuration, two CAs, a user and an admin token. Nothing is"
+                    + " overwritten."
+        })
+public final class InitCommand implements Callable<Integer> {
+    private final CommandContext context;
+
+    @Option(
+            names = "--peers",
+            required = true,
+            paramLabel = "NAME=HOST[:PORT],...",
+            description =
+                    "The nodes, usually three, and where they reach each other. Each uses eight"
+                            + " ports from PORT (default: 7883).")
+    private List<String> entries = new ArrayList<>();
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "DIR",
+            description = "The folder (default: ${DEFAULT-VALUE}).")
+    private Path folder = Path.of("conf");
+
+    @Option(
+            names = "--hosts",
+            split = ",",
+            paramLabel = "HOST",
+            description = "Further names by which clients connect, such as a load balancer's.")
+    private List<String> hosts = new ArrayList<>();
+
+    public InitCommand(CommandContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Integer call() {
+        List<Peer> peers;
+        try {
+            peers = Peer.parseAll(String.join(",", entries));
+        } catch (IllegalArgumentException e) {
+            return refuse("--peers: " + e.getMessage());
+        }
+        if (peers.isEmpty()) {
+            return refuse("--peers: expected NAME=HOST[:PORT],...");
+        }
+        hosts.replaceAll(host -> host.strip().toLowerCase(Locale.ROOT));
+        for (String host : hosts) {
+            if (!Peer.isHost(host.replaceFirst("^\\*\\.", ""))) {
+                return refuse(
+                        "--hosts: "
+                                + ValueTypes.quoted(host)
+                                + " is not a host name or an IP address");
+            }
+        }
+        List<String> existing = ClusterFolder.existing(folder);
+        if (!existing.isEmpty()) {
+            return refuse(
+                    "%s already has %s, so nothing was written. To change the peers, edit cluster.peers; for another cluster, choose another --output"
+                            .formatted(folder, String.join(", ", existing)));
+        }
+        if (peers.size() < 3) {
+            context.warn("fewer than three peers do not survive the loss of one");
+        }
+        try {
+            printNextSteps(peers, ClusterFolder.create(folder, peers, hosts));
+            return ExitStatus.OK;
+        } catch (IOException e) {
+            context.printError("cannot write " + folder + ": " + FileErrors.cause(e));
+            return ExitStatus.FAILED;
+        }
+    }
+
+    private void printNextSteps(List<Peer> peers, ClusterFolder.Secrets secrets) {
+        String file = shellWord(folder.resolve(ClusterFolder.CONFIGURATION));
+        boolean shared = peers.stream().map(Peer::host).distinct().count() < peers.size();
+        StringBuilder starts = new StringBuilder();
+        for (int i = 0; i < peers.size(); i++) {
+            String name = peers.get(i).name();
+            starts.append("  rotamq start --config " + file + " --set cluster.node=" + name);
+            if (shared) {
+                starts.append(" --data data-" + name);
+            }
+            if (shared && i > 0) {
+                starts.append(
+                        " --set tls.port=%d --set admin.port=%d --set mqtt.port=0 --set websocket.port=0"
+                                .formatted(8883 + 10 * i, 8080 + 10 * i));
+            }
+            starts.append('\n');
+        }
+        context.out()
+                .print(
+                        """
+                        Wrote %1$s. It holds the keys of the cluster's CAs, so keep it secret.
+
+                        These are shown only once:
+                          admin token:  %2$s
+                          MQTT user:    %3$s
+                          password:     %4$s
+
+                        Copy %1$s to each machine, and run there:
+                        %5$s
+                        Then, with the token in ROTAMQ_TOKEN:
+                          rotamq cluster status --config %6$s
+
+                        Clients connect to port 8883 of any node with TLS, and trust %7$s.
+                        """
+                                .formatted(
+                                        folder,
+                                        secrets.token(),
+                                        ClusterFolder.USER,
+                                        secrets.password(),
+                                        starts,
+                                        file,
+                                        folder.resolve(ClusterFolder.CLIENT_CA)));
+    }
+
+    private static String shellWord(Path path) {
+        String text = path.toString();
+        return text.matches("[\\w./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    }
+
+    private int refuse(String problem) {
+        context.printError(problem);
+        return ExitStatus.USAGE;
+    }
+}
