@@ -27,6 +27,7 @@ import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The inbound QoS flows of one connection: quota, authorization and acknowledgements. Owned by its
@@ -353,9 +354,9 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
         return free;
     }
 
-    private void send(Packet packet, boolean storeFailed) {
-        if (storeFailed) {
-            sendFailure(packet);
+    private void send(Packet packet, @Nullable Refused failure) {
+        if (failure != null) {
+            sendFailure(packet, failure);
             return;
         }
         if (packet instanceof Puback) {
@@ -366,19 +367,24 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
         client.send(packet);
     }
 
-    /** The store failed before the commit. An MQTT 3 client can only be disconnected. */
-    private void sendFailure(Packet packet) {
-        String reason = Refused.STORE_FAILED.reason();
-        loop.meter()
-                .refusePublish(
-                        DropReason.STORAGE, ReasonCode.UNSPECIFIED_ERROR, peer.identity, reason);
+    /**
+     * The store failed before the commit, or the stream refused. An MQTT 3 client can only be
+     * disconnected.
+     */
+    private void sendFailure(Packet packet, Refused failure) {
+        String reason = failure.reason();
+        ReasonCode code =
+                failure == Refused.STORE_FAILED
+                        ? ReasonCode.UNSPECIFIED_ERROR
+                        : ReasonCode.QUOTA_EXCEEDED;
+        loop.meter().refusePublish(failure.dropReason(), code, peer.identity, reason);
         if (!peer.isV5()) {
-            client.disconnectUnanswered(ReasonCode.UNSPECIFIED_ERROR, reason);
+            client.disconnectUnanswered(code, reason);
         } else if (packet instanceof Pubrec(var id, var _, var _)) {
             peer.session().state().forgetInbound(id);
-            send(new Pubrec(id, ReasonCode.UNSPECIFIED_ERROR, Details.reason(reason)), false);
+            send(new Pubrec(id, code, Details.reason(reason)), null);
         } else if (packet instanceof Puback(var id, var _, var _)) {
-            send(new Puback(id, ReasonCode.UNSPECIFIED_ERROR, Details.reason(reason)), false);
+            send(new Puback(id, code, Details.reason(reason)), null);
         }
     }
 }

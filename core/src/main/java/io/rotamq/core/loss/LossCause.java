@@ -86,6 +86,7 @@ public enum LossCause {
             case BACKLOG_REJECTED,
                     CONTROL_CHARACTERS,
                     AUTHORIZATION_UNAVAILABLE,
+                    STREAM_LIMIT,
                     CONNECTION_CLOSED ->
                     null;
             // The publisher or an operator asked for it.

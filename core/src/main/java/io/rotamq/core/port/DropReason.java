@@ -61,7 +61,9 @@ public enum DropReason {
     /** The authorization service gave no answer about the publish. */
     AUTHORIZATION_UNAVAILABLE,
     /** It waited for a rate limit, and its connection ended for an error or a revoked login. */
-    CONNECTION_CLOSED;
+    CONNECTION_CLOSED,
+    /** Refused because its stream holds as many waiting messages, or ids, as it may. */
+    STREAM_LIMIT;
 
     /** Label value of the metric, in snake case. */
     public String label() {

@@ -78,7 +78,7 @@ final class PendingEvent {
     /** Only consumers make room, and their logins must not wait for it. */
     private boolean lacksRoom(PublishResult.Refused why) {
         return switch (why) {
-            case BACKLOG_FULL, MEMORY_FULL, PEER_QUEUE_FULL, DISK_FULL -> true;
+            case BACKLOG_FULL, MEMORY_FULL, PEER_QUEUE_FULL, DISK_FULL, STREAM_FULL -> true;
             case NO_QUORUM, STORE_FAILED, STREAM_UNAVAILABLE ->
                     !shard.loop.storage().canStore() && !shard.loop.storage().isUnavailable();
         };

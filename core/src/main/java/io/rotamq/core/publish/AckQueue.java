@@ -1,9 +1,11 @@
 package io.rotamq.core.publish;
 
 import io.rotamq.core.publish.PublishResult.Accepted;
+import io.rotamq.core.publish.PublishResult.Refused;
 import io.rotamq.mqtt.Packet;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a publisher's acknowledgements in publish order [MQTT-4.6.0-2], each once its publish is
@@ -19,7 +21,8 @@ public final class AckQueue {
 
     /** Receives the acknowledgements that are due. */
     public interface Sender {
-        void send(Packet packet, boolean storeFailed);
+        /** With a {@code failure}, the publish must be refused instead. */
+        void send(Packet packet, @Nullable Refused failure);
     }
 
     private record Withheld(Packet packet, Accepted publish) {}
@@ -32,7 +35,7 @@ public final class AckQueue {
     /** True if the acknowledgement is withheld. */
     public boolean acknowledge(Packet packet, Accepted publish) {
         if (isDue(publish)) {
-            sender.send(packet, publish.hasFailed());
+            sender.send(packet, publish.failure());
             return false;
         }
         withheld.add(new Withheld(packet, publish));
@@ -43,7 +46,7 @@ public final class AckQueue {
     public boolean release() {
         while (!withheld.isEmpty() && withheld.element().publish().isComplete()) {
             Withheld first = withheld.remove();
-            sender.send(first.packet(), first.publish().hasFailed());
+            sender.send(first.packet(), first.publish().failure());
         }
         return withheld.isEmpty();
     }

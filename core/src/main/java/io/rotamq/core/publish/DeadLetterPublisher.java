@@ -83,9 +83,18 @@ public final class DeadLetterPublisher implements DeadLetterSink {
     }
 
     @Override
+    public void route(Publish publish, String from, Consumer<Outcome> done) {
+        report(pipeline.publish(publish, new Publisher(from)), done);
+    }
+
+    @Override
     public void redrive(
             SubscriptionFilter group, Publish original, String from, Consumer<Outcome> done) {
-        switch (pipeline.publishTo(group, original, new Publisher(from))) {
+        report(pipeline.publishTo(group, original, new Publisher(from)), done);
+    }
+
+    private static void report(@Nullable PublishResult result, Consumer<Outcome> done) {
+        switch (result) {
             case null -> done.accept(Outcome.UNMATCHED);
             case Refused _ -> done.accept(Outcome.REFUSED);
             case Accepted accepted ->

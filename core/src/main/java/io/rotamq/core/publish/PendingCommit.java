@@ -32,6 +32,7 @@ public final class PendingCommit {
     private boolean deliveriesSubmitted;
     private boolean appending;
     private boolean appendFailed;
+    private boolean appendRefused;
     private boolean written;
     private boolean settled;
     private boolean failed;
@@ -58,11 +59,25 @@ public final class PendingCommit {
      */
     AppendListener awaitAppend() {
         appending = true;
-        return appended -> {
-            appending = false;
-            appendFailed = !appended;
-            writeInOrder();
+        return new AppendListener() {
+            @Override
+            public void appended(boolean appended) {
+                appending = false;
+                appendFailed = !appended;
+                writeInOrder();
+            }
+
+            @Override
+            public void refused() {
+                appendRefused = true;
+                appended(false);
+            }
         };
+    }
+
+    /** Whether it has failed for a limit of its stream. */
+    boolean wasRefused() {
+        return appendRefused;
     }
 
     /** Stores the message after the session's earlier ones. */

@@ -70,6 +70,16 @@ public sealed interface PublishResult {
             return (commit != null && commit.hasFailed())
                     || (remoteAcks != null && remoteAcks.hasFailed());
         }
+
+        /** Why it {@linkplain #hasFailed has failed}; null if it has not. */
+        @Nullable Refused failure() {
+            if (!hasFailed()) {
+                return null;
+            }
+            return commit != null && commit.wasRefused()
+                    ? Refused.STREAM_FULL
+                    : Refused.STORE_FAILED;
+        }
     }
 
     /** Nobody received the message. */
@@ -88,7 +98,10 @@ public sealed interface PublishResult {
                 DropReason.STORAGE,
                 "the broker cannot store it: its disk failed, or too few replicas answer"),
         STREAM_UNAVAILABLE(
-                DropReason.STORAGE, "the partition of its stream has no leader, or no room");
+                DropReason.STORAGE, "the partition of its stream has no leader, or no room"),
+        STREAM_FULL(
+                DropReason.STREAM_LIMIT,
+                "its stream holds as many waiting messages, or ids, as it may");
 
         private final DropReason dropReason;
         private final String reason;

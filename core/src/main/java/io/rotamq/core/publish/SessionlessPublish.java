@@ -23,7 +23,7 @@ public final class SessionlessPublish implements ThrottledPublishers.Throttled {
     private final ThrottledPublishers throttled;
     private final Meter meter;
     private final Callback callback;
-    private final AckQueue acks = new AckQueue((_, storeFailed) -> answer(storeFailed));
+    private final AckQueue acks = new AckQueue((_, failure) -> answer(failure));
     private boolean matched;
     private @Nullable TopicName topic;
     private LogSubject subject = LogSubject.NODE;
@@ -97,10 +97,10 @@ public final class SessionlessPublish implements ThrottledPublishers.Throttled {
         return acks.release();
     }
 
-    private void answer(boolean storeFailed) {
+    private void answer(@Nullable Refused failure) {
         throttled.remove(this);
-        if (storeFailed) {
-            refuse(Refused.STORE_FAILED);
+        if (failure != null) {
+            refuse(failure);
         } else {
             callback.accepted(matched);
         }

@@ -27,6 +27,11 @@ public interface DeadLetterSink {
      */
     void publish(DeadLetter letter, @Nullable TopicName topic, Consumer<Outcome> done);
 
+    /** Routes another message of the broker's own; the rules of {@link #publish} apply. */
+    default void route(Publish publish, String publisher, Consumer<Outcome> done) {
+        done.accept(Outcome.UNMATCHED);
+    }
+
     /**
      * Gives a dead letter's original to a plain group alone. {@link Outcome#UNMATCHED} if the group
      * has no member.

@@ -182,10 +182,7 @@ public final class Stream {
             partition.append(record, listener);
             return;
         }
-        AppendListener back =
-                listener == null
-                        ? null
-                        : stored -> host.loop(from).execute(() -> listener.appended(stored));
+        AppendListener back = listener == null ? null : new OnShard(host.loop(from), listener);
         if (record.length < MIN_COUNTED_BYTES) {
             loop.execute(() -> partition.append(record, back));
             return;
@@ -196,6 +193,18 @@ public final class Stream {
                     postedBytes.addAndGet(-record.length);
                     partition.append(record, back);
                 });
+    }
+
+    private record OnShard(EventLoop loop, AppendListener listener) implements AppendListener {
+        @Override
+        public void appended(boolean stored) {
+            loop.execute(() -> listener.appended(stored));
+        }
+
+        @Override
+        public void refused() {
+            loop.execute(listener::refused);
+        }
     }
 
     public static int partitionOf(String key, int partitions) {

@@ -4,7 +4,9 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.LogSubject;
+import io.rotamq.core.stream.log.AppendFilter;
 import io.rotamq.core.stream.log.AppendListener;
+import io.rotamq.core.stream.log.AppendListeners;
 import io.rotamq.core.stream.log.PartitionWriter;
 import io.rotamq.core.stream.peer.CoalescedTask;
 import io.rotamq.core.stream.peer.Peer;
@@ -14,6 +16,7 @@ import io.rotamq.core.stream.peer.PeerMessage.Appended;
 import io.rotamq.core.stream.peer.StreamPeers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
@@ -70,7 +73,7 @@ final class AppendForwarder implements PartitionWriter {
         final long sequence = producer.sequence().incrementAndGet();
         final long begun = loop.now();
         final List<byte[]> records = new ArrayList<>();
-        final List<AppendListener> listeners = new ArrayList<>();
+        final AppendListeners listeners = new AppendListeners();
         long bytes;
     }
 
@@ -113,9 +116,7 @@ final class AppendForwarder implements PartitionWriter {
         batch.records.add(record);
         batch.bytes += size;
         charge(size);
-        if (then != null) {
-            batch.listeners.add(then);
-        }
+        batch.listeners.add(then);
     }
 
     @Override
@@ -166,10 +167,11 @@ final class AppendForwarder implements PartitionWriter {
         }
         if (reply.result() == AppendResult.STORED) {
             while (awaits(reply)) {
-                finish(null);
+                PendingBatch batch = finish();
+                batch.listeners.stored(refusedOf(batch, reply));
             }
-            if (reply.pipelined() && from.equals(sentTo)) {
-                window = MAX_IN_FLIGHT;
+            if (from.equals(sentTo)) {
+                window = reply.pipelined() ? MAX_IN_FLIGHT : 1;
             }
             send();
         } else if (reply.result() == AppendResult.DISK_FULL) {
@@ -177,6 +179,16 @@ final class AppendForwarder implements PartitionWriter {
         } else if (from.equals(sentTo)) {
             sentTo = null;
         }
+    }
+
+    private static BitSet refusedOf(PendingBatch batch, Appended reply) {
+        BitSet refused = new BitSet(0);
+        for (long record : reply.refused()) {
+            if (record / AppendFilter.MAX_RECORDS == batch.sequence) {
+                refused.set((int) (record % AppendFilter.MAX_RECORDS));
+            }
+        }
+        return refused;
     }
 
     private boolean awaits(Appended reply) {
@@ -211,7 +223,9 @@ final class AppendForwarder implements PartitionWriter {
     private void failAll(String problem) {
         refuse(problem);
         while (!batches.isEmpty()) {
-            finish(problem);
+            PendingBatch batch = finish();
+            report(problem, batch.listeners.unawaited());
+            batch.listeners.failed();
         }
     }
 
@@ -223,15 +237,12 @@ final class AppendForwarder implements PartitionWriter {
         refusedAt = loop.now();
     }
 
-    private void finish(@Nullable String problem) {
+    private PendingBatch finish() {
         PendingBatch batch = batches.remove();
         seal(batch);
         inFlight = Math.max(0, inFlight - 1);
         charge(-batch.bytes);
-        if (problem != null) {
-            report(problem, batch.records.size() - batch.listeners.size());
-        }
-        batch.listeners.forEach(each -> each.appended(problem == null));
+        return batch;
     }
 
     private void seal(PendingBatch batch) {

@@ -5,10 +5,12 @@ import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.peer.PeerMessage.Append;
 import io.rotamq.core.stream.peer.PeerMessage.AppendResult;
+import io.rotamq.core.stream.peer.PeerMessage.Appended;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,14 +32,14 @@ final class AppendReceiver {
     /** The appends, or the read, that the log has not answered. */
     private int pending;
 
-    private record Received(Append batch, Consumer<AppendResult> reply) {}
+    private record Received(Append batch, Consumer<Appended> reply) {}
 
     AppendReceiver(Partition partition, String node) {
         this.partition = partition;
         this.cursorName = "producer-" + node;
     }
 
-    void receive(Append batch, Consumer<AppendResult> reply) {
+    void receive(Append batch, Consumer<Appended> reply) {
         waiting.add(new Received(batch, reply));
         drain();
     }
@@ -49,14 +51,16 @@ final class AppendReceiver {
                     ByteBuffer.allocate(Long.BYTES).putLong(batch.incarnation()).array();
             long sequence = Arrays.equals(latest.state(), incarnation) ? latest.position() : 0;
             if (batch.previous() > sequence) {
-                waiting.remove().reply().accept(AppendResult.RETRY);
+                reply(waiting.remove(), AppendResult.RETRY, NONE);
+            } else if (pending > 0 && partition.isFiltered()) {
+                return; // The next cursor must carry what the filter refuses of this one.
             } else if (batch.sequence() > sequence) {
-                append(
-                        waiting.remove(),
-                        new Log.Cursor(batch.sequence(), new long[0], incarnation));
+                // The sender has the answers to all batches before one that names no previous.
+                long[] refused = (batch.previous() == 0 ? NONE : latest).acknowledged();
+                append(waiting.remove(), new Log.Cursor(batch.sequence(), refused, incarnation));
             } else if (pending == 0) {
                 // A repeat, or a batch that its sender no longer waits for.
-                waiting.remove().reply().accept(AppendResult.STORED);
+                reply(waiting.remove(), AppendResult.STORED, latest);
             } else {
                 return;
             }
@@ -73,7 +77,14 @@ final class AppendReceiver {
                 received.batch().records(),
                 cursorName,
                 cursor,
-                Callback.of(_ -> answered(received, AppendResult.STORED), _ -> failed(received)));
+                Callback.of(saved -> stored(received, saved), _ -> failed(received)));
+    }
+
+    private void stored(Received received, Log.Cursor saved) {
+        if (pending == 1 && latest != null) {
+            latest = saved;
+        }
+        answered(received, AppendResult.STORED, saved);
     }
 
     private void readLatest() {
@@ -93,12 +104,30 @@ final class AppendReceiver {
 
     private void failed(Received received) {
         latest = null;
-        answered(received, partition.log().wasFull() ? AppendResult.DISK_FULL : AppendResult.RETRY);
+        answered(
+                received,
+                partition.log().wasFull() ? AppendResult.DISK_FULL : AppendResult.RETRY,
+                NONE);
     }
 
-    private void answered(Received received, AppendResult result) {
+    private void answered(Received received, AppendResult result, Log.Cursor saved) {
         pending--;
-        received.reply().accept(result);
+        reply(received, result, saved);
         drain();
+    }
+
+    /** A filter takes one batch at a time, so its producers had better fill larger ones. */
+    private void reply(Received received, AppendResult result, Log.Cursor saved) {
+        Append batch = received.batch();
+        received.reply()
+                .accept(
+                        new Appended(
+                                batch.partition(),
+                                batch.sequence(),
+                                result,
+                                !partition.isFiltered(),
+                                saved.acknowledged().length == 0
+                                        ? List.of()
+                                        : Arrays.stream(saved.acknowledged()).boxed().toList()));
     }
 }

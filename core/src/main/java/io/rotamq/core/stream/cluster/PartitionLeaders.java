@@ -97,14 +97,16 @@ final class PartitionLeaders {
     }
 
     void receive(Peer from, Append batch) {
-        Consumer<AppendResult> reply =
-                result ->
-                        peers.send(
-                                from,
-                                new Appended(batch.partition(), batch.sequence(), result, true));
+        Consumer<Appended> reply = result -> peers.send(from, result);
         Term term = terms.get(batch.partition());
         if (term == null || peers.ownEpoch(batch.partition()) == 0) {
-            reply.accept(AppendResult.RETRY);
+            reply.accept(
+                    new Appended(
+                            batch.partition(),
+                            batch.sequence(),
+                            AppendResult.RETRY,
+                            true,
+                            List.of()));
         } else {
             term.receiver(from.node()).receive(batch, reply);
         }

@@ -7,7 +7,9 @@ import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
+import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +40,7 @@ public final class Partition implements PartitionWriter {
     private final Listener listener;
 
     private List<byte[]> batch = new ArrayList<>();
-    private List<AppendListener> waiting = new ArrayList<>();
+    private AppendListeners waiting = new AppendListeners();
     private long batchBytes;
     private State state = State.OPENING;
 
@@ -49,6 +51,10 @@ public final class Partition implements PartitionWriter {
     private long endPosition;
     private long evictedBefore;
     private int pendingAppends;
+    private @Nullable AppendFilter filter;
+
+    /** Batches that {@link #flush} gave to the filter, and that it has not answered. */
+    private int filtering;
 
     /** An append failed, so {@link #nextPosition} is wrong until the pending ones have ended. */
     private boolean positionUnknown;
@@ -161,9 +167,7 @@ public final class Partition implements PartitionWriter {
         }
         batch.add(record);
         batchBytes += record.length;
-        if (then != null) {
-            waiting.add(then);
-        }
+        waiting.add(then);
         if (batchBytes >= MAX_APPEND_BYTES && state == State.OPEN) {
             flush();
         }
@@ -171,44 +175,84 @@ public final class Partition implements PartitionWriter {
 
     @Override
     public boolean isIdle() {
-        return batch.isEmpty() && pendingAppends == 0;
+        return batch.isEmpty() && pendingAppends == 0 && (filter == null || filter.isIdle());
+    }
+
+    /** Gives later appends to a filter, or to none again; the previous one must be idle. */
+    @Internal
+    public void filter(@Nullable AppendFilter next) {
+        assert filter == null || filter.isIdle();
+        filter = next;
+    }
+
+    @Internal
+    public boolean isFiltered() {
+        return filter != null;
     }
 
     private void flush() {
         if (batch.isEmpty() || state == State.OPENING || positionUnknown) {
             return;
         }
+        if (filtering > 0 && batchBytes < MAX_APPEND_BYTES && !isClosed()) {
+            return; // The batch grows until the filter is free.
+        }
         List<byte[]> records = batch;
-        List<AppendListener> listeners = waiting;
+        AppendListeners listeners = waiting;
         batch = new ArrayList<>();
-        waiting = new ArrayList<>();
+        waiting = new AppendListeners();
         batchBytes = 0;
         Consumer<StreamException> failed =
                 problem -> {
-                    listener.failed(records.size() - listeners.size(), problem);
-                    listeners.forEach(each -> each.appended(false));
+                    listener.failed(listeners.unawaited(), problem);
+                    listeners.failed();
                 };
         if (state == State.CLOSED) {
             failed.accept(StreamException.unavailable("the stream is closed"));
-            return;
+        } else if (filter == null) {
+            log.append(
+                    records,
+                    beginAppend(
+                            records, Callback.of(_ -> listeners.stored(new BitSet(0)), failed)));
+        } else {
+            filtering++;
+            filter.append(
+                    new Log.Append(records, Map.of(), List.of()),
+                    Callback.of(
+                            refused -> {
+                                listeners.stored(refused);
+                                filtered();
+                            },
+                            failed.andThen(_ -> filtered())));
         }
-        log.append(
-                records,
-                beginAppend(
-                        records,
-                        Callback.of(_ -> listeners.forEach(each -> each.appended(true)), failed)));
     }
 
-    /** Appends a batch and saves a cursor atomically; the result is the first offset. */
-    public void append(List<byte[]> records, String name, Log.Cursor cursor, Callback<Long> then) {
-        append(new Log.Append(records, Map.of(name, cursor), List.of()), then);
+    private void filtered() {
+        filtering--;
+        loop.execute(this::flush);
     }
 
     /**
-     * Commits records, cursors and rows atomically; the result is the first offset. If it fails, so
-     * do the appends that are pending behind it.
+     * Appends a producer's batch and saves its cursor atomically. The result is the saved cursor,
+     * {@linkplain AppendFilter#withRefused with what the filter refused}.
      */
-    public void append(Log.Append append, Callback<Long> then) {
+    public void append(
+            List<byte[]> records, String name, Log.Cursor cursor, Callback<Log.Cursor> then) {
+        Log.Append append = new Log.Append(records, Map.of(name, cursor), List.of());
+        if (filter == null) {
+            commit(append, then.after(_ -> then.done(cursor)));
+        } else {
+            filter.append(
+                    append,
+                    then.after(refused -> then.done(AppendFilter.withRefused(cursor, refused))));
+        }
+    }
+
+    /**
+     * Commits records, cursors and rows atomically, past the filter; the result is the first
+     * offset. If it fails, so do the appends that are pending behind it.
+     */
+    public void commit(Log.Append append, Callback<Long> then) {
         if (state != State.OPEN || positionUnknown) {
             then.failed(StreamException.unavailable("the partition takes no appends now"));
             return;

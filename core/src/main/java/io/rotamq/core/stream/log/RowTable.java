@@ -11,6 +11,8 @@ public enum RowTable {
     MOVE('m'),
     /** How many delayed publishes there are. */
     DELAYED_TOTALS('t'),
+    /** The state of {@code deduplicate} and {@code sequence}. */
+    GATE('g'),
     /** When jobs may be delivered again, by subscription and offset. */
     JOB_DELAY('j');
 

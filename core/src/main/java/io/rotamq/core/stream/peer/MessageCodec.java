@@ -24,6 +24,7 @@ import io.rotamq.core.stream.peer.PeerMessage.Sizes;
 import io.rotamq.core.stream.peer.PeerMessage.Superseded;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,7 +69,8 @@ final class MessageCodec {
                             .number(m.partition())
                             .number(m.sequence())
                             .constant(m.result())
-                            .flag(m.pipelined());
+                            .flag(m.pipelined())
+                            .list(m.refused(), out::number);
             case Sizes m -> StatusCodec.writeSizes(out.number('S'), m);
             case Purged m -> out.number('P').integers(m.partitions());
             case Copied m -> out.number('O').number(m.partition()).number(m.offset());
@@ -115,7 +117,8 @@ final class MessageCodec {
                             in.integer(),
                             in.number(),
                             in.constant(AppendResult.values()),
-                            in.hasMore() && in.flag());
+                            in.hasMore() && in.flag(),
+                            in.hasMore() ? in.list(in::number) : List.of());
             case 'S' -> StatusCodec.readSizes(in);
             case 'P' -> new Purged(in.list(in::integer));
             case 'O' -> new Copied(in.integer(), in.number());

@@ -31,8 +31,15 @@ public sealed interface PeerMessage {
      * If a batch is stored, so are those before it.
      *
      * @param pipelined the leader obeys {@link Append#previous}, which earlier releases ignore
+     * @param refused the records of those batches that a limit kept out: the batch's sequence times
+     *     {@code AppendFilter.MAX_RECORDS}, plus the record's index
      */
-    record Appended(int partition, long sequence, AppendResult result, boolean pipelined)
+    record Appended(
+            int partition,
+            long sequence,
+            AppendResult result,
+            boolean pipelined,
+            List<Long> refused)
             implements PeerMessage {}
 
     /** What became of an {@link Append}. */
