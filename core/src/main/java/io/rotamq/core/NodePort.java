@@ -13,6 +13,7 @@ import io.rotamq.core.share.GroupOwner;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.StreamHost;
+import io.rotamq.core.stream.delay.DelayedSink;
 import java.util.function.Consumer;
 
 /**
@@ -91,6 +92,11 @@ final class NodePort implements LocalNode, StreamHost, BacklogRecovery.GroupMail
     @Override
     public DeadLetterSink deadLetters(int shard) {
         return shards[shard].deadLetters();
+    }
+
+    @Override
+    public DelayedSink delayed(int shard) {
+        return shards[shard].newDelayedSink();
     }
 
     /** Lets a group's backlog and offline members follow its changed rules. */

@@ -31,6 +31,7 @@ import io.rotamq.core.port.Ports;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.publish.Admission;
 import io.rotamq.core.publish.DeadLetterPublisher;
+import io.rotamq.core.publish.DelayedPublisher;
 import io.rotamq.core.publish.FanOut;
 import io.rotamq.core.publish.MatchCache;
 import io.rotamq.core.publish.MessageSequence;
@@ -241,6 +242,7 @@ public final class Shard {
                 node.checkPagingSupport();
                 node.reclaimer().tick();
                 node.tracer().refresh();
+                node.streams().delayed().refresh();
                 retained.purge(now);
             }
         }
@@ -367,6 +369,13 @@ public final class Shard {
 
     DeadLetterSink deadLetters() {
         return deadLetters;
+    }
+
+    DelayedPublisher newDelayedSink() {
+        Cluster cluster = node.cluster();
+        return new DelayedPublisher(
+                pipeline,
+                () -> cluster == null || cluster.replicated().admissionObstacle() == null);
     }
 
     GroupOwner groupOwner() {

@@ -67,7 +67,11 @@ public enum LossCause {
             "Raise the stream's retention limits, add workers, or handle dead letters sooner."),
     UNREADABLE(
             "They could not be read back from disk.",
-            "Check the disk, and look for page_unreadable in the node's log.");
+            "Check the disk, and look for page_unreadable in the node's log."),
+    NOT_DELAYED(
+            "Their $delayed topic was invalid, or the store of delayed messages was full.",
+            "Publish to $delayed/SECONDS/TOPIC, or raise delayed.max-messages and"
+                    + " delayed.max-bytes. The log names the topics.");
 
     private final String cause;
     private final String fix;
@@ -110,6 +114,7 @@ public enum LossCause {
             case MAX_ATTEMPTS -> MAX_ATTEMPTS;
             case RETENTION -> RETENTION;
             case UNREADABLE -> UNREADABLE;
+            case NOT_DELAYED -> NOT_DELAYED;
         };
     }
 

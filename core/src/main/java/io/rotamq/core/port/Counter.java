@@ -70,7 +70,10 @@ public enum Counter {
     RATE_LIMIT_PAUSES("rate_limit_pauses", "Times that a client over its rate was slowed"),
     LOGINS_UNAVAILABLE("logins_unavailable", "Logins refused because they could not be checked"),
     AUTHORIZATION_FAILURES(
-            "authorization_service_failures", "Failed calls to the authorization service");
+            "authorization_service_failures", "Failed calls to the authorization service"),
+    DELAYED_STORED("delayed_stored", "Delayed messages stored by this node as their leader"),
+    DELAYED_RELEASED("delayed_released", "Delayed messages published when they were due"),
+    DELAYED_CANCELLED("delayed_cancelled", "Delayed messages that an operator cancelled");
 
     private final String metric;
     private final String help;

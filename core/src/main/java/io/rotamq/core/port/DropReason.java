@@ -63,7 +63,9 @@ public enum DropReason {
     /** It waited for a rate limit, and its connection ended for an error or a revoked login. */
     CONNECTION_CLOSED,
     /** Refused because its stream holds as many waiting messages, or ids, as it may. */
-    STREAM_LIMIT;
+    STREAM_LIMIT,
+    /** A publish to {@code $delayed} was malformed, or could not be stored. */
+    NOT_DELAYED;
 
     /** Label value of the metric, in snake case. */
     public String label() {

@@ -81,6 +81,7 @@ final class PendingEvent {
             case BACKLOG_FULL, MEMORY_FULL, PEER_QUEUE_FULL, DISK_FULL, STREAM_FULL -> true;
             case NO_QUORUM, STORE_FAILED, STREAM_UNAVAILABLE ->
                     !shard.loop.storage().canStore() && !shard.loop.storage().isUnavailable();
+            default -> throw new IllegalStateException("not a delayed publish: " + why);
         };
     }
 

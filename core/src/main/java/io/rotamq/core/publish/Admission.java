@@ -65,6 +65,15 @@ public final class Admission {
         return null;
     }
 
+    boolean slows(Routes.Match match, Message message) {
+        for (Group group : match.groups()) {
+            if (dispatcher.slows(group, message)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Only a subscriber that could not queue the message refuses it; other topics go on. */
     boolean isExhausted(Routes.Match match, TopicName topic) {
         if (!memory.isUnderPressure()) {

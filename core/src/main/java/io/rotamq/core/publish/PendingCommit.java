@@ -2,6 +2,7 @@ package io.rotamq.core.publish;
 
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.StoredMessage;
+import io.rotamq.core.publish.PublishResult.Refused;
 import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.stream.log.AppendListener;
@@ -30,9 +31,9 @@ public final class PendingCommit {
     private @Nullable Runnable extraRecord;
     private @Nullable Runnable listener;
     private boolean deliveriesSubmitted;
-    private boolean appending;
+    private int appending;
     private boolean appendFailed;
-    private boolean appendRefused;
+    private @Nullable Refused refusal;
     private boolean written;
     private boolean settled;
     private boolean failed;
@@ -56,28 +57,30 @@ public final class PendingCommit {
     /**
      * Holds the final write back until a stream has the message, so that no stored packet
      * identifier vouches for a lost one.
+     *
+     * @param atLimit the answer if the stream has no room for it
      */
-    AppendListener awaitAppend() {
-        appending = true;
+    AppendListener awaitAppend(Refused atLimit) {
+        appending++;
         return new AppendListener() {
             @Override
             public void appended(boolean appended) {
-                appending = false;
-                appendFailed = !appended;
+                appending--;
+                appendFailed |= !appended;
                 writeInOrder();
             }
 
             @Override
             public void refused() {
-                appendRefused = true;
+                refusal = atLimit;
                 appended(false);
             }
         };
     }
 
-    /** Whether it has failed for a limit of its stream. */
-    boolean wasRefused() {
-        return appendRefused;
+    /** Null unless it has failed for a limit of its stream. */
+    @Nullable Refused refusal() {
+        return refusal;
     }
 
     /** Stores the message after the session's earlier ones. */
@@ -135,7 +138,7 @@ public final class PendingCommit {
     }
 
     private boolean isReady() {
-        return deliveriesSubmitted && !appending;
+        return deliveriesSubmitted && appending == 0;
     }
 
     private void writeInOrder() {

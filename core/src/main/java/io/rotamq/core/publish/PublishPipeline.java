@@ -13,6 +13,8 @@ import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.stream.Stream;
 import io.rotamq.core.stream.StreamMatcher;
+import io.rotamq.core.stream.delay.DelayedTopic;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -21,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The steps that every published message takes, whoever publishes it. Owned by one shard. */
 public final class PublishPipeline {
+    private static final Routes.Match NO_ROUTES = new Routes.Match(0, 0, new Group[0]);
+
     private final EventLoop loop;
     private final MessageSequence sequence;
     private final MatchCache matches;
@@ -28,11 +32,14 @@ public final class PublishPipeline {
     private final Admission admission;
     private final Persistence persistence;
     private final FanOut fanOut;
+    private final DelayedWriter delayed;
 
     private enum Source {
         BROKER,
         CLIENT,
-        CLIENT_WITH_STORED_PACKET_ID
+        CLIENT_WITH_STORED_PACKET_ID,
+        /** Also stored as a delayed message. */
+        DELAYED
     }
 
     public PublishPipeline(
@@ -50,6 +57,7 @@ public final class PublishPipeline {
         this.admission = admission;
         this.persistence = persistence;
         this.fanOut = fanOut;
+        this.delayed = new DelayedWriter(streams.delayed(), loop);
     }
 
     /**
@@ -57,12 +65,16 @@ public final class PublishPipeline {
      * commit, if it has one.
      */
     public PublishResult publish(Publish publish, Publisher publisher) {
+        if (DelayedTopic.isDelayed(publish.topic())) {
+            return delay(publish, publisher, isMatched(publish.topic()), false);
+        }
         // Match first: admission depends on who would have to queue the message.
         return publish(matches.match(publish.topic()), publish, publisher, Source.BROKER);
     }
 
     /**
-     * The same for a PUBLISH packet, whose client keeps the message until it is acknowledged.
+     * The same for a PUBLISH packet, whose client keeps the message until it is acknowledged. Its
+     * topic is taken as it is; see {@link #delay}.
      *
      * @param storesPacketId whether it is a QoS 2 publish of a persistent session
      */
@@ -75,7 +87,43 @@ public final class PublishPipeline {
                 storesPacketId ? Source.CLIENT_WITH_STORED_PACKET_ID : Source.CLIENT);
     }
 
-    /** The same for a dead letter, which must not return to the group that gave it up. */
+    /**
+     * Stores a publish to {@code $delayed}, for the caller to submit as any other.
+     *
+     * @param alsoAtOnce whether it also goes to the subscribers of that very topic. It is then not
+     *     refused for being unfit to delay.
+     */
+    @Internal
+    public PublishResult delay(
+            Publish publish, Publisher publisher, boolean alsoAtOnce, boolean storesPacketId) {
+        Refused obstacle = delayed.obstacle(publish.topic());
+        if (obstacle != null) {
+            return alsoAtOnce ? publishFromClient(publish, publisher, storesPacketId) : obstacle;
+        }
+        if (delayed.isCongested()) {
+            return Refused.DELAY_CONGESTED;
+        }
+        PublishResult result =
+                alsoAtOnce
+                        ? publish(
+                                matches.match(publish.topic()), publish, publisher, Source.DELAYED)
+                        : admitUnrouted(sequence.next(publish, publisher, loop.now()));
+        if (result instanceof Accepted accepted) {
+            delayed.append(publish, publisher.clientId(), accepted.commit(), alsoAtOnce);
+        }
+        return result;
+    }
+
+    private PublishResult admitUnrouted(Message message) {
+        Refused refused = admission.check(NO_ROUTES, message, true);
+        if (refused != null) {
+            return refused;
+        }
+        return Accepted.of(
+                true, List.of(), message.qos() == 0 ? null : persistence.begin(message, 0), null);
+    }
+
+    /** Publishes a dead letter, which must not return to the group that gave it up. */
     PublishResult publishExcept(String group, Publish publish, Publisher publisher) {
         return publish(
                 matches.match(publish.topic()).without(group), publish, publisher, Source.BROKER);
@@ -124,6 +172,7 @@ public final class PublishPipeline {
         long storedCopies = fanOut.storedCopies(match, message);
         boolean mustStore =
                 source == Source.CLIENT_WITH_STORED_PACKET_ID
+                        || source == Source.DELAYED
                         || stream != null
                         || storedCopies != 0;
 
@@ -149,7 +198,10 @@ public final class PublishPipeline {
         PendingCommit commit = persistence.begin(match, message, posted, mustStore);
         if (stream != null) {
             stream.append(
-                    message, match, loop.index(), commit == null ? null : commit.awaitAppend());
+                    message,
+                    match,
+                    loop.index(),
+                    commit == null ? null : commit.awaitAppend(Refused.STREAM_FULL));
         }
 
         // Deliver: one copy per shard and node with plain subscribers, and one per group.
@@ -160,7 +212,7 @@ public final class PublishPipeline {
             return Accepted.of(false, List.of(), commit, null);
         }
         fanOut.toShards(match, message, posted);
-        fanOut.toPeers(match, message, source != Source.BROKER);
+        fanOut.toPeers(match, message, source != Source.BROKER && source != Source.DELAYED);
         List<Backpressure> brakes = fanOut.toGroups(match, message, commit != null);
         PendingRemoteAck remoteAcks = fanOut.finish();
 
@@ -223,10 +275,33 @@ public final class PublishPipeline {
 
     /** Why the message would be refused now; null if it would be admitted. Counts nothing. */
     public @Nullable Refused wouldRefuse(Message message) {
+        if (DelayedTopic.isDelayed(message.topic()) && !isMatched(message.topic())) {
+            Refused obstacle = delayed.obstacle(message.topic());
+            if (obstacle != null) {
+                return obstacle;
+            }
+            return delayed.seemsFull()
+                    ? Refused.DELAY_FULL
+                    : admission.decide(NO_ROUTES, message, true, false);
+        }
         return admission.decide(
                 matches.match(message.topic()),
                 message,
                 streams.match(message.topic()) != null,
                 false);
+    }
+
+    /** Whether the message would be admitted now, and its publisher not slowed. */
+    boolean wouldFlow(Message message) {
+        Stream stream = streams.match(message.topic());
+        return (stream == null || !stream.refuses(message))
+                && wouldRefuse(message) == null
+                && !admission.slows(matches.match(message.topic()), message);
+    }
+
+    /** Whether a subscription or a stream would get a message. */
+    @Internal
+    public boolean isMatched(TopicName topic) {
+        return !matches.match(topic).isEmpty() || streams.match(topic) != null;
     }
 }

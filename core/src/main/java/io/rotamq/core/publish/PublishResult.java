@@ -3,6 +3,8 @@ package io.rotamq.core.publish;
 import io.rotamq.core.cluster.forward.PendingRemoteAck;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.share.Backpressure;
+import io.rotamq.core.stream.delay.DelayedTopic;
+import io.rotamq.mqtt.ReasonCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -76,9 +78,8 @@ public sealed interface PublishResult {
             if (!hasFailed()) {
                 return null;
             }
-            return commit != null && commit.wasRefused()
-                    ? Refused.STREAM_FULL
-                    : Refused.STORE_FAILED;
+            Refused refusal = commit == null ? null : commit.refusal();
+            return refusal == null ? Refused.STORE_FAILED : refusal;
         }
     }
 
@@ -101,7 +102,20 @@ public sealed interface PublishResult {
                 DropReason.STORAGE, "the partition of its stream has no leader, or no room"),
         STREAM_FULL(
                 DropReason.STREAM_LIMIT,
-                "its stream holds as many waiting messages, or ids, as it may");
+                "its stream holds as many waiting messages, or ids, as it may"),
+        DELAY_MALFORMED(
+                DropReason.NOT_DELAYED,
+                "a delayed topic is $delayed/SECONDS/TOPIC, with 0 to "
+                        + DelayedTopic.MAX_SECONDS
+                        + " whole seconds"),
+        DELAY_RESERVED(
+                DropReason.NOT_DELAYED,
+                "a delayed message cannot go to a topic of the broker, or be delayed again"),
+        DELAY_WITHOUT_STORAGE(DropReason.NOT_DELAYED, "delays need storage.enabled: true"),
+        DELAY_WITH_OLDER_NODES(
+                DropReason.NOT_DELAYED, "delays need every node of the cluster to be upgraded"),
+        DELAY_CONGESTED(DropReason.STORAGE, "too many delayed messages await their commit"),
+        DELAY_FULL(DropReason.STREAM_LIMIT, "delayed.max-messages or delayed.max-bytes is reached");
 
         private final DropReason dropReason;
         private final String reason;
@@ -113,6 +127,16 @@ public sealed interface PublishResult {
 
         public DropReason dropReason() {
             return dropReason;
+        }
+
+        /** Of a refusal before any effect. */
+        public ReasonCode code() {
+            return switch (this) {
+                case DELAY_MALFORMED, DELAY_RESERVED -> ReasonCode.TOPIC_NAME_INVALID;
+                case DELAY_WITHOUT_STORAGE, DELAY_WITH_OLDER_NODES ->
+                        ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
+                default -> ReasonCode.QUOTA_EXCEEDED;
+            };
         }
 
         /** The text for the publisher. */

@@ -9,6 +9,7 @@ import io.rotamq.core.publish.PublishResult.Refused;
 import io.rotamq.core.share.Backpressure;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.Details;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Puback;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
@@ -46,6 +47,12 @@ public final class SessionlessPublish implements ThrottledPublishers.Throttled {
 
         /** A permanent refusal. */
         void forbidden(String reason);
+
+        /** The same for a malformed topic. */
+        @Internal
+        default void invalid(String reason) {
+            forbidden(reason);
+        }
 
         /** A temporary refusal: publish again later. */
         void refused(String reason);
@@ -107,8 +114,11 @@ public final class SessionlessPublish implements ThrottledPublishers.Throttled {
     }
 
     private void refuse(Refused refused) {
-        meter.refusePublish(
-                refused.dropReason(), ReasonCode.QUOTA_EXCEEDED, subject, refused.reason(), topic);
-        callback.refused(refused.reason());
+        meter.refusePublish(refused.dropReason(), refused.code(), subject, refused.reason(), topic);
+        if (refused.code() == ReasonCode.TOPIC_NAME_INVALID) {
+            callback.invalid(refused.reason());
+        } else {
+            callback.refused(refused.reason());
+        }
     }
 }

@@ -47,6 +47,12 @@ public final class Dispatcher {
                 && (group.isFull() || (ofKey != null && ofKey.isRefusing()));
     }
 
+    /** Whether the group would slow the publisher of a new message just now. */
+    public boolean slows(Group group, Message message) {
+        Backpressure ofKey = keyBackpressure(group, group.policy(), message);
+        return group.backpressure().isOn() || (ofKey != null && ofKey.isOn());
+    }
+
     /** Whether a publish of QoS 1 or 2 must be refused because the group could not hold it. */
     public boolean lacksMemory(Group group) {
         return memory.isUnderPressure() && group.quota.refuses(memory);

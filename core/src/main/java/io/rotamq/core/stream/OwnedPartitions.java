@@ -8,6 +8,7 @@ import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.stream.deadletter.DeadLetterQueue;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
+import io.rotamq.core.stream.delay.DelayedQueue;
 import io.rotamq.core.stream.dispatch.ConsumerGroup;
 import io.rotamq.core.stream.dispatch.DispatchPreview;
 import io.rotamq.core.stream.dispatch.DurableSubscription;
@@ -15,6 +16,7 @@ import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.log.RetentionEnforcer;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
+import io.rotamq.core.stream.model.DelayedStream;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -56,6 +58,7 @@ public final class OwnedPartitions {
     private final Map<Long, DurableSubscription> subscriptions = new LinkedHashMap<>();
 
     private StreamDefinition definition;
+    private @Nullable DelayedQueue delayed;
     private long appended;
     private long nextRetention;
     private boolean checkingDeadLetters;
@@ -78,6 +81,9 @@ public final class OwnedPartitions {
     void add(Partition partition) {
         partitions.put(partition.index(), partition);
         retention.add(partition);
+        if (DelayedStream.isIt(definition)) {
+            delayed = home.streams().delayed().lead(partition, loop, new Events()::failed);
+        }
     }
 
     /** Serves an open partition; the callback follows the commit of its cursors. */
@@ -100,7 +106,16 @@ public final class OwnedPartitions {
     }
 
     public boolean hasInFlight(Partition partition) {
-        return subscriptions.values().stream().anyMatch(each -> each.hasInFlight(partition));
+        return subscriptions.values().stream().anyMatch(each -> each.hasInFlight(partition))
+                || (delayed != null && delayed.isReleasing());
+    }
+
+    /** That of this node's latest term as the leader. */
+    public DelayedQueue delayed() throws StreamException {
+        if (delayed == null) {
+            throw leaderChanged(0);
+        }
+        return delayed;
     }
 
     public void saveCursors(Partition partition, Callback<List<Long>> then) {
@@ -367,6 +382,9 @@ public final class OwnedPartitions {
         long now = loop.now();
         loop.schedule(now + TICK_MILLIS, this::tick);
         subscriptions.values().forEach(DurableSubscription::tick);
+        if (delayed != null) {
+            delayed.start();
+        }
         if (now >= nextRetention || retention.isPassDue()) {
             nextRetention = now + RETENTION_MILLIS;
             enforceRetention();

@@ -6,6 +6,8 @@ import io.rotamq.core.port.Logs;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
+import io.rotamq.core.stream.delay.DelayedReply;
+import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
@@ -232,6 +234,16 @@ final class StandaloneStreams implements StreamBackend {
             Callback<DeadLetterReply> then) {
         OwnedPartitions owned = stream(stream).owned();
         owned.deadLetters(owned.partitions().get(partition), request, then);
+    }
+
+    @Override
+    public void delayed(
+            StreamDefinition stream, DelayedRequest request, Callback<DelayedReply> then) {
+        try {
+            owned(stream).delayed().handle(request, then);
+        } catch (StreamException e) {
+            then.failed(e);
+        }
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.rotamq.core.stream;
 
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
+import io.rotamq.core.stream.delay.DelayedReply;
+import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.Position;
@@ -48,6 +50,8 @@ public interface StreamBackend {
             int partition,
             DeadLetterRequest request,
             Callback<DeadLetterReply> then);
+
+    void delayed(StreamDefinition stream, DelayedRequest request, Callback<DelayedReply> then);
 
     void status(StreamDefinition stream, Callback<StreamStatus> then);
 

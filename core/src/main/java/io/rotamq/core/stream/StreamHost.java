@@ -4,7 +4,9 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Group;
+import io.rotamq.core.stream.delay.DelayedSink;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.mqtt.Internal;
 import java.util.stream.IntStream;
 
 /** What streams need from the node. Any thread. */
@@ -14,6 +16,9 @@ public interface StreamHost {
     EventLoop loop(int shard);
 
     DeadLetterSink deadLetters(int shard);
+
+    @Internal
+    DelayedSink delayed(int shard);
 
     Routes routes();
 

@@ -29,6 +29,10 @@ public final class StreamMatcher {
         return found;
     }
 
+    public DelayedStore delayed() {
+        return streams.delayed();
+    }
+
     private void collect(Stream stream) {
         found = stream.current();
     }

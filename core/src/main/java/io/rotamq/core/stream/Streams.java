@@ -38,6 +38,7 @@ public final class Streams {
     private final StreamHost host;
     private final long seed;
     private final BacklogImports imports = new BacklogImports(this);
+    private final DelayedStore delayed = new DelayedStore(this);
 
     /** Filled before {@link #index} is set. */
     private final List<StreamShard> shards = new ArrayList<>();
@@ -228,6 +229,7 @@ public final class Streams {
      * delivering.
      */
     public synchronized void stop() {
+        delayed.releasing(false);
         if (backend != null) {
             backend().stop();
         }
@@ -236,6 +238,15 @@ public final class Streams {
     @Internal
     public BacklogImports imports() {
         return imports;
+    }
+
+    @Internal
+    public DelayedStore delayed() {
+        return delayed;
+    }
+
+    boolean isOpen() {
+        return backend != null;
     }
 
     public StreamHost host() {

@@ -10,7 +10,7 @@ import java.util.Map;
  * @param fields those that apply: strings, numbers, booleans, lists, and the payload's bytes
  */
 public record TraceEvent(long time, Step type, Map<Field, Object> fields) {
-    /** The steps, in the order in which a message takes them. */
+    /** The steps that a message or a connection may take. */
     public enum Step {
         CONNECT,
         PUBLISH,
@@ -26,7 +26,10 @@ public record TraceEvent(long time, Step type, Map<Field, Object> fields) {
         DROP,
         REFUSE,
         DISCONNECT,
-        DEAD_LETTER
+        DEAD_LETTER,
+        DELAY,
+        RELEASE,
+        CANCEL
     }
 
     /** The attributes of an event. */

@@ -10,6 +10,8 @@ import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.catalog.ClusterCatalog;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
+import io.rotamq.core.stream.delay.DelayedReply;
+import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GateOptions;
@@ -195,6 +197,12 @@ public final class ClusterStreams implements StreamBackend {
             DeadLetterRequest request,
             Callback<DeadLetterReply> then) {
         operate(stream, each -> each.deadLetters(partition, request, then));
+    }
+
+    @Override
+    public void delayed(
+            StreamDefinition stream, DelayedRequest request, Callback<DelayedReply> then) {
+        operate(stream, each -> each.delayed(request, then));
     }
 
     @Override

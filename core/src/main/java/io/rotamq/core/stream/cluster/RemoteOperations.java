@@ -3,6 +3,8 @@ package io.rotamq.core.stream.cluster;
 import io.rotamq.core.stream.Redrive;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
+import io.rotamq.core.stream.delay.DelayedReply;
+import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -214,6 +216,13 @@ final class RemoteOperations {
         } else {
             requests.ask(leader, out, STATUS_MILLIS, read);
         }
+    }
+
+    void delayed(DelayedRequest request, Callback<DelayedReply> then) {
+        askLeader(
+                0,
+                request.writeTo(request(RequestHandler.DELAYED)),
+                then.after(in -> then.done(DelayedReply.read(in))));
     }
 
     private void askLeader(int partition, Encoder body, Callback<Decoder> then) {

@@ -3,6 +3,7 @@ package io.rotamq.core.stream.cluster;
 import io.rotamq.core.stream.BacklogImports;
 import io.rotamq.core.stream.OwnedPartitions;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
+import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Position;
@@ -29,6 +30,7 @@ final class RequestHandler {
     static final int DEAD_LETTERS = 5;
     static final int CUTOVER = 6;
     static final int IMPORT = 7;
+    static final int DELAYED = 30;
 
     private final OwnedPartitions owned;
     private final Supplier<StreamDefinition> definition;
@@ -71,6 +73,11 @@ final class RequestHandler {
                         imports.measure(
                                 in.number(),
                                 reply.after(own -> reply.done(own.writeTo(new Encoder()))));
+                case DELAYED ->
+                        owned.delayed()
+                                .handle(
+                                        DelayedRequest.read(in),
+                                        reply.after(own -> reply.done(own.writeTo(new Encoder()))));
                 default ->
                         throw StreamException.unavailable("a node is too old for this operation");
             }

@@ -44,8 +44,13 @@ public final class DefaultDeadLetters {
                                 List.of()));
     }
 
-    /** Whether the catalog has no other stream, so that its operator has not chosen to use any. */
+    /**
+     * Whether the catalog has only streams that the broker creates unasked, so that its operator
+     * has not chosen to use any.
+     */
     public static boolean isAllOf(Catalog catalog) {
-        return catalog.streams().stream().allMatch(each -> each.topics().equals(List.of(FILTER)));
+        return catalog.streams().stream()
+                .allMatch(
+                        each -> each.topics().equals(List.of(FILTER)) || DelayedStream.isIt(each));
     }
 }
