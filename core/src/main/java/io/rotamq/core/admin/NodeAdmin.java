@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -56,6 +57,11 @@ public final class NodeAdmin {
 
     public void forEachClientId(Consumer<String> sink) {
         directory.forEachClientId(sink);
+    }
+
+    /** The client identifiers of the bridges' sessions on this node. */
+    public Set<String> bridgeSessions() {
+        return directory.bridges();
     }
 
     /** Applies to the next CONNECT and SUBSCRIBE. */

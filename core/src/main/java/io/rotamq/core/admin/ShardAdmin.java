@@ -173,7 +173,8 @@ public final class ShardAdmin {
                 });
     }
 
-    private void afterCommit(Consumer<Outcome> then) {
+    /** On the shard: answers when all that it has written so far is committed. */
+    public void afterCommit(Consumer<Outcome> then) {
         loop.storage()
                 .afterCommit(
                         Journal.Action.eitherWay(

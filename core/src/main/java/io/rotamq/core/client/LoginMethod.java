@@ -13,7 +13,9 @@ public enum LoginMethod {
     CERTIFICATE,
     HTTP,
     /** An admin of the API, to whom the logins and rules of MQTT clients do not apply. */
-    ADMIN;
+    ADMIN,
+    /** One of this broker's bridges, whose user name comes from the configuration. */
+    BRIDGE;
 
     public String label() {
         return name().toLowerCase(Locale.ROOT);

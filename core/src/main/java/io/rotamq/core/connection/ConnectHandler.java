@@ -1,6 +1,8 @@
 package io.rotamq.core.connection;
 
 import io.rotamq.core.client.AccessRequest;
+import io.rotamq.core.client.BridgeSessions;
+import io.rotamq.core.client.LoginMethod;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.lifecycle.ClusterSessions;
 import io.rotamq.core.lifecycle.ClusterSessions.AcquireCallback;
@@ -94,8 +96,7 @@ public final class ConnectHandler {
         Identity identity =
                 authenticator.resolveRules(
                         identify(connect, (Authenticator.Result.Accepted) result, info));
-        Authenticator.Result.Refused restriction =
-                identity.isAdmin() ? null : authenticator.restriction(identity);
+        Authenticator.Result.Refused restriction = restriction(identity);
         if (restriction != null) {
             refuse(connect, client, identity, restriction.reasonCode(), restriction.reason());
             return;
@@ -112,6 +113,18 @@ public final class ConnectHandler {
         } else {
             locate(connect, login, decision, client, true);
         }
+    }
+
+    private Authenticator.Result.@Nullable Refused restriction(Identity identity) {
+        if (BridgeSessions.isBridge(identity.clientId())
+                && identity.grant().method() != LoginMethod.BRIDGE) {
+            return new Authenticator.Result.Refused(
+                    ReasonCode.CLIENT_IDENTIFIER_NOT_VALID,
+                    "client identifiers that begin with "
+                            + BridgeSessions.ID_PREFIX
+                            + " are reserved");
+        }
+        return identity.isInternal() ? null : authenticator.restriction(identity);
     }
 
     /** Asks on the session's shard, since a connection cannot move later. */
@@ -199,7 +212,10 @@ public final class ConnectHandler {
                 connect.clientId().isEmpty() ? directory.newClientId() : connect.clientId();
         Identity identity = accepted.identify(clientId, connect.username(), info);
         String user = identity.username();
-        return user != null && !user.isEmpty() && authenticator.usesUsernameAsClientId()
+        return user != null
+                        && !user.isEmpty()
+                        && authenticator.usesUsernameAsClientId()
+                        && identity.grant().method() != LoginMethod.BRIDGE
                 ? accepted.identify(user, user, info)
                 : identity;
     }

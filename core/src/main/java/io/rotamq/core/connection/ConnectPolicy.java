@@ -1,5 +1,6 @@
 package io.rotamq.core.connection;
 
+import io.rotamq.core.client.BridgeSessions;
 import io.rotamq.core.job.ConnectionJobs;
 import io.rotamq.core.lifecycle.ReplaceableSessions;
 import io.rotamq.core.lifecycle.SessionLifecycle;
@@ -55,6 +56,9 @@ final class ConnectPolicy {
 
     /** The granted Session Expiry Interval, in seconds. */
     long expiry(Connect connect) {
+        if (BridgeSessions.isBridge(connect.clientId())) {
+            return Session.NEVER;
+        }
         long cap = settings.sessions().maximumExpiry();
         long requested = connect.properties().sessionExpiry();
         boolean offered = requested == 0 && ReplaceableSessions.isWanted(connect, routes);
@@ -82,7 +86,10 @@ final class ConnectPolicy {
         if (ofCharacters != null) {
             return new Refusal(ofCharacters, ControlCharacterPolicy.REASON);
         }
-        Refusal ofName = checkName(connect.clientId(), protocol);
+        Refusal ofName =
+                BridgeSessions.isBridge(connect.clientId())
+                        ? null
+                        : checkName(connect.clientId(), protocol);
         if (ofName != null) {
             return ofName;
         }

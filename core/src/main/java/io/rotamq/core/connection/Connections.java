@@ -61,7 +61,8 @@ public final class Connections {
     }
 
     ClientAccess access(Identity client) {
-        return new ClientAccess(loop, client.isAdmin() ? Authorizer.ALLOW_ALL : authorizer, client);
+        return new ClientAccess(
+                loop, client.isUnrestricted() ? Authorizer.ALLOW_ALL : authorizer, client);
     }
 
     void remove(ClientConnection client) {

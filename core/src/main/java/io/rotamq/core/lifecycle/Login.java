@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public record Login(Identity identity, long credentialVersion) {
     /** Why the login is no longer valid; null if it is. */
     public @Nullable String revocation(Authenticator authenticator) {
-        if (identity.isAdmin()) {
+        if (identity.isInternal()) {
             return null;
         }
         if (authenticator.reauthenticate(identity)

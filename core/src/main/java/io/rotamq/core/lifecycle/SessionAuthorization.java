@@ -1,5 +1,6 @@
 package io.rotamq.core.lifecycle;
 
+import io.rotamq.core.client.BridgeSessions;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Authorizer.Decision;
@@ -68,7 +69,7 @@ public final class SessionAuthorization {
                                 && session.state().record().username() != null);
         boolean deleted = isDeleted(client);
         if (!identified
-                || client.isAdmin()
+                || client.isUnrestricted()
                 || session.hasEnded()
                 || (!deleted && authorizer.allowsEverything())) {
             return;
@@ -86,7 +87,8 @@ public final class SessionAuthorization {
                                                     who,
                                                     subscription.filter(),
                                                     subscription.grant().qos()));
-            if (reason != null) {
+            if (reason != null
+                    && !BridgeSessions.isState(client.clientId(), subscription.filter())) {
                 revoked.add(subscription.filter());
                 meter.event(REVOKED, client, reason + ": " + subscription.filter());
             }
@@ -95,13 +97,14 @@ public final class SessionAuthorization {
                 .revoke(
                         filter ->
                                 revoked.contains(filter)
-                                        || denial(
-                                                        client,
-                                                        previous,
-                                                        who ->
-                                                                authorizer.subscribeOrJoin(
-                                                                        who, filter))
-                                                != null,
+                                        || !BridgeSessions.isState(client.clientId(), filter)
+                                                && denial(
+                                                                client,
+                                                                previous,
+                                                                who ->
+                                                                        authorizer.subscribeOrJoin(
+                                                                                who, filter))
+                                                        != null,
                         topic -> !mayReceive(session, client, topic, previous));
         checkPages(session, client, previous);
         entry.checkOnDisconnect =
@@ -140,7 +143,8 @@ public final class SessionAuthorization {
     }
 
     private boolean isDeleted(Identity client) {
-        return authenticator.reauthenticate(client) instanceof Authenticator.Result.Refused;
+        return !client.isInternal()
+                && authenticator.reauthenticate(client) instanceof Authenticator.Result.Refused;
     }
 
     /**

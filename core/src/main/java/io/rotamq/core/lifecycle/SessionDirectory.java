@@ -1,5 +1,7 @@
 package io.rotamq.core.lifecycle;
 
+import io.rotamq.core.client.BridgeSessions;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
@@ -7,6 +9,7 @@ import java.util.function.Consumer;
 /** Maps each client identifier to the shard that owns its session. Any thread. */
 public final class SessionDirectory {
     private final ConcurrentMap<String, Integer> shards = new ConcurrentHashMap<>();
+    private final Set<String> bridges = ConcurrentHashMap.newKeySet();
     private final ClientIds clientIds;
 
     public SessionDirectory(long seed) {
@@ -21,16 +24,25 @@ public final class SessionDirectory {
     /** Returns the owning shard, which becomes {@code shard} if there was none. */
     public int claim(String clientId, int shard) {
         Integer owner = shards.putIfAbsent(clientId, shard);
+        if (owner == null && BridgeSessions.isBridge(clientId)) {
+            bridges.add(clientId);
+        }
         return owner == null ? shard : owner;
     }
 
     void release(String clientId) {
+        bridges.remove(clientId);
         shards.remove(clientId);
     }
 
     /** An identifier that no session has. */
     public String newClientId() {
         return clientIds.next(shards::containsKey);
+    }
+
+    /** The client identifiers of the bridges' sessions. */
+    public Set<String> bridges() {
+        return Set.copyOf(bridges);
     }
 
     public int size() {

@@ -1,5 +1,6 @@
 package io.rotamq.core.port;
 
+import io.rotamq.core.client.BridgeSessions;
 import io.rotamq.core.client.LoginGrant;
 import io.rotamq.core.client.LoginMethod;
 import java.util.Arrays;
@@ -74,9 +75,15 @@ public record Identity(
         return grant.rules() == null ? name : name + RULES_SEPARATOR + grant.rules();
     }
 
-    /** Whether this is the test client of the admin API, which checks its access itself. */
-    public boolean isAdmin() {
-        return grant.method() == LoginMethod.ADMIN;
+    /** Whether it is a bridge or the admin API's test client, which no login or ban concerns. */
+    public boolean isInternal() {
+        return grant.method() == LoginMethod.ADMIN || BridgeSessions.isBridge(clientId);
+    }
+
+    /** Whether access rules do not apply to it. They apply to a bridge that has a user name. */
+    public boolean isUnrestricted() {
+        return grant.method() == LoginMethod.ADMIN
+                || (username == null && BridgeSessions.isBridge(clientId));
     }
 
     /** False for an {@linkplain #offline offline} identity. */

@@ -1,5 +1,6 @@
 package io.rotamq.core.publish;
 
+import io.rotamq.core.client.BridgeSessions;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.topic.TopicName;
@@ -11,6 +12,8 @@ public final class TopicPermissions {
     static final String RESERVED_TOPIC = "topics of the broker cannot be published to";
 
     private static final List<String> RESERVED = List.of("$SYS", "$share", "$queue");
+
+    private static final String BRIDGE_STATES = "$SYS/broker/connection/";
 
     private TopicPermissions() {}
 
@@ -36,9 +39,15 @@ public final class TopicPermissions {
         return isReserved(topic) && !isBridgeState(client, topic);
     }
 
-    /** Whether it is the topic on which this client, as a Mosquitto bridge, reports its state. */
+    /**
+     * Whether it is the topic on which this client, as a Mosquitto bridge, reports its state. This
+     * broker's own bridges use the identifier that they have at the remote broker.
+     */
     public static boolean isBridgeState(Identity client, TopicName topic) {
-        return topic.toString().equals("$SYS/broker/connection/" + client.clientId() + "/state");
+        String name = topic.toString();
+        return BridgeSessions.isBridge(client.clientId())
+                ? name.startsWith(BRIDGE_STATES) && name.endsWith("/state")
+                : name.equals(BRIDGE_STATES + client.clientId() + "/state");
     }
 
     static boolean isReserved(TopicName topic) {

@@ -12,6 +12,9 @@ public sealed interface RegistryKey {
     /** Begins the keys of users, access rules, certificates and bans, which the server encodes. */
     String ACCESS_PREFIX = "u" + SEPARATOR;
 
+    /** Begins the keys that say which node runs a bridge, which the server encodes. */
+    String BRIDGE_PREFIX = "b" + SEPARATOR;
+
     /** A node's registration; leased. */
     record OfNode(String node) implements RegistryKey {}
 

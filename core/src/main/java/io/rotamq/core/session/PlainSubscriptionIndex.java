@@ -1,5 +1,6 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.client.BridgeSessions;
 import io.rotamq.core.index.Ranks;
 import io.rotamq.core.index.TopicCache;
 import io.rotamq.core.index.TopicTrie;
@@ -17,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,7 +83,7 @@ public final class PlainSubscriptionIndex {
 
     boolean mayReceive(Session session, TopicName topic) {
         return deliveryAcl == null
-                || session.identity().isAdmin()
+                || session.identity().isUnrestricted()
                 || deliveryAcl.receive(session.identity(), topic)
                         instanceof Authorizer.Decision.Allowed;
     }
@@ -163,9 +166,27 @@ public final class PlainSubscriptionIndex {
                     subscriptions.forEach(matching::add);
                 });
         // A session subscribes to a filter only once, so a single filter leaves nothing to merge.
-        PlainSubscriber[] targets = merge && filters[0] > 1 ? merged(matching) : separate(matching);
+        PlainSubscriber[] targets = filters[0] > 1 ? overlapping(matching) : separate(matching);
         cache.put(topic, targets, (long) TARGET * matching.size());
         return targets;
+    }
+
+    /** A bridge forwards a message once, whatever the setting. */
+    private PlainSubscriber[] overlapping(List<Subscription> matching) {
+        if (merge) {
+            return merged(matching);
+        }
+        Map<Boolean, List<Subscription>> ofBridge =
+                matching.stream()
+                        .collect(
+                                Collectors.partitioningBy(
+                                        each ->
+                                                BridgeSessions.isBridge(
+                                                        each.session().clientId())));
+        return Stream.concat(
+                        Arrays.stream(separate(ofBridge.getOrDefault(false, List.of()))),
+                        Arrays.stream(merged(ofBridge.getOrDefault(true, List.of()))))
+                .toArray(PlainSubscriber[]::new);
     }
 
     private static PlainSubscriber[] separate(List<Subscription> matching) {

@@ -96,6 +96,15 @@ public final class SessionState {
         return record;
     }
 
+    /** The next message to be acknowledged or sent; null if memory holds none. */
+    public @Nullable Message oldest() {
+        InflightDelivery sent = inflight.first();
+        if (sent != null) {
+            return sent.message;
+        }
+        return queue.isEmpty() ? null : queue.first().message();
+    }
+
     /**
      * Records a CONNECT with its Session Expiry Interval in seconds. A durable session stays
      * durable until it ends, even if the interval is now 0.

@@ -187,7 +187,7 @@ public final class Rendezvous {
      * A bijective mixer in which every output bit depends on every input bit, so it adds no
      * collisions.
      */
-    static long mix(long word) {
+    public static long mix(long word) {
         long mixed = (word ^ word >>> 30) * 0xBF58_476D_1CE4_E5B9L;
         mixed = (mixed ^ mixed >>> 27) * 0x94D0_49BB_1331_11EBL;
         return mixed ^ mixed >>> 31;

@@ -1,5 +1,6 @@
 package io.rotamq.core.stream;
 
+import io.rotamq.core.client.BridgeSessions;
 import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
@@ -74,6 +75,10 @@ public final class Redrive implements DeadLetterQueue.Groups {
 
     @Override
     public void sendBack(StoredDeadLetter letter, String id, Callback<Boolean> then) {
+        if (BridgeSessions.isBridge(letter.group())) {
+            then.done(true); // a bridge sends its letters itself, and then has them marked
+            return;
+        }
         SubscriptionFilter group = SubscriptionFilter.parse(letter.group());
         if (group == null) {
             then.failed(

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -98,6 +99,11 @@ public final class EventLoops implements Waker {
         for (ShardLoop loop : loops) {
             loop.executor().execute(() -> loop.coalescer().setInterval(pollInterval));
         }
+    }
+
+    /** The thread of a shard, for a client inside this process. */
+    public ScheduledExecutorService executor(int shard) {
+        return loops.get(shard).executor();
     }
 
     /** Whether {@link #start} was called. */

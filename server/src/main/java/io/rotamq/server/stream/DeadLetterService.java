@@ -300,6 +300,9 @@ public final class DeadLetterService {
     }
 
     private @Nullable TopicName topicOf(SubscriptionFilter group) {
+        if (!group.isShared()) {
+            return null; // a bridge
+        }
         Optional<SubscriptionDefinition> durable =
                 streams.catalog().serving(group).flatMap(each -> each.subscription(group));
         return durable.isPresent()

@@ -9,7 +9,10 @@ import io.rotamq.formats.tls.TlsRuntime;
 import io.rotamq.worker.annotation.Internal;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /** The TLS of the tools' connections, which verify the server's name and accept old servers. */
@@ -25,13 +28,32 @@ public final class ClientTls {
      */
     public static SslContext context(@Nullable Path caFile, PemReader.@Nullable Credentials own)
             throws IOException {
+        return context(
+                caFile == null ? List.of() : List.of(PemReader.certificates(caFile)),
+                own,
+                true,
+                null);
+    }
+
+    /**
+     * The same with more choices.
+     *
+     * @param trusted empty to trust the system's CA certificates
+     * @param alpn the application protocol to ask for; null for none
+     */
+    public static SslContext context(
+            List<X509Certificate> trusted,
+            PemReader.@Nullable Credentials own,
+            boolean verifyHostname,
+            @Nullable String alpn)
+            throws IOException {
         SslContextBuilder builder =
                 SslContextBuilder.forClient()
                         .sslProvider(SslProvider.JDK)
                         .ciphers(TlsRuntime.cipherSuites())
-                        .endpointIdentificationAlgorithm("HTTPS");
-        if (caFile != null) {
-            builder.trustManager(PemReader.certificates(caFile));
+                        .endpointIdentificationAlgorithm(verifyHostname ? "HTTPS" : null);
+        if (!trusted.isEmpty()) {
+            builder.trustManager(trusted);
         }
         if (own != null) {
             builder.keyManager(own.key(), own.chain());
@@ -40,6 +62,11 @@ public final class ClientTls {
             @Override
             protected void initEngine(SSLEngine engine) {
                 TlsRuntime.allowSha1(engine);
+                if (alpn != null) {
+                    SSLParameters parameters = engine.getSSLParameters();
+                    parameters.setApplicationProtocols(new String[] {alpn});
+                    engine.setSSLParameters(parameters);
+                }
             }
         };
     }

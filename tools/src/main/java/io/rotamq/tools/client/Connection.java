@@ -1,6 +1,7 @@
 package io.rotamq.tools.client;
 
 import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -8,17 +9,25 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.codec.http.websocketx.WebSocketClientProtocolHandler.ClientHandshakeStateEvent;
 import io.netty.handler.codec.mqtt.MqttDecoder;
 import io.netty.handler.codec.mqtt.MqttEncoder;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.rotamq.worker.annotation.Internal;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.Objects;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +40,25 @@ public final class Connection {
     private static final int MAX_PACKET_BYTES = 64 * 1024;
     private static final int CONNECT_TIMEOUT_MILLIS = 10_000;
 
+    private static final WriteBufferWaterMark WRITE_BUFFER =
+            new WriteBufferWaterMark(128 << 10, 256 << 10);
+
     private final Channel channel;
+
+    /**
+     * For {@link #connect}.
+     *
+     * @param webSocketPath null for MQTT directly over TCP or TLS
+     * @param mqtt5 whether the CONNECT will be of version 5
+     * @param bridgeBit whether to mark it as that of a Mosquitto bridge
+     */
+    @Internal
+    public record Options(
+            int maxPacketBytes, @Nullable String webSocketPath, boolean mqtt5, boolean bridgeBit) {}
+
+    /** A PUBLISH above the size limit. */
+    @Internal
+    public record Oversized(String topic, int qos, int packetId, int bytes) {}
 
     /** Receives a connection's events in order. */
     public interface Listener {
@@ -40,6 +67,18 @@ public final class Connection {
 
         /** The connection ended; called once. */
         void closed(String cause);
+
+        /** CONNECT may be sent. */
+        @Internal
+        default void opened() {}
+
+        /** {@link #isWritable} has become true. */
+        @Internal
+        default void writable() {}
+
+        /** A message was skipped; only after {@link #connect}. */
+        @Internal
+        default void skipped(Oversized message) {}
     }
 
     private Connection(Channel channel) {
@@ -62,32 +101,15 @@ public final class Connection {
             EventLoopGroup loop, Endpoint endpoint, int maxPacketBytes, Listener listener)
             throws IOException {
         BrokerAddress address = endpoint.address();
-        ChannelInitializer<Channel> pipeline =
-                new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        SslContext tls = endpoint.tls();
-                        if (tls != null) {
-                            channel.pipeline()
-                                    .addLast(
-                                            tls.newHandler(
-                                                    channel.alloc(),
-                                                    address.host(),
-                                                    address.port()));
-                        }
-                        channel.pipeline()
-                                .addLast(
-                                        new MqttDecoder(maxPacketBytes),
-                                        MqttEncoder.INSTANCE,
-                                        new Inbound(listener));
-                    }
-                };
         ChannelFuture connected =
-                new Bootstrap()
-                        .group(loop)
-                        .channel(NioSocketChannel.class)
-                        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
-                        .handler(pipeline)
+                bootstrap(
+                                loop,
+                                endpoint,
+                                pipeline ->
+                                        pipeline.addLast(
+                                                new MqttDecoder(maxPacketBytes),
+                                                MqttEncoder.INSTANCE,
+                                                new Inbound(listener, "MQTT 5")))
                         .connect(address.host(), address.port())
                         .awaitUninterruptibly();
         if (!connected.isSuccess()) {
@@ -96,6 +118,92 @@ public final class Connection {
                     connected.cause());
         }
         return new Connection(connected.channel());
+    }
+
+    /**
+     * Opens a connection without blocking. The listener is told {@link Listener#opened} after the
+     * handshakes, or else {@link Listener#closed}.
+     *
+     * @param host the resolved host of the endpoint
+     */
+    @Internal
+    public static Connection connect(
+            EventLoopGroup loop,
+            Endpoint endpoint,
+            InetAddress host,
+            Options options,
+            Listener listener) {
+        Inbound inbound = new Inbound(listener, "MQTT");
+        ChannelFuture connecting =
+                bootstrap(
+                                loop,
+                                endpoint,
+                                pipeline -> addHandlers(pipeline, endpoint, options, inbound))
+                        .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BUFFER)
+                        .connect(host, endpoint.address().port());
+        connecting.addListener(
+                result -> {
+                    if (!result.isSuccess()) {
+                        listener.closed(describe(result.cause()));
+                    } else if (endpoint.tls() == null && options.webSocketPath() == null) {
+                        listener.opened();
+                    }
+                });
+        return new Connection(connecting.channel());
+    }
+
+    private static void addHandlers(
+            ChannelPipeline pipeline, Endpoint endpoint, Options options, Inbound inbound) {
+        String path = options.webSocketPath();
+        inbound.awaitsWebSocket = path != null;
+        if (path != null) {
+            WebSocketTunnel.addTo(pipeline, endpoint, path, options.maxPacketBytes());
+        }
+        if (options.bridgeBit()) {
+            pipeline.addLast(new BridgeBit());
+        }
+        pipeline.addLast(
+                new PacketFramer(options.maxPacketBytes(), options.mqtt5()),
+                new MqttDecoder(options.maxPacketBytes()),
+                MqttEncoder.INSTANCE,
+                inbound);
+    }
+
+    private static Bootstrap bootstrap(
+            EventLoopGroup loop, Endpoint endpoint, Consumer<ChannelPipeline> handlers) {
+        BrokerAddress address = endpoint.address();
+        return new Bootstrap()
+                .group(loop)
+                .channel(NioSocketChannel.class)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
+                .handler(
+                        new ChannelInitializer<>() {
+                            @Override
+                            protected void initChannel(Channel channel) {
+                                SslContext tls = endpoint.tls();
+                                if (tls != null) {
+                                    channel.pipeline()
+                                            .addLast(
+                                                    tls.newHandler(
+                                                            channel.alloc(),
+                                                            address.host(),
+                                                            address.port()));
+                                }
+                                handlers.accept(channel.pipeline());
+                            }
+                        });
+    }
+
+    /** False while so much is unsent that no more should be written. */
+    @Internal
+    public boolean isWritable() {
+        return channel.isWritable();
+    }
+
+    /** How many bytes must be sent before it is writable again. */
+    @Internal
+    public long backlog() {
+        return channel.isActive() ? channel.bytesBeforeWritable() : 0;
     }
 
     /** Sends a packet without waiting. */
@@ -140,12 +248,67 @@ public final class Connection {
                 + Objects.requireNonNullElse(root.getMessage(), root.getClass().getSimpleName());
     }
 
+    /** Sets the top bit of the protocol level in CONNECT, which the encoder cannot. */
+    private static final class BridgeBit extends ChannelOutboundHandlerAdapter {
+        private static final int PROTOCOL_NAME_BYTES = 6;
+
+        @Override
+        public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+            ByteBuf connect = (ByteBuf) message;
+            int at = connect.readerIndex() + 1;
+            while (connect.getByte(at) < 0) { // the Remaining Length
+                at++;
+            }
+            at += 1 + PROTOCOL_NAME_BYTES;
+            context.write(connect.setByte(at, connect.getByte(at) | 0x80), promise);
+            context.pipeline().remove(this);
+        }
+    }
+
     private static final class Inbound extends SimpleChannelInboundHandler<MqttMessage> {
         private final Listener listener;
+        private final String protocol;
         private @Nullable String cause;
 
-        Inbound(Listener listener) {
+        private boolean awaitsWebSocket;
+
+        /** Whether the latest frame has given a packet. */
+        private boolean decoded;
+
+        Inbound(Listener listener, String protocol) {
             this.listener = listener;
+            this.protocol = protocol;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
+            if (message instanceof Oversized oversized) {
+                listener.skipped(oversized);
+            } else if (PacketFramer.END.equals(message)) {
+                if (!decoded) {
+                    fail(context, "the reply is not valid MQTT: a packet is cut short");
+                }
+                decoded = false;
+            } else {
+                decoded = true;
+                super.channelRead(context, message);
+            }
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (awaitsWebSocket
+                    ? event == ClientHandshakeStateEvent.HANDSHAKE_COMPLETE
+                    : event instanceof SslHandshakeCompletionEvent tls && tls.isSuccess()) {
+                listener.opened();
+            }
+        }
+
+        @Override
+        public void channelWritabilityChanged(ChannelHandlerContext context) {
+            if (context.channel().isWritable()) {
+                listener.writable();
+            }
         }
 
         @Override
@@ -153,7 +316,9 @@ public final class Connection {
             if (packet.decoderResult().isFailure()) {
                 fail(
                         context,
-                        "the reply is not valid MQTT 5: "
+                        "the reply is not valid "
+                                + protocol
+                                + ": "
                                 + describe(packet.decoderResult().cause()));
             } else if (packet instanceof MqttPublishMessage publish) {
                 listener.received(

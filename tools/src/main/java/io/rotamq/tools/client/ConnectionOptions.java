@@ -120,7 +120,9 @@ public final class ConnectionOptions {
         return bytes;
     }
 
-    private static String firstLine(String option, Path file) {
+    /** The secret in a file; throws IllegalArgumentException, naming the option, if it cannot. */
+    @Internal
+    public static String firstLine(String option, Path file) {
         try (var in = Files.newInputStream(readable(option, file))) {
             byte[] head = in.readNBytes(2 * MAX_PASSWORD_BYTES);
             String text =

@@ -188,6 +188,13 @@ public final class Packets {
                 : absent;
     }
 
+    /** The packet's reason code, and its reason string if it has one. */
+    @Internal
+    public static String reason(MqttMessage packet) {
+        String text = text(packet, MqttProperties.REASON_STRING);
+        return describeReason(packet) + (text == null ? "" : ": " + text);
+    }
+
     /** The value of a text property, or null. */
     @Internal
     public static @Nullable String text(MqttMessage packet, int id) {

@@ -36,6 +36,10 @@ class SettingsTest {
     private static final Map<String, String> OTHER_VALUES =
             Map.ofEntries(
                     entry("node.data", "elsewhere"),
+                    entry(
+                            "bridges",
+                            "[{name: b, addresses: ['mqtt://127.0.0.1:1'], topics: [{pattern:"
+                                    + " 'a/#'}]}]"),
                     entry("storage.enabled", "false"),
                     entry("storage.sync", "os"),
                     entry("storage.reserve", "2GiB"),
