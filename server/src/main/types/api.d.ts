@@ -132,6 +132,8 @@ declare namespace Api {
     limit?: QueueLimit | null;
     members: Member[];
     settings: object;
+    "strategy-origin"?: string | null;
+    "key-origin"?: string | null;
     "lifted-limits": string[];
     strategies: string[];
     "read-only": string | null;
@@ -387,6 +389,7 @@ declare namespace Api {
   interface GroupChoice {
     group: string;
     strategy: string;
+    "strategy-origin"?: string | null;
     text: string;
     delivery?: Delivery;
     candidates: { client: string; node: string; status: string; text: string }[];

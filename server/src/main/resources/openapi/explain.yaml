@@ -76,6 +76,7 @@ components:
       properties:
         group: {type: string}
         strategy: {type: string, description: Or the type of a durable subscription.}
+        strategy-origin: {type: [string, "null"], description: "Why a plain group has it: a consumer's choice, a rule or the default."}
         outcome: {type: string, enum: [chosen, random, waits, dropped]}
         chosen: {type: string, description: The member that would get the message or be waited for.}
         reason: {type: string}

@@ -218,6 +218,8 @@ components:
       properties:
         settings: {$ref: "#/components/schemas/GroupSettings"}
         lifted-limits: {type: array, description: The keys of the default limits in settings that do not hold while the backlog is on disk, items: {type: string}}
+        strategy-origin: {type: [string, "null"], description: "Why a plain group has its strategy: a consumer's choice, a rule or the default"}
+        key-origin: {type: [string, "null"], description: The same for the key of a plain key_shared group}
         strategies: {type: array, description: The values that strategy may take, items: {type: string}}
         read-only: {type: [string, "null"], description: Why its options cannot be changed here}
         members: {type: array, items: {$ref: "#/components/schemas/GroupMember"}}

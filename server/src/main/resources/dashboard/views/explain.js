@@ -90,10 +90,11 @@ function deliveryDetails({ text, subscriptions }) {
 }
 
 /** @param {Api.GroupChoice} choice */
-function groupChoice({ group, strategy, text, candidates, delivery }) {
+function groupChoice({ group, strategy, "strategy-origin": origin, text, candidates, delivery }) {
   return card(
     `Group ${group}`,
     h("p.padded.tags", badge(strategy), text),
+    origin && h("p.padded", `Type: ${origin}`),
     candidates.length > 0 &&
       table(candidates, (row) => row.client, {
         Candidate: (row) => link(name(row.client), "client", { id: row.client }),

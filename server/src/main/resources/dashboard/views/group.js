@@ -133,6 +133,10 @@ function groupStats(group, rate) {
 function details(group) {
   const values = flatten(group.settings);
   for (const key of group["lifted-limits"]) values[key] = "lifted while on disk";
+  for (const key of /** @type {const} */ (["strategy", "key"])) {
+    const origin = group[`${key}-origin`];
+    if (origin && origin !== "the default") values[key] = `${values[key]} (${origin})`;
+  }
   const options = card("Options in force", optionList(groupOptions(group.strategies), values));
   return [
     group.stream && [

@@ -19,6 +19,7 @@ import io.rotamq.mqtt.Subscribe;
 import io.rotamq.mqtt.SubscribeRequest;
 import io.rotamq.mqtt.Unsuback;
 import io.rotamq.mqtt.Unsubscribe;
+import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.charset.StandardCharsets;
@@ -98,6 +99,17 @@ public final class ClusterClient implements Connection {
     public ClusterClient subscribe(String filter, int qos, int identifier) {
         SubscribeRequest request = new SubscribeRequest(filter, qos, false, false, 0);
         client.receive(new Subscribe(1, identifier, List.of(request), List.of()));
+        return this;
+    }
+
+    /** With user properties, as names and values in turn. */
+    public ClusterClient ask(String filter, String... properties) {
+        List<UserProperty> pairs = new ArrayList<>();
+        for (int i = 0; i < properties.length; i += 2) {
+            pairs.add(new UserProperty(properties[i], properties[i + 1]));
+        }
+        SubscribeRequest request = new SubscribeRequest(filter, 1, false, false, 0);
+        client.receive(new Subscribe(1, 0, List.of(request), pairs));
         return this;
     }
 

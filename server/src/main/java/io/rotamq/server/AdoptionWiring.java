@@ -165,7 +165,7 @@ final class AdoptionWiring implements Adoptions.Survivor, AdoptedNode.Starter {
             SharingRules current = sharing.rules();
             if (!current.equals(rules)) {
                 rules = current;
-                node.regroup(current::settingsOf);
+                node.regroup(current);
             }
         }
 

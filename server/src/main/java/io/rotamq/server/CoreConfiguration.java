@@ -91,6 +91,6 @@ final class CoreConfiguration {
 
     private static SharingSettings sharing(
             io.rotamq.server.config.sharing.SharingSettings sharing) {
-        return new SharingSettings(sharing.enabled(), sharing.rules()::settingsOf);
+        return new SharingSettings(sharing.enabled(), sharing.rules());
     }
 }

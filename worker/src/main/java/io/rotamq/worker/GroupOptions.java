@@ -32,11 +32,21 @@ public final class GroupOptions {
     }
 
     /**
-     * Declares a durable group of this type, if its stream has {@code client-subscriptions}. An
-     * existing group of another type refuses the subscription.
+     * Gives a new group this type. It is durable if its stream has {@code client-subscriptions},
+     * and otherwise plain. An existing group of another type refuses the subscription.
      */
     public GroupOptions withType(SubscriptionType type) {
         return with("subscription-type", type.name().toLowerCase(Locale.ROOT));
+    }
+
+    /**
+     * Asks for a {@code key_shared} group that keeps order by {@code topic}, {@code topic-level:N},
+     * {@code client-id} or {@code user-property:NAME}. A group with another key refuses the
+     * subscription. Without this, a new plain group uses the publisher's user property {@code key},
+     * or else its client identifier.
+     */
+    public GroupOptions withRoutingKey(String key) {
+        return with("subscription-key", key);
     }
 
     /**

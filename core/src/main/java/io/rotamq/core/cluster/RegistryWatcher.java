@@ -89,6 +89,7 @@ final class RegistryWatcher implements Registry.Watcher {
         own.forEach(this::noteRegistration);
         checkCompleteness();
         cluster.reassignKeyQueues(false);
+        membership.changed();
     }
 
     private void noteRegistration(Entry own) {
@@ -152,6 +153,7 @@ final class RegistryWatcher implements Registry.Watcher {
         // Last, because a marker vouches for the records before it.
         changes.forEach(completeness()::changed);
         checkCompleteness();
+        membership.changed();
     }
 
     @Override

@@ -10,17 +10,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Delays a SUBACK until the registry has its subscriptions, so that a later publish at any node
- * reaches them. After a timeout it is sent anyway. Owned by the client's shard.
+ * reaches them, and until any race for a group is decided. After a timeout it is sent anyway. Owned
+ * by the client's shard.
  */
 final class DeferredSuback {
     private final EventLoop loop;
     private final Runnable reply;
+    private final Runnable lateReply;
     private @Nullable Timer timer;
     private boolean sent;
 
-    private DeferredSuback(EventLoop loop, Runnable reply) {
+    private DeferredSuback(EventLoop loop, Runnable reply, Runnable lateReply) {
         this.loop = loop;
         this.reply = reply;
+        this.lateReply = lateReply;
     }
 
     static void send(
@@ -28,14 +31,29 @@ final class DeferredSuback {
             Cluster cluster,
             String clientId,
             List<SubscriptionFilter> granted,
+            AdmissionRace race,
             Runnable reply) {
-        DeferredSuback suback = new DeferredSuback(loop, reply);
-        if (!cluster.await(clientId, granted, () -> loop.execute(suback::registered))) {
-            reply.run();
+        DeferredSuback last = new DeferredSuback(loop, reply, reply);
+        if (race.isEmpty()) {
+            last.await(cluster, clientId, granted);
             return;
         }
-        suback.timer =
-                loop.schedule(loop.now() + cluster.settings().agreementWait(), suback::timedOut);
+        // The winner's record is written a second time, as confirmed.
+        Runnable settle = () -> race.settle(cluster, () -> last.await(cluster, clientId, granted));
+        Runnable giveUp =
+                () -> {
+                    race.giveUp();
+                    reply.run();
+                };
+        new DeferredSuback(loop, settle, giveUp).await(cluster, clientId, granted);
+    }
+
+    private void await(Cluster cluster, String clientId, List<SubscriptionFilter> granted) {
+        if (cluster.await(clientId, granted, () -> loop.execute(this::registered))) {
+            timer = loop.schedule(loop.now() + cluster.settings().agreementWait(), this::timedOut);
+        } else {
+            reply.run();
+        }
     }
 
     private void registered() {
@@ -51,6 +69,6 @@ final class DeferredSuback {
     private void timedOut() {
         sent = true;
         loop.meter().count(Counter.CLUSTER_SUBACKS_LATE);
-        reply.run();
+        lateReply.run();
     }
 }

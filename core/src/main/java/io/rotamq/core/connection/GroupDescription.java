@@ -1,6 +1,8 @@
 package io.rotamq.core.connection;
 
+import io.rotamq.core.choice.RoutingKeyText;
 import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
@@ -23,19 +25,20 @@ final class GroupDescription {
 
     static List<UserProperty> of(SubscriptionFilter group, Routes routes, Catalog catalog) {
         return catalog.serving(group)
-                .flatMap(stream -> stream.subscription(group))
-                .map(GroupDescription::durable)
+                .flatMap(
+                        stream ->
+                                stream.subscription(group).map(each -> durable(each, stream.key())))
                 .orElseGet(() -> plain(routes.settingsOf(group)));
     }
 
-    private static List<UserProperty> durable(SubscriptionDefinition group) {
+    private static List<UserProperty> durable(SubscriptionDefinition group, RoutingKey key) {
         String order =
                 switch (group.type()) {
                     case SHARED -> "none";
                     case KEY_SHARED -> "key";
                     case FAILOVER, EXCLUSIVE -> "partition";
                 };
-        return common("durable", group.type(), order, group.retry().maximumAttempts());
+        return common("durable", group.type(), order, key, group.retry().maximumAttempts());
     }
 
     private static List<UserProperty> plain(GroupSettings group) {
@@ -49,20 +52,31 @@ final class GroupDescription {
                     case FAILOVER, EXCLUSIVE -> "all";
                 };
         List<UserProperty> all =
-                common("plain", group.choice().strategy(), order, group.retry().maximumAttempts());
+                common(
+                        "plain",
+                        group.choice().strategy(),
+                        order,
+                        group.choice().key(),
+                        group.retry().maximumAttempts());
         all.add(new UserProperty("group-offline-members", label(group.offlineMembers())));
         return all;
     }
 
     private static List<UserProperty> common(
-            String kind, Enum<?> type, String order, int attempts) {
-        return new ArrayList<>(
-                List.of(
-                        new UserProperty("rotamq-results", "dead retry return"),
-                        new UserProperty("group-kind", kind),
-                        new UserProperty("group-type", label(type)),
-                        new UserProperty("group-order", order),
-                        new UserProperty("group-max-attempts", Integer.toString(attempts))));
+            String kind, Enum<?> type, String order, RoutingKey key, int attempts) {
+        List<UserProperty> all =
+                new ArrayList<>(
+                        List.of(
+                                new UserProperty("rotamq-results", "dead retry return"),
+                                new UserProperty("group-kind", kind),
+                                new UserProperty("group-type", label(type)),
+                                new UserProperty("group-order", order),
+                                new UserProperty(
+                                        "group-max-attempts", Integer.toString(attempts))));
+        if (order.equals("key")) {
+            all.add(new UserProperty("group-key", RoutingKeyText.of(key)));
+        }
+        return all;
     }
 
     private static String label(Enum<?> value) {

@@ -1,10 +1,9 @@
 package io.rotamq.core.connection;
 
+import io.rotamq.core.choice.Enrollment;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.CoreSettings;
-import io.rotamq.core.port.GroupSettings;
-import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.Operation;
 import io.rotamq.core.publish.ControlCharacterPolicy;
 import io.rotamq.core.retained.RetainedStore;
@@ -31,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Handles SUBSCRIBE and UNSUBSCRIBE. Owned by one shard. */
@@ -38,25 +38,15 @@ public final class SubscribeHandler {
     private static final List<ReasonCode> GRANTED =
             List.of(ReasonCode.SUCCESS, ReasonCode.GRANTED_QOS_1, ReasonCode.GRANTED_QOS_2);
 
-    /**
-     * A repeatable user property of SUBSCRIBE: a glob of the routing keys that the client accepts.
-     */
-    private static final String KEY_FILTER = "key-filter";
-
     private static final String NOT_STORED = "the durable subscription could not be stored";
     private static final int MAX_POSTPONED = 256;
-    private static final int MAX_GLOBS = 100;
-    private static final int MAX_GLOBS_LENGTH = 1_024;
-    private static final String TOO_MANY_GLOBS =
-            "no more than " + MAX_GLOBS + " key filters with " + MAX_GLOBS_LENGTH + " characters";
-    private static final String NEEDS_ACKNOWLEDGEMENTS =
-            "the group keeps order by acknowledgements (key_shared): subscribe with QoS 1 or 2";
 
     private final EventLoop loop;
     private final Routes routes;
     private final Streams streams;
     private final RetainedStore retained;
     private final @Nullable Cluster cluster;
+    private final GroupAdmission admission;
 
     /** The SUBSCRIBE and UNSUBSCRIBE packets of clients whose declaration is pending, in order. */
     private final Map<ClientConnection, List<Runnable>> postponed = new HashMap<>();
@@ -72,6 +62,7 @@ public final class SubscribeHandler {
         this.streams = streams;
         this.retained = retained;
         this.cluster = cluster;
+        this.admission = new GroupAdmission(routes, loop, cluster);
     }
 
     /** Several filters act like consecutive SUBSCRIBEs with one SUBACK [MQTT-3.8.4-5]. */
@@ -106,29 +97,30 @@ public final class SubscribeHandler {
         List<ReasonCode> codes = new ArrayList<>(subscribe.requests().size());
         List<Subscription> replays = new ArrayList<>(0);
         String problem = null;
-        KeyFilter keys = keyFilter(subscribe);
+        GroupJoins joins = new GroupJoins(loop, admission, subscribe, peer.session(), durable);
         int id = subscribe.subscriptionId();
         boolean describes = GroupDescription.isRequested(subscribe);
-        List<UserProperty> description = List.of();
+        SubscriptionFilter described = null;
 
         SubscriptionRollback rollback =
-                new SubscriptionRollback(cluster, subscribe, peer.session());
+                new SubscriptionRollback(cluster, subscribe, peer.session(), joins.race());
         for (SubscribeRequest request : subscribe.requests()) {
             Grantable grantable = examine(request, peer);
             Answer answer =
                     switch (grantable) {
                         case Refused(var code, var reason) -> new Answer(code, reason);
                         case Granted(var filter) when filter.isShared() ->
-                                join(filter, request, id, peer, keys, durable);
+                                joins.join(codes.size(), filter, grantedQos(request));
+                        case Granted _ when joins.lacksGroup() -> GroupJoins.NO_GROUP;
                         case Granted(var filter) ->
                                 grant(filter, plainOptions(request, client), id, peer, replays);
                     };
             codes.add(answer.code());
             if (describes
-                    && description.isEmpty()
+                    && described == null
                     && grantable instanceof Granted(var filter)
                     && filter.isShared()) {
-                description = GroupDescription.of(filter, routes, streams.catalog());
+                described = filter;
                 AckHandler.numberAttempts(peer.session());
             }
             // A worker that asks what the group is expects to hear that it is plain.
@@ -138,13 +130,16 @@ public final class SubscribeHandler {
             }
             problem = problem == null ? answer.problem() : problem;
         }
-        Suback suback = new Suback(subscribe.packetId(), codes, new Details(problem, description));
+        Suback decided = new Suback(subscribe.packetId(), codes, new Details(problem, List.of()));
+        SubscriptionFilter group = described;
+        Supplier<Suback> suback =
+                () -> describe(rollback.apply(decided, client, loop.meter()), group);
         if (peer.session().isDurable()) {
             // The retained replay is committed before the SUBACK.
             replay(replays, peer.session());
-            acknowledge(subscribe, suback, since, client, peer, rollback, durable);
+            acknowledge(granted(subscribe, codes), suback, since, client, peer, joins);
         } else {
-            acknowledge(subscribe, suback, since, client, peer, rollback, durable);
+            acknowledge(granted(subscribe, codes), suback, since, client, peer, joins);
             replay(replays, peer.session());
         }
     }
@@ -161,7 +156,7 @@ public final class SubscribeHandler {
         if (cluster == null
                 || subscribe.userProperties().isEmpty()
                 || streams.catalog().streams().isEmpty()
-                || keyFilter(subscribe) == null) {
+                || GroupJoins.keyFilter(subscribe) == null) {
             return false;
         }
 
@@ -198,34 +193,39 @@ public final class SubscribeHandler {
         loop.meter().refuse(Operation.SUBSCRIBE, answer.code(), peer.identity, detail);
     }
 
+    /** As late as possible, since a race may still decide what the group is. */
+    private Suback describe(Suback suback, @Nullable SubscriptionFilter group) {
+        if (group == null) {
+            return suback;
+        }
+        List<UserProperty> description = GroupDescription.of(group, routes, streams.catalog());
+        Details details = new Details(suback.details().reasonString(), description);
+        return new Suback(suback.packetId(), suback.reasonCodes(), details);
+    }
+
     /** In a cluster, waits until the subscriptions are registered. */
     private void acknowledge(
-            Subscribe subscribe,
-            Suback suback,
+            List<SubscriptionFilter> granted,
+            Supplier<Suback> suback,
             long since,
             ClientConnection client,
             ConnectionState peer,
-            SubscriptionRollback rollback,
-            StreamSubscribe durable) {
+            GroupJoins joins) {
         if (cluster == null) {
-            durable.afterCommit(
-                    stored -> {
-                        if (stored) {
-                            client.send(suback, since);
-                        } else {
-                            client.disconnect(ReasonCode.UNSPECIFIED_ERROR, NOT_STORED);
-                        }
-                    });
+            joins.durable()
+                    .afterCommit(
+                            stored -> {
+                                if (stored) {
+                                    client.send(suback.get(), since);
+                                } else {
+                                    client.disconnect(ReasonCode.UNSPECIFIED_ERROR, NOT_STORED);
+                                }
+                            });
             return;
         }
-        List<SubscriptionFilter> granted = granted(subscribe, suback.reasonCodes());
         String clientId = peer.session().clientId();
-        DeferredSuback.send(
-                loop,
-                cluster,
-                clientId,
-                granted,
-                () -> client.send(rollback.apply(suback, client, loop.meter()), since));
+        Runnable reply = () -> client.send(suback.get(), since);
+        DeferredSuback.send(loop, cluster, clientId, granted, joins.race(), reply);
     }
 
     private void replay(List<Subscription> subscriptions, Session session) {
@@ -273,11 +273,15 @@ public final class SubscribeHandler {
     }
 
     /** The SUBACK result for one filter. */
-    private record Answer(ReasonCode code, @Nullable String problem) {
+    record Answer(ReasonCode code, @Nullable String problem) {
         static final Answer EXHAUSTED =
                 new Answer(
                         ReasonCode.QUOTA_EXCEEDED,
                         "too many long filters, or no memory for subscriptions");
+
+        static Answer granted(int qos) {
+            return new Answer(GRANTED.get(qos), null);
+        }
     }
 
     private sealed interface Grantable {}
@@ -369,60 +373,6 @@ public final class SubscribeHandler {
         return new Granted(filter);
     }
 
-    /** The client's key filters; null if they exceed the limits. */
-    private static @Nullable KeyFilter keyFilter(Subscribe subscribe) {
-        List<String> globs = new ArrayList<>(0);
-        int length = 0;
-        for (UserProperty property : subscribe.userProperties()) {
-            if (property.name().equals(KEY_FILTER)) {
-                globs.add(property.value());
-                length += property.value().length();
-            }
-        }
-        boolean tooMuch = globs.size() > MAX_GLOBS || length > MAX_GLOBS_LENGTH;
-        return tooMuch ? null : KeyFilter.of(globs);
-    }
-
-    /** Adds the session to a group, if the group's rules allow it. */
-    private Answer join(
-            SubscriptionFilter filter,
-            SubscribeRequest request,
-            int identifier,
-            ConnectionState peer,
-            @Nullable KeyFilter keys,
-            StreamSubscribe durable) {
-        int qos = grantedQos(request);
-        if (keys == null) {
-            return new Answer(ReasonCode.QUOTA_EXCEEDED, TOO_MANY_GLOBS);
-        }
-        GroupSettings rules = routes.settingsOf(filter);
-        StrategyName strategy = rules.choice().strategy();
-        if (strategy == StrategyName.KEY_SHARED && qos == 0) {
-            return new Answer(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, NEEDS_ACKNOWLEDGEMENTS);
-        }
-        switch (durable.admit(filter, qos)) {
-            case StreamSubscribe.Admission.Refused(var code, var reason) -> {
-                return new Answer(code, reason);
-            }
-            case StreamSubscribe.Admission.Durable() -> qos = Math.min(qos, 1);
-            case StreamSubscribe.Admission.Ordinary() -> {}
-        }
-        return switch (peer.session()
-                .subscriptionEditor()
-                .subscribe(filter, request, qos, identifier, keys, durable.isExplicit())) {
-            case NEW, REPLACED -> new Answer(GRANTED.get(qos), null);
-            case NO_MEMORY -> Answer.EXHAUSTED;
-            case GROUP_FULL -> {
-                String reason =
-                        strategy == StrategyName.EXCLUSIVE
-                                ? "the group is exclusive and has its member"
-                                : "the group has as many members as it may: "
-                                        + rules.maximumMembers();
-                yield new Answer(ReasonCode.QUOTA_EXCEEDED, reason);
-            }
-        };
-    }
-
     /** An MQTT 3 bridge cannot ask for No Local, without which its messages would loop. */
     private static SubscribeRequest plainOptions(
             SubscribeRequest request, ClientConnection client) {
@@ -445,7 +395,14 @@ public final class SubscribeHandler {
         int qos = grantedQos(request);
         SubscribeResult outcome =
                 session.subscriptionEditor()
-                        .subscribe(filter, request, qos, identifier, KeyFilter.ALL_KEYS, false);
+                        .subscribe(
+                                filter,
+                                request,
+                                qos,
+                                identifier,
+                                KeyFilter.ALL_KEYS,
+                                false,
+                                Enrollment.NONE);
         if (outcome == SubscribeResult.NO_MEMORY) {
             return Answer.EXHAUSTED;
         }
@@ -454,7 +411,7 @@ public final class SubscribeHandler {
         if (subscription != null && replaysRetained(filter, request, isNew)) {
             replays.add(subscription);
         }
-        return new Answer(GRANTED.get(qos), null);
+        return Answer.granted(qos);
     }
 
     /**

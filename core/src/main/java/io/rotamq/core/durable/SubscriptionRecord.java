@@ -1,5 +1,7 @@
 package io.rotamq.core.durable;
 
+import io.rotamq.core.choice.ClientChoice;
+import io.rotamq.core.choice.Enrollment;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -24,21 +26,34 @@ public record SubscriptionRecord(
         List<String> keys) {
     private static final int VERSION = 1;
 
+    /** Adds the group's choice. Earlier releases read every record that has none. */
+    private static final int WITH_CHOICE = 2;
+
     /** Whether it is a plain subscription whose messages are queued. */
     public boolean queuesPlain() {
         return !filter.isShared() && options.qos() > 0;
     }
 
-    /** The subscription options that affect deliveries. */
+    /**
+     * The subscription options that affect deliveries.
+     *
+     * @param enrollment is stored as confirmed
+     */
     public record Options(
-            int qos, boolean noLocal, boolean retainAsPublished, boolean explicitSettlement) {
+            int qos,
+            boolean noLocal,
+            boolean retainAsPublished,
+            boolean explicitSettlement,
+            Enrollment enrollment) {
         public Options(int qos, boolean noLocal, boolean retainAsPublished) {
-            this(qos, noLocal, retainAsPublished, false);
+            this(qos, noLocal, retainAsPublished, false, Enrollment.NONE);
         }
     }
 
     public void put(Batch batch) {
-        batch.put(Kind.SUBSCRIPTION).u64(session).utf8(filter.toString()).value().u8(VERSION);
+        ClientChoice choice = options.enrollment().choice();
+        batch.put(Kind.SUBSCRIPTION).u64(session).utf8(filter.toString()).value();
+        batch.u8(choice == null ? VERSION : WITH_CHOICE);
         batch.u8(
                 options.qos()
                         | (options.noLocal() ? 4 : 0)
@@ -46,6 +61,9 @@ public record SubscriptionRecord(
                         | (options.explicitSettlement() ? 16 : 0));
         batch.varint(identifier).varint(generation).varint(since);
         RecordFields.texts(batch, keys);
+        if (choice != null) {
+            RecordFields.text(batch, choice.toString());
+        }
         batch.end();
     }
 
@@ -60,10 +78,8 @@ public record SubscriptionRecord(
         if (filter == null) {
             throw name.damaged();
         }
-        RecordReader in = RecordReader.value(Kind.SUBSCRIPTION, value, VERSION);
+        RecordReader in = RecordReader.value(Kind.SUBSCRIPTION, value, WITH_CHOICE);
         int flags = in.u8();
-        Options options =
-                new Options(flags & 3, (flags & 4) != 0, (flags & 8) != 0, (flags & 16) != 0);
         int identifier = (int) in.varint();
         long generation = in.varint();
         long since = in.varint();
@@ -71,7 +87,15 @@ public record SubscriptionRecord(
         for (int rest = in.count(); rest > 0; rest--) {
             keys.add(in.text());
         }
+        ClientChoice choice = in.version() == WITH_CHOICE ? ClientChoice.parse(in.text()) : null;
         in.end();
+        Options options =
+                new Options(
+                        flags & 3,
+                        (flags & 4) != 0,
+                        (flags & 8) != 0,
+                        (flags & 16) != 0,
+                        Enrollment.of(choice, false));
         return new SubscriptionRecord(
                 session, filter, options, identifier, generation, since, keys);
     }

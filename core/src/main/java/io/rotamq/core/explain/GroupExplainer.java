@@ -70,6 +70,7 @@ public final class GroupExplainer {
         return new GroupExplanation(
                 group.toString(),
                 TraceEvent.label(choice.strategy()),
+                group.members().originOf(GroupOption.STRATEGY),
                 decision,
                 group.pending(),
                 local && keys != null ? new Placement(keys.keyOf(message), null, null) : null,
@@ -110,7 +111,7 @@ public final class GroupExplainer {
                         .findFirst()
                         .orElse(null);
         if (preview == null) {
-            return new GroupExplanation(name, type, ELSEWHERE, 0, null, 0, List.of());
+            return new GroupExplanation(name, type, null, ELSEWHERE, 0, null, 0, List.of());
         }
         List<MemberStatus> members =
                 preview.consumers().stream().map(GroupExplainer::consumer).toList();
@@ -118,6 +119,7 @@ public final class GroupExplainer {
         return new GroupExplanation(
                 name,
                 type,
+                null,
                 decision,
                 preview.lag(),
                 new Placement(key, stream.name(), Stream.partitionOf(key, stream.partitions())),

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
  * What one group would do with a message.
  *
  * @param strategy the strategy, or the type of a durable subscription
+ * @param origin why a plain group has that strategy
  * @param backlog messages queued on this node, or the lag of the partition
  * @param placement null unless the group orders by key or is served from a stream
  * @param candidates at most {@link #MAX_CANDIDATES} of the members
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record GroupExplanation(
         String group,
         String strategy,
+        @Nullable String origin,
         Decision decision,
         long backlog,
         @Nullable Placement placement,

@@ -4,11 +4,13 @@ import io.rotamq.core.route.Routes;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
 import io.rotamq.core.share.Group;
+import io.rotamq.core.share.GroupMembers;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.UserProperty;
+import java.util.Objects;
 
 /**
  * The sessions of workers that have a new client identifier at every start. Such a session only
@@ -46,14 +48,19 @@ public final class ReplaceableSessions {
                 .allMatch(member -> member != null && isRedundant(member, routes));
     }
 
-    /** Whether others have filled one of its groups, so that it must ask to join again. */
+    /**
+     * Whether others have filled one of its groups or changed its type, so that it must ask to join
+     * again.
+     */
     static boolean hasLostItsPlace(Session session, Routes routes) {
         for (Subscription subscription : session.subscriptions()) {
             Member member = subscription.member();
-            if (member != null
-                    && !member.group()
-                            .members()
-                            .accepts(session.clientId(), isDurable(member.group(), routes))) {
+            if (member == null) {
+                continue;
+            }
+            GroupMembers members = member.group().members();
+            if (!members.accepts(session.clientId(), isDurable(member.group(), routes))
+                    || !Objects.equals(members.choice(), member.grant().enrollment().choice())) {
                 return true;
             }
         }

@@ -89,6 +89,16 @@ public record GroupOption<T>(
                             or `user-property:NAME`. Levels count from 1. A message without that key
                             uses the publisher's client identifier.
                             """);
+    public static final GroupOption<Boolean> CLIENT_OPTIONS =
+            option("client-options", PLAIN, new OptionType.Flag(), true)
+                    .since(2)
+                    .declare(
+                            "Consumers choose",
+                            """
+                            Whether a SUBSCRIBE may ask for a plain group's type and key. Otherwise
+                            one with the user property `subscription-type` or `subscription-key` is
+                            refused (0x83). A choice that was granted stays.
+                            """);
     public static final GroupOption<OfflineMembers> OFFLINE_MEMBERS =
             option("offline-members", PLAIN, new OneOf<>(OfflineMembers.class), OfflineMembers.SKIP)
                     .declare(

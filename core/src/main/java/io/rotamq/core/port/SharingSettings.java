@@ -1,5 +1,8 @@
 package io.rotamq.core.port;
 
+import io.rotamq.mqtt.Internal;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Whether subscriptions can be shared, and how each group behaves.
  *
@@ -17,5 +20,12 @@ public record SharingSettings(boolean enabled, GroupRules groups) {
     @FunctionalInterface
     public interface GroupRules {
         GroupSettings settingsOf(String shareName, String filter);
+
+        /** The rule for this group, not a default, that sets the option; null if none does. */
+        @Internal
+        default @Nullable String ruleNaming(
+                String shareName, String filter, GroupOption<?> option) {
+            return null;
+        }
     }
 }

@@ -1,5 +1,7 @@
 package io.rotamq.core.registry;
 
+import io.rotamq.core.choice.ClientChoice;
+import io.rotamq.core.choice.Enrollment;
 import io.rotamq.mqtt.Publish;
 import java.util.List;
 
@@ -23,7 +25,8 @@ public record MemberRecord(
         int window,
         long maximumPacketSize,
         List<String> keys,
-        int identifier) {
+        int identifier,
+        Enrollment enrollment) {
     /** Assumed for a record without the field. */
     private static final int LARGEST_IDENTIFIER = 268_435_455;
 
@@ -36,7 +39,16 @@ public record MemberRecord(
             int window,
             long maximumPacketSize,
             List<String> keys) {
-        this(qos, online, persistent, durable, window, maximumPacketSize, keys, LARGEST_IDENTIFIER);
+        this(
+                qos,
+                online,
+                persistent,
+                durable,
+                window,
+                maximumPacketSize,
+                keys,
+                LARGEST_IDENTIFIER,
+                Enrollment.NONE);
     }
 
     public static MemberRecord parse(String text) {
@@ -50,7 +62,10 @@ public record MemberRecord(
                 (int) fields.number("window", 1),
                 fields.number("largest", Long.MAX_VALUE),
                 keys.isEmpty() ? List.of() : List.of(keys.split("\n", -1)),
-                (int) fields.number("identifier", LARGEST_IDENTIFIER));
+                (int) fields.number("identifier", LARGEST_IDENTIFIER),
+                Enrollment.of(
+                        ClientChoice.parse(fields.text("choice", "")),
+                        fields.number("tentative", 0) != 0));
     }
 
     /** Whether the MQTT 5 PUBLISH of a delivery is within the client's Maximum Packet Size. */
@@ -89,6 +104,10 @@ public record MemberRecord(
         if (!keys.isEmpty()) {
             fields.with("keys", String.join("\n", keys));
         }
-        return fields.toString();
+        ClientChoice choice = enrollment.choice();
+        if (choice != null) {
+            fields.with("choice", choice.toString());
+        }
+        return (enrollment.tentative() ? fields.with("tentative", 1) : fields).toString();
     }
 }

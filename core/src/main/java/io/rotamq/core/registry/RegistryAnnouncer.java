@@ -206,7 +206,8 @@ public final class RegistryAnnouncer implements Announcer {
                 attachment == null ? 0 : member.limit().within(attachment.window()),
                 attachment == null ? Long.MAX_VALUE : attachment.maximumPacketSize(),
                 member.keys().globs(),
-                identifiers.length == 0 ? 0 : identifiers[0]);
+                identifiers.length == 0 ? 0 : identifiers[0],
+                member.grant().enrollment());
     }
 
     private AnnouncedRecord recordFor(RegistryKey key) {

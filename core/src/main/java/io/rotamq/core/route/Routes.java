@@ -1,5 +1,6 @@
 package io.rotamq.core.route;
 
+import io.rotamq.core.choice.OperatorRules;
 import io.rotamq.core.index.TopicTrie;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.SharingPermission;
@@ -233,7 +234,14 @@ public final class Routes {
 
     /** The settings that the group has, or would have if it existed. */
     public GroupSettings settingsOf(SubscriptionFilter filter) {
-        return rules.settingsOf(String.valueOf(filter.shareName()), filter.filter().toString());
+        Group group = group(filter);
+        return rulesOf(filter).settings(group == null ? null : group.members().choice());
+    }
+
+    @Internal
+    public OperatorRules rulesOf(SubscriptionFilter filter) {
+        return new OperatorRules(
+                rules, String.valueOf(filter.shareName()), filter.filter().toString());
     }
 
     public SharingPermission permission() {
@@ -253,8 +261,7 @@ public final class Routes {
         forEachGroup(
                 group -> {
                     GroupSettings before = group.settings();
-                    String filter = group.filter().toString();
-                    if (group.reconfigure(next.settingsOf(group.shareName(), filter))) {
+                    if (group.members().applyRules()) {
                         sink.accept(group, before);
                     }
                 });
@@ -287,7 +294,7 @@ public final class Routes {
         Route.Entry entry = new Route.Entry(nextGeneration(), group);
         groups.put(identity(filter), entry);
         // The rules may have changed before the group became visible to other threads.
-        group.reconfigure(settingsOf(filter));
+        group.members().follow(() -> rulesOf(filter));
         group.takeSinkFrom(sources);
         return entry;
     }

@@ -154,7 +154,8 @@ final class SessionSubscriptions {
                                 options.retainAsPublished(),
                                 record.identifier(),
                                 record.generation())
-                        .withExplicitSettlement(options.explicitSettlement());
+                        .withExplicitSettlement(options.explicitSettlement())
+                        .withEnrollment(options.enrollment());
         SubscriptionFilter filter = record.filter();
         KeyFilter keys = KeyFilter.of(record.keys());
         Subscription before = get(filter);

@@ -40,7 +40,7 @@ public record Subscription(
         return record(
                 sessionId,
                 filter,
-                grant,
+                grant.withEnrollment(grant.enrollment().confirmed()),
                 since,
                 member == null ? KeyFilter.ALL_KEYS : member.keys());
     }
@@ -52,7 +52,8 @@ public record Subscription(
                         grant.qos(),
                         grant.noLocal(),
                         grant.retainAsPublished(),
-                        grant.explicitSettlement());
+                        grant.explicitSettlement(),
+                        grant.enrollment());
         int[] identifiers = grant.identifiers();
         return new SubscriptionRecord(
                 sessionId,

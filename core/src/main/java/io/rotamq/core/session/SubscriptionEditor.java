@@ -1,5 +1,6 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.choice.Enrollment;
 import io.rotamq.core.index.Replay;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.DispatchFence;
@@ -12,6 +13,7 @@ import io.rotamq.mqtt.SubscribeRequest;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
@@ -34,7 +36,7 @@ public final class SubscriptionEditor {
     }
 
     /**
-     * Adds or replaces a subscription.
+     * Adds or replaces a subscription; a shared one under {@link Routes#withAdmissionLock}.
      *
      * @param keys the routing keys that the session accepts as a member of a group
      */
@@ -44,7 +46,8 @@ public final class SubscriptionEditor {
             int qos,
             int identifier,
             KeyFilter keys,
-            boolean explicitSettlement) {
+            boolean explicitSettlement,
+            Enrollment enrollment) {
         Grant grant =
                 Grant.of(
                                 qos,
@@ -54,12 +57,22 @@ public final class SubscriptionEditor {
                                 routes.nextGeneration())
                         .withExplicitSettlement(
                                 explicitSettlement
-                                        || filter.isShared() && outbox.sender.explicit != null);
-        if (!filter.isShared()) {
-            return state.execute(SessionCommands.subscribe(state, filter, grant, keys));
+                                        || filter.isShared() && outbox.sender.explicit != null)
+                        .withEnrollment(enrollment);
+        return state.execute(SessionCommands.subscribe(state, filter, grant, keys));
+    }
+
+    /** Changes the terms of its membership in a group, and nothing else of the subscription. */
+    public void enroll(SubscriptionFilter filter, Enrollment enrollment) {
+        Subscription old = Objects.requireNonNull(state.subscriptions.get(filter));
+        if (!old.grant().enrollment().equals(enrollment)) {
+            Grant grant = old.grant().withEnrollment(enrollment);
+            KeyFilter keys = Objects.requireNonNull(old.member()).keys();
+            state.execute(
+                    new SessionChange.SubscriptionAdded(
+                            Subscription.record(
+                                    state.record().id(), filter, grant, old.since(), keys)));
         }
-        return routes.withAdmissionLock(
-                () -> state.execute(SessionCommands.subscribe(state, filter, grant, keys)));
     }
 
     /** Removes a subscription; false if there was none [MQTT-3.10.4-1]. */

@@ -374,6 +374,8 @@ public final class Group implements LogSubject {
      * Locks the routing key of a recovered delivery; null unless this node orders the group by key.
      */
     public @Nullable KeyLock restoreLock(Message message) {
+        // The recovered members may have changed the type, and no shard has run since.
+        backlog.switchPolicy(policy);
         return backlog.policy().locksKeysLocally()
                 ? backlog.lock(backlog.queueOf(message), this, message)
                 : null;

@@ -1,12 +1,20 @@
 package io.rotamq.core.share;
 
+import io.rotamq.core.choice.CarriedChoices;
+import io.rotamq.core.choice.ClientChoice;
+import io.rotamq.core.choice.Enrollment;
+import io.rotamq.core.choice.OperatorRules;
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.strategy.Recipient;
 import io.rotamq.core.strategy.Roster;
+import io.rotamq.mqtt.Internal;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Adds, updates and removes the members of one group. Any shard may call it: each change publishes
@@ -24,8 +32,54 @@ public final class GroupMembers {
     /** The last position given to a local member. Guarded by the group's monitor. */
     private long lastPosition;
 
+    private final CarriedChoices choices = new CarriedChoices();
+
+    /** Null for a group whose settings are fixed. */
+    private volatile @Nullable Supplier<OperatorRules> rules;
+
     GroupMembers(Group group) {
         this.group = group;
+    }
+
+    /** The type and key that its consumers have chosen, whether or not a rule overrides them. */
+    @Internal
+    public @Nullable ClientChoice choice() {
+        return choices.latest();
+    }
+
+    /** Why the group has its {@code strategy} or its {@code key}, for operators. */
+    @Internal
+    public @Nullable String originOf(GroupOption<?> option) {
+        Supplier<OperatorRules> current = rules;
+        return current == null ? null : current.get().origin(option, choice());
+    }
+
+    /** From now on the group's settings follow these rules and its members' choice. */
+    @Internal
+    public void follow(Supplier<OperatorRules> current) {
+        rules = current;
+        applyRules();
+    }
+
+    /** As {@link Group#reconfigure}, with the current rules and choice. */
+    @Internal
+    public boolean applyRules() {
+        synchronized (group) {
+            Supplier<OperatorRules> current = rules;
+            return current != null && group.reconfigure(current.get().settings(choice()));
+        }
+    }
+
+    /**
+     * Precedes the new roster, so that a member gets no message under another type than its own.
+     */
+    private void carry(Enrollment before, Enrollment after) {
+        ClientChoice old = choice();
+        choices.add(after);
+        choices.remove(before);
+        if (!Objects.equals(old, choice())) {
+            applyRules();
+        }
     }
 
     boolean hasDurable() {
@@ -54,9 +108,8 @@ public final class GroupMembers {
         int others = 0;
         for (int i = 0; i < group.roster().size(); i++) {
             Member member = Member.of(group.roster().member(i));
-            Recipient other = member.recipient();
-            boolean vacant = other.isPlaceholder() || member.isReplaceable() && !other.isOnline();
-            others += vacant || other.clientId().equals(clientId) ? 0 : 1;
+            others +=
+                    member.takesPlace() && !member.recipient().clientId().equals(clientId) ? 1 : 0;
         }
         return others;
     }
@@ -82,6 +135,7 @@ public final class GroupMembers {
             if (member.recipient().isDurable()) {
                 durable.incrementAndGet();
             }
+            carry(Enrollment.NONE, member.grant().enrollment());
             group.replaceRoster(group.roster().with(member));
         }
     }
@@ -101,7 +155,11 @@ public final class GroupMembers {
                 durable.decrementAndGet();
             }
             group.replaceRoster(group.roster().without(member));
-            return group.endIfEmpty();
+            if (group.endIfEmpty()) {
+                return true;
+            }
+            carry(member.grant().enrollment(), Enrollment.NONE);
+            return false;
         }
     }
 
@@ -122,9 +180,12 @@ public final class GroupMembers {
     /** Replaces the options of a member that has subscribed again. */
     public void resubscribe(Member member, Grant grant, KeyFilter keys) {
         synchronized (group) {
+            boolean wasTentative = member.isTentative();
+            carry(member.grant().enrollment(), grant.enrollment());
             member.grant(grant);
             member.keys(keys);
-            group.replaceRoster(group.roster().restamped());
+            Roster roster = group.roster();
+            group.replaceRoster((wasTentative ? roster.refreshed(member) : roster).restamped());
         }
     }
 

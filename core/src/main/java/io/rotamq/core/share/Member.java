@@ -140,6 +140,18 @@ public final class Member extends Candidate {
         return replaceableId && recipient().isPersistent();
     }
 
+    /** Whether a newcomer may treat the group as if this member were not in it. */
+    @Internal
+    public boolean isVacant() {
+        return isTentative() || (isReplaceable() && !recipient().isOnline());
+    }
+
+    /** Whether it counts towards the member limit. */
+    @Internal
+    public boolean takesPlace() {
+        return !isVacant() && !recipient().isPlaceholder();
+    }
+
     /** The identifier marks such a session, so every node knows it, also after a restart. */
     @Internal
     public static boolean isReplaceable(String clientId) {

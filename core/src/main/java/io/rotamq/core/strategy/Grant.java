@@ -1,5 +1,8 @@
 package io.rotamq.core.strategy;
 
+import io.rotamq.core.choice.Enrollment;
+import io.rotamq.mqtt.Internal;
+
 /**
  * The granted subscription options that apply to a delivery: those of one subscription, or of a
  * client's overlapping plain subscriptions merged into one copy.
@@ -10,6 +13,7 @@ package io.rotamq.core.strategy;
  * @param generations of the subscriptions, in the order of their filters
  * @param explicitSettlement whether a member of a durable group has asked to settle its jobs by
  *     publishing
+ * @param enrollment of a group's member
  */
 public record Grant(
         int qos,
@@ -17,7 +21,8 @@ public record Grant(
         boolean retainAsPublished,
         int[] identifiers,
         long[] generations,
-        boolean explicitSettlement) {
+        boolean explicitSettlement,
+        Enrollment enrollment) {
     private static final int[] NO_IDENTIFIERS = {};
 
     public Grant(
@@ -26,13 +31,34 @@ public record Grant(
             boolean retainAsPublished,
             int[] identifiers,
             long[] generations) {
-        this(qos, noLocal, retainAsPublished, identifiers, generations, false);
+        this(qos, noLocal, retainAsPublished, identifiers, generations, false, Enrollment.NONE);
     }
 
     public Grant withExplicitSettlement(boolean value) {
         return value == explicitSettlement
                 ? this
-                : new Grant(qos, noLocal, retainAsPublished, identifiers, generations, value);
+                : new Grant(
+                        qos,
+                        noLocal,
+                        retainAsPublished,
+                        identifiers,
+                        generations,
+                        value,
+                        enrollment);
+    }
+
+    @Internal
+    public Grant withEnrollment(Enrollment value) {
+        return value.equals(enrollment)
+                ? this
+                : new Grant(
+                        qos,
+                        noLocal,
+                        retainAsPublished,
+                        identifiers,
+                        generations,
+                        explicitSettlement,
+                        value);
     }
 
     /** QoS of a delivery under this grant [MQTT-4.8.2-3]. */

@@ -95,6 +95,7 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
         return IntStream.range(0, roster.size())
                 .mapToObj(i -> Member.of(roster.member(i)))
                 .filter(member -> member.recipient().isLocal() && member.recipient().isOnline())
+                .filter(member -> !member.isTentative())
                 .toList();
     }
 

@@ -1,5 +1,7 @@
 package io.rotamq.core.stream;
 
+import io.rotamq.core.choice.ChoiceRequest;
+import io.rotamq.core.choice.RoutingKeyText;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.GroupOption;
@@ -38,6 +40,7 @@ public final class StreamSubscribe {
     private final String clientId;
     private final boolean mqtt5;
     private final List<UserProperty> properties;
+    private final ChoiceRequest request;
     private int uncommitted;
 
     /** The declarations that failed; admitting them again gives the reason. */
@@ -51,7 +54,7 @@ public final class StreamSubscribe {
         record Ordinary() implements Admission {}
 
         /** The client may consume, at QoS 1 at most. */
-        record Durable() implements Admission {}
+        record Durable(boolean exclusive) implements Admission {}
 
         record Refused(ReasonCode code, String reason) implements Admission {}
     }
@@ -67,9 +70,17 @@ public final class StreamSubscribe {
         this.shard = shard;
         this.clientId = clientId;
         this.properties = properties;
+        this.request = ChoiceRequest.of(properties);
+    }
+
+    public ChoiceRequest request() {
+        return request;
     }
 
     public Admission admit(SubscriptionFilter group, int qos) {
+        if (request instanceof ChoiceRequest.Invalid(String reason)) {
+            return new Admission.Refused(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, reason);
+        }
         String settle = property("settle");
         if (settle != null && !isExplicit() && !settle.strip().equalsIgnoreCase("puback")) {
             return new Admission.Refused(
@@ -115,29 +126,23 @@ public final class StreamSubscribe {
     }
 
     private Admission admitConsumer(SubscriptionFilter group, int qos) {
-        if (DefaultDeadLetters.isAllOf(streams.catalog())
-                && streams.catalog().serving(group).isEmpty()) {
-            // Without streams these properties have no meaning, and clients may use them freely.
-            if (property("subscription-type") != null) {
-                streams.host()
-                        .loop(shard)
-                        .meter()
-                        .event(
-                                NOT_DURABLE,
-                                LogSubject.of("client", clientId),
-                                "no stream exists for " + group);
+        SubscriptionType asked = askedType();
+        // The broker's own stream for dead letters takes no declarations.
+        Optional<StreamDefinition> stream =
+                DefaultDeadLetters.isAllOf(streams.catalog())
+                        ? streams.catalog().serving(group)
+                        : streams.catalog().covering(group.filter());
+        SubscriptionDefinition existing =
+                stream.flatMap(each -> each.subscription(group)).orElse(null);
+        if (existing == null && !declares(stream.orElse(null))) {
+            if (asked != null && stream.isPresent() && !isExplicit()) {
+                reportPlain(group, stream.get());
             }
             return new Admission.Ordinary();
         }
         try {
-            SubscriptionType asked = askedType();
-            Optional<StreamDefinition> stream = streams.catalog().covering(group.filter());
-            SubscriptionDefinition existing =
-                    stream.flatMap(each -> each.subscription(group)).orElse(null);
-            if (existing == null
-                    && asked == null
-                    && (property("start") == null || stream.isEmpty())) {
-                return new Admission.Ordinary();
+            if (stream.isPresent()) {
+                checkKey(stream.get());
             }
             if (existing == null) {
                 SubscriptionType type = asked == null ? SubscriptionType.SHARED : asked;
@@ -147,7 +152,8 @@ public final class StreamSubscribe {
                         .covering(group.filter())
                         .flatMap(each -> each.subscription(group))
                         .isEmpty()) {
-                    return new Admission.Durable(); // A cluster adopts it with the commit.
+                    // A cluster adopts it with the commit.
+                    return new Admission.Durable(type == SubscriptionType.EXCLUSIVE);
                 }
                 // Again, since another client may have declared it first.
                 return admitConsumer(group, qos);
@@ -161,11 +167,12 @@ public final class StreamSubscribe {
             }
             checkQos(existing.type(), qos);
             checkVersion(existing);
-            return existing.type() == SubscriptionType.EXCLUSIVE && hasOtherConsumer(existing)
+            boolean exclusive = existing.type() == SubscriptionType.EXCLUSIVE;
+            return exclusive && hasOtherConsumer(existing)
                     ? new Admission.Refused(
                             ReasonCode.QUOTA_EXCEEDED,
                             "the subscription is exclusive and has its consumer")
-                    : new Admission.Durable();
+                    : new Admission.Durable(exclusive);
         } catch (StreamException e) {
             return new Admission.Refused(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, e.getMessage());
         }
@@ -263,18 +270,37 @@ public final class StreamSubscribe {
         }
     }
 
-    private @Nullable SubscriptionType askedType() throws StreamException {
-        String text = property("subscription-type");
-        if (text == null) {
-            return null;
+    private @Nullable SubscriptionType askedType() {
+        return request instanceof ChoiceRequest.Asked asked
+                ? SubscriptionType.valueOf(asked.type().name())
+                : null;
+    }
+
+    /** A type alone can be had on a plain group too, but only a stream has a {@code start}. */
+    private boolean declares(@Nullable StreamDefinition stream) {
+        boolean starts = property("start") != null;
+        boolean typed = request instanceof ChoiceRequest.Asked;
+        return stream == null ? starts && typed : starts || (typed && stream.clientSubscriptions());
+    }
+
+    private void reportPlain(SubscriptionFilter group, StreamDefinition stream) {
+        String detail =
+                "stream %s has no client-subscriptions, so %s is plain"
+                        .formatted(stream.name(), group);
+        streams.host()
+                .loop(shard)
+                .meter()
+                .event(NOT_DURABLE, LogSubject.of("client", clientId), detail);
+    }
+
+    private void checkKey(StreamDefinition stream) throws StreamException {
+        if (request instanceof ChoiceRequest.Asked(var _, var key)
+                && key != null
+                && !key.equals(stream.key())) {
+            throw StreamException.conflict(
+                    "the key of stream %s is %s"
+                            .formatted(stream.name(), RoutingKeyText.of(stream.key())));
         }
-        for (SubscriptionType type : SubscriptionType.values()) {
-            if (type.label().equalsIgnoreCase(text.strip().replace('-', '_'))) {
-                return type;
-            }
-        }
-        throw StreamException.invalid(
-                "subscription-type must be exclusive, shared, failover or key_shared");
     }
 
     private @Nullable String property(String name) {

@@ -148,7 +148,7 @@ class DeadLetterStoreTest {
         world.node.deadLetterStore().enable(1 << 20);
         world.change(catalog -> DefaultDeadLetters.addTo(catalog, 1 << 20));
         StreamClient other = world.connect("other", 10, 0);
-        other.subscribe("$share/x/y", 1, "subscription-type", "mine");
+        other.subscribe("$share/x/y", 1, "start", "mine");
         other.subscribe("$SYS/dead-letters", 1);
 
         giveUp(worker(1 << 20));

@@ -220,7 +220,7 @@ class StreamLifecycleTest {
         "new/orders/#, 1, start, soon, start must be",
         "new/orders/#, 1, start, 2023-11-15, is in the future",
         "new/orders/#, 1, start, 7, out of range",
-        "new/other, 1, subscription-type, shared, no stream"
+        "billing/orders/#, 1, subscription-key, client-id, the key of stream orders is"
     })
     void refusesASubscribeWithItsReason(
             String group, int qos, String name, String value, String reason) {
@@ -246,9 +246,18 @@ class StreamLifecycleTest {
     }
 
     @Test
-    void aBrokerWithoutStreamsGrantsWhateverTheUserPropertiesSay() {
+    void aTypeWithAStartIsRefusedWhereNoStreamCouldHaveIt() {
+        world.declare(SubscriptionType.KEY_SHARED, 1);
         StreamClient a = world.connect("a", 1, 0);
-        a.subscribe(StreamWorld.GROUP, 2, "subscription-type", "premium", "start", "soon");
+        a.subscribe("$share/new/other", 1, "subscription-type", "shared", "start", "earliest");
+
+        assertThat(a.subacks.getLast().details().reasonString()).contains("no stream");
+    }
+
+    @Test
+    void aBrokerWithoutStreamsIgnoresAStartAlone() {
+        StreamClient a = world.connect("a", 1, 0);
+        a.subscribe(StreamWorld.GROUP, 2, "start", "soon");
 
         assertThat(a.granted()).isEqualTo(ReasonCode.GRANTED_QOS_2);
     }

@@ -186,6 +186,7 @@ final class ExplanationView {
                         .createObjectNode()
                         .put("group", group.group())
                         .put("strategy", group.strategy())
+                        .put("strategy-origin", group.origin())
                         .put("outcome", TraceEvent.label(decision.outcome()))
                         .put("chosen", decision.client())
                         .put("reason", decision.reason())

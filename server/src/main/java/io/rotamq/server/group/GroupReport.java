@@ -1,5 +1,7 @@
 package io.rotamq.server.group;
 
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
 import io.rotamq.core.share.Tally;
 import io.rotamq.core.stream.model.JobStatus;
@@ -114,6 +116,15 @@ final class GroupReport {
         boolean inFile =
                 stream != null && groups.streams().isInFile(stream.name(), name.subscription());
         boolean pages = view.at("/disk/quota").asLong(0) > 0;
+        Group plain = status == null ? groups.find(name) : null;
+        view.put(
+                        "strategy-origin",
+                        plain == null ? null : plain.members().originOf(GroupOption.STRATEGY))
+                .put(
+                        "key-origin",
+                        plain == null || !plain.ordersByKey()
+                                ? null
+                                : plain.members().originOf(GroupOption.KEY));
         return view.putPOJO("settings", group.options())
                 .putPOJO("lifted-limits", pages ? group.defaultLimits() : List.of())
                 .putPOJO("strategies", GroupState.strategies(status != null))

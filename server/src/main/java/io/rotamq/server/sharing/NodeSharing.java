@@ -201,7 +201,7 @@ public final class NodeSharing implements Sharing {
     }
 
     private void apply(SharingRules changed) {
-        node.regroup(changed::settingsOf);
+        node.regroup(changed);
         node.admin().permitSharing(changed.permission());
         rules = changed;
     }

@@ -333,21 +333,21 @@ class GroupsOverHttpTest {
                         + " backlog.overflow, backlog.high-water, backlog.slow-limit",
                 "{\"strategy\":[\"sticky\"]}|strategy: is neither text nor a number",
                 "{\"strategy\":null}|the rule says nothing but share and filter; allowed: strategy,"
-                    + " initial-pick, key, offline-members, max-members, backlog.max-messages,"
-                    + " backlog.max-bytes, backlog.max-lane-messages, backlog.overflow,"
-                    + " backlog.high-water, backlog.slow-limit, ack-timeout, max-attempts,"
-                    + " max-retry-delay, dead-letter-topic, on-reject, retry-delay, max-inflight,"
-                    + " paused, enabled",
+                    + " initial-pick, key, client-options, offline-members, max-members,"
+                    + " backlog.max-messages, backlog.max-bytes, backlog.max-lane-messages,"
+                    + " backlog.overflow, backlog.high-water, backlog.slow-limit, ack-timeout,"
+                    + " max-attempts, max-retry-delay, dead-letter-topic, on-reject, retry-delay,"
+                    + " max-inflight, paused, enabled",
                 "{\"backlog.overflow\":\"slow\",\"backlog\":{\"overflow\":\"slow\"}}|"
                         + "backlog.overflow: is set twice",
                 "{\"share\":\"\",\"strategy\":\"sticky\"}|share: the pattern is empty and would"
                         + " match nothing; allowed: a pattern in which * stands for any characters",
                 "{\"share\":\"a\"}|the rule says nothing but share and filter; allowed: strategy,"
-                    + " initial-pick, key, offline-members, max-members, backlog.max-messages,"
-                    + " backlog.max-bytes, backlog.max-lane-messages, backlog.overflow,"
-                    + " backlog.high-water, backlog.slow-limit, ack-timeout, max-attempts,"
-                    + " max-retry-delay, dead-letter-topic, on-reject, retry-delay, max-inflight,"
-                    + " paused, enabled",
+                    + " initial-pick, key, client-options, offline-members, max-members,"
+                    + " backlog.max-messages, backlog.max-bytes, backlog.max-lane-messages,"
+                    + " backlog.overflow, backlog.high-water, backlog.slow-limit, ack-timeout,"
+                    + " max-attempts, max-retry-delay, dead-letter-topic, on-reject, retry-delay,"
+                    + " max-inflight, paused, enabled",
                 "[]|the body is not a JSON object"
             })
     void refusesWhatIsNotAllowedAndSaysWhatIs(String body, String problem) throws Exception {

@@ -127,7 +127,8 @@ class StreamsFileTest {
                             client.trySubscribe(
                                             SubscribePacket.id(2)
                                                     .filter("$share/own/orders/c", 1)
-                                                    .user("subscription-type", "shared"))
+                                                    .user("subscription-type", "shared")
+                                                    .user("start", "earliest"))
                                     .code())
                     .isEqualTo(0x83);
             client.publish("orders/other", "denied", 0);

@@ -294,6 +294,21 @@ class DurableGroupWorkerTest {
 
     @ParameterizedTest
     @EnumSource
+    void choosesThePlainGroupsKey(Adapter adapter) {
+        GroupOptions options =
+                GroupOptions.DEFAULT.withRoutingKey("topic-level:2").withKeyFilters("A");
+        var ordered = Gate.ordered(store, Bootstrap.startAt(1)).build(this::apply);
+        try (Worker _ =
+                Worker.builder(adapter.to(port()), stream)
+                        .subscribe(filter, options)
+                        .start(ordered)) {
+            publish("B1", "A1");
+            eventually(() -> assertThat(applied).containsExactly("A1"));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void aPlainGroupFallsBackToPubackAndKeepsQueueingForAClosedWorker(Adapter adapter) {
         assertThatThrownBy(() -> worker(adapter).start(gate))
                 .hasMessageContaining("needs a durable group");

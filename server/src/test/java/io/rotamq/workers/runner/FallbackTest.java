@@ -7,6 +7,7 @@ import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.SubscribePacket;
 import io.rotamq.testkit.TestBroker;
 import io.rotamq.worker.testkit.Mosquitto;
 import java.io.IOException;
@@ -46,6 +47,19 @@ class FallbackTest {
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
         mosquitto = new Mosquitto(directory);
+    }
+
+    @Test
+    void worksOnlyWhereItGetsTheTypeThatItAsksFor() {
+        try (var work = new RunningWork(port, filter, "--type=exclusive", "--", "true")) {
+            if (port == mosquitto.port) {
+                assertThat(work.awaitLog("the broker ignores --type").exitStatus()).isOne();
+            } else {
+                work.awaitSubscribed();
+                assertThat(publisher.trySubscribe(SubscribePacket.id(1).filter(filter, 1)).code())
+                        .isEqualTo(0x97);
+            }
+        }
     }
 
     @Test

@@ -68,6 +68,33 @@ class PlainGroupTest {
     }
 
     @Test
+    void choosesTheTypeWhichOnlyTheLastRunnersSuccessorMayChange() throws IOException {
+        Pool pool = plain();
+        try (var _ = pool.work("--routing-key=topic-level:2", "--", "true");
+                var other =
+                        new RunningWork(
+                                brokers.broker().port(),
+                                pool.filter,
+                                "--type=failover",
+                                "--",
+                                "true")) {
+            assertThat(other.awaitLog("the group is key_shared, not failover").exitStatus())
+                    .isOne();
+            assertThat(pool.rotamq("groups", "show", pool.filter))
+                    .contains("topic-level:2: chosen by client work-");
+        }
+        pool.publish(jobs(0, 3));
+
+        RunningWork.eventually(
+                () -> assertThat(pool.rotamq("groups", "show", pool.filter)).contains("offline"));
+        try (var endpoint = new ScriptedEndpoint((_, _) -> 200);
+                var _ = pool.work("--type=failover", endpoint.option())) {
+            endpoint.awaitRequests(3);
+            assertThat(pool.rotamq("groups", "show", pool.filter)).contains("failover: chosen");
+        }
+    }
+
+    @Test
     void aStopRepeatsNoJobThatEndedBehindAnUnfinishedOne() throws IOException {
         Pool pool = plain();
         Semaphore permits = new Semaphore(0);

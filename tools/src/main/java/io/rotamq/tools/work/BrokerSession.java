@@ -339,6 +339,8 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
         if (!subscription.answered(subAck)) {
             if (Packets.reasonCode(subAck) == 0) {
                 end(Kind.REFUSED, "the broker grants only QoS 0, at which a failure loses jobs");
+            } else if (Packets.reasonCode(subAck) < Packets.FAILURE) {
+                end(Kind.REFUSED, "the broker ignores --type and --routing-key; leave them out");
             } else {
                 refused(subAck);
             }

@@ -8,6 +8,7 @@ import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
 import io.netty.handler.codec.mqtt.MqttSubscriptionOption.RetainedHandlingPolicy;
 import io.rotamq.tools.client.Packets;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -104,6 +105,9 @@ final class Subscription {
         if (code == NOT_DURABLE && askedForExplicit) {
             notDurable(subAck);
         } else if (code > 0 && code < Packets.FAILURE) {
+            if (before == null && ignoresChoice(subAck)) {
+                return false;
+            }
             terms = Terms.of(subAck, askedForExplicit, persistent);
             fallback = askedForExplicit ? null : fallback;
         } else {
@@ -111,6 +115,19 @@ final class Subscription {
             return before != null;
         }
         return true;
+    }
+
+    /** Other brokers, and earlier releases, grant a subscription whatever it asks for. */
+    private boolean ignoresChoice(MqttMessage subAck) {
+        WorkSettings.Type type = settings.choice().type();
+        Map<String, String> group = Packets.userProperties(subAck);
+        if (type == WorkSettings.Type.SHARED) {
+            return !group.getOrDefault("group-order", "none").equals("none");
+        }
+        return type != null
+                && (!type.label().equals(group.get("group-type"))
+                        || (settings.choice().routingKey() != null
+                                && !group.containsKey("group-key")));
     }
 
     private void notDurable(MqttMessage subAck) {
@@ -135,6 +152,14 @@ final class Subscription {
         }
         if (settings.isShared()) {
             properties.add(new UserProperty("rotamq-describe", "group"));
+        }
+        // A repeat only asks how the group is now, which an operator may have changed.
+        WorkSettings.Choice choice = settings.choice();
+        if (terms == null && choice.type() != null) {
+            properties.add(new UserProperty("subscription-type", choice.type().label()));
+        }
+        if (terms == null && choice.routingKey() != null) {
+            properties.add(new UserProperty("subscription-key", choice.routingKey()));
         }
         settings.client()
                 .keyFilters()

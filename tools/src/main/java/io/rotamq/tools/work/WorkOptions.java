@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -41,6 +42,22 @@ final class WorkOptions {
             paramLabel = "N",
             description = "Further jobs to hold ready (default: the concurrency).")
     private @Nullable Integer prefetch;
+
+    @Option(
+            names = "--type",
+            paramLabel = "TYPE",
+            description =
+                    "Make the group shared, exclusive, failover or key_shared, and fail if it is"
+                            + " something else (default: take it as it is).")
+    private @Nullable String type;
+
+    @Option(
+            names = "--routing-key",
+            paramLabel = "KEY",
+            description =
+                    "The same for the key of key_shared: topic, topic-level:N, client-id or"
+                            + " user-property:NAME (default for a new group: user-property:key).")
+    private @Nullable String routingKey;
 
     @Option(
             names = "--order",
@@ -87,7 +104,7 @@ final class WorkOptions {
     @Option(
             names = "--key-filter",
             paramLabel = "GLOB",
-            description = "Take only these keys of a key_shared durable group; repeatable.")
+            description = "Take only these keys of a key_shared group; repeatable.")
     private List<String> keyFilters = new ArrayList<>();
 
     @Option(
@@ -127,11 +144,39 @@ final class WorkOptions {
                         OptionValues.time("--timeout", timeout),
                         maxAttempts == null ? 0 : OptionValues.count("--max-attempts", maxAttempts),
                         reply());
-        return new WorkSettings(
-                checked("FILTER", filter),
-                client(),
-                jobs,
-                OptionValues.time("--drain-timeout", drainTimeout));
+        WorkSettings settings =
+                new WorkSettings(
+                        checked("FILTER", filter),
+                        choice(),
+                        client(),
+                        jobs,
+                        OptionValues.time("--drain-timeout", drainTimeout));
+        OptionValues.require(
+                settings.isShared() || settings.choice().type() == null,
+                "--type and --routing-key need a group: FILTER must be $share/NAME/TOPICS, in"
+                        + " single quotes");
+        return settings;
+    }
+
+    private WorkSettings.Choice choice() {
+        if (type == null && routingKey == null) {
+            return new WorkSettings.Choice(null, null);
+        }
+        String label = type == null ? "key_shared" : type.strip().replace('-', '_');
+        WorkSettings.Type asked =
+                Stream.of(WorkSettings.Type.values())
+                        .filter(each -> each.label().equalsIgnoreCase(label))
+                        .findFirst()
+                        .orElseThrow(
+                                () ->
+                                        new IllegalArgumentException(
+                                                "--type must be shared, exclusive, failover or"
+                                                        + " key_shared"));
+        OptionValues.require(
+                routingKey == null || asked == WorkSettings.Type.KEY_SHARED,
+                "--routing-key needs --type key_shared");
+        return new WorkSettings.Choice(
+                asked, routingKey == null ? null : Names.checked("--routing-key", routingKey, ""));
     }
 
     private WorkSettings.Reply reply() {

@@ -4,16 +4,33 @@ import io.rotamq.tools.client.Endpoint;
 import io.rotamq.worker.ledger.TopicFilter;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The validated options of a runner.
  *
+ * @param choice what it asks of its group
  * @param client how it connects
  * @param jobs how it runs jobs
  */
-record WorkSettings(String filter, Client client, Jobs jobs, Duration drainTimeout) {
+record WorkSettings(String filter, Choice choice, Client client, Jobs jobs, Duration drainTimeout) {
+    /** How a group divides jobs among its members. */
+    enum Type {
+        SHARED,
+        EXCLUSIVE,
+        FAILOVER,
+        KEY_SHARED;
+
+        String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** Null for whatever the group has. */
+    record Choice(@Nullable Type type, @Nullable String routingKey) {}
+
     /** What makes jobs wait for each other. */
     enum Order {
         KEY,

@@ -1,5 +1,6 @@
 package io.rotamq.core.cluster.membership;
 
+import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -18,6 +19,10 @@ public final class Membership {
     private volatile @Nullable String outdated = "the registry has not answered yet";
     private volatile long revision;
     private volatile boolean leaving;
+
+    // Guarded by the monitor.
+    private long changes;
+    private List<Runnable> awaitingChange = new ArrayList<>();
 
     /**
      * @param adopted whether another node runs this one, only to hand its state over
@@ -73,6 +78,36 @@ public final class Membership {
 
     public void applied(long latest) {
         revision = latest;
+    }
+
+    /** Counts the changes of the view. */
+    @Internal
+    public synchronized long changes() {
+        return changes;
+    }
+
+    /** Runs an action, which must not block, once the view has had more changes than that. */
+    @Internal
+    public void afterChange(long seen, Runnable action) {
+        synchronized (this) {
+            if (changes == seen) {
+                awaitingChange.add(action);
+                return;
+            }
+        }
+        action.run();
+    }
+
+    /** Called on the registry's thread, when a change has reached routes, groups and members. */
+    @Internal
+    public void changed() {
+        List<Runnable> actions;
+        synchronized (this) {
+            changes++;
+            actions = awaitingChange;
+            awaitingChange = new ArrayList<>();
+        }
+        actions.forEach(Runnable::run);
     }
 
     /** Whether this node is shutting down or adopted, and so takes over no work. */

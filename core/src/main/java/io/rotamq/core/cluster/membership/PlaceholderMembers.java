@@ -6,7 +6,6 @@ import io.rotamq.core.registry.Registry.Entry;
 import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
-import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.strategy.Recipient;
 import io.rotamq.core.strategy.Roster;
@@ -65,7 +64,7 @@ public final class PlaceholderMembers {
                                 filter,
                                 new Recipient.Placeholder(
                                         key.node(), key.clientId(), record.durable()),
-                                Grant.of(record.qos(), false, false, 0, 0),
+                                RemoteRoutes.grant(record),
                                 KeyFilter.of(record.keys()),
                                 added ->
                                         added.group()

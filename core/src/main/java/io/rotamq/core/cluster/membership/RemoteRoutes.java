@@ -202,9 +202,9 @@ public final class RemoteRoutes {
         dispatchBacklog(added.group());
     }
 
-    /** Only the QoS matters for forwarding; the member's node applies the other options. */
-    private static Grant grant(MemberRecord record) {
-        return Grant.of(record.qos(), false, false, 0, 0);
+    /** The member's node applies the other options. */
+    static Grant grant(MemberRecord record) {
+        return Grant.of(record.qos(), false, false, 0, 0).withEnrollment(record.enrollment());
     }
 
     private void update(RemoteSession session, MemberRecord record, long since) {
@@ -213,7 +213,9 @@ public final class RemoteRoutes {
         MemberRecord before = session.record();
         session.update(record);
         member.onlineSince(since);
-        if (before.qos() != record.qos() || !before.keys().equals(record.keys())) {
+        if (before.qos() != record.qos()
+                || !before.enrollment().equals(record.enrollment())
+                || !before.keys().equals(record.keys())) {
             group.members().resubscribe(member, grant(record), KeyFilter.of(record.keys()));
         }
         group.members().refresh(member);

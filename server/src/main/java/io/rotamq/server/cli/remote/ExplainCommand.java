@@ -128,6 +128,12 @@ final class ExplainCommand extends GroupsCommand.JsonApiCommand {
         }
         context.out().println();
         line(group.path("group").asString("") + terms, group);
+        if (group.hasNonNull("strategy-origin")) {
+            context.out()
+                    .println(
+                            Table.escapeControls(
+                                    "  strategy: " + group.path("strategy-origin").asString("")));
+        }
         if (group.has("delivery")) {
             line("  if " + client + " is chosen: ", group.path("delivery"));
         }

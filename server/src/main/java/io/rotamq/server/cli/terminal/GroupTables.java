@@ -110,13 +110,20 @@ public final class GroupTables {
     private static Table settings(JsonNode group) {
         Table facts = new Table("GROUP", name(group));
         facts.add("kind", kind(group));
-        facts.add("strategy", text(group, "strategy"));
+        facts.add("strategy", text(group, "strategy") + origin(group, "strategy-origin"));
+        if (group.hasNonNull("key-origin")) {
+            facts.add("key", text(group.path("settings"), "key") + origin(group, "key-origin"));
+        }
         facts.add("rule", text(group, "rule"));
         facts.add("options", assignments(group.path("settings"), "backlog"));
         if (group.path("settings").has("backlog")) {
             facts.add("backlog", assignments(group.path("settings").path("backlog")));
         }
         return facts;
+    }
+
+    private static String origin(JsonNode group, String field) {
+        return group.hasNonNull(field) ? ": " + text(group, field) : "";
     }
 
     private static String kind(JsonNode group) {

@@ -4,6 +4,7 @@ import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import io.rotamq.core.port.SharingPermission;
+import io.rotamq.core.port.SharingSettings.GroupRules;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.Glob;
 import io.rotamq.server.config.parser.Origin;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * sets it, else from the first matching rule of the file, else from the default, which can also
  * change at runtime. So a runtime rule changes only what it names. Immutable.
  */
-public final class SharingRules {
+public final class SharingRules implements GroupRules {
     /** Runtime rules are limited because each new group scans them. */
     private static final int MAX_RUNTIME_RULES = 1_000;
 
@@ -77,7 +78,17 @@ public final class SharingRules {
         return new SharingRules(values, rules, List.of(), null);
     }
 
-    /** The settings of a group. */
+    @Override
+    public @Nullable String ruleNaming(
+            String shareName, String topicFilter, GroupOption<?> option) {
+        return layers(shareName, topicFilter).stream()
+                .filter(rule -> rule.declarations().contains(option))
+                .map(SharingRule::label)
+                .findFirst()
+                .orElse(null);
+    }
+
+    @Override
     public GroupSettings settingsOf(String shareName, String topicFilter) {
         List<SharingRule> layers = layers(shareName, topicFilter);
         if (layers.size() > 1) {

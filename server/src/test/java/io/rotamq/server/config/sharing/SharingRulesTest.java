@@ -192,7 +192,7 @@ class SharingRulesTest {
     void requiresAListOfMappings() {
         String allowed =
                 "; allowed: a list of entries with share, filter, strategy, initial-pick, key,"
-                        + " offline-members, max-members, backlog.max-messages,"
+                        + " client-options, offline-members, max-members, backlog.max-messages,"
                         + " backlog.max-bytes, backlog.max-lane-messages, backlog.overflow,"
                         + " backlog.high-water, backlog.slow-limit,"
                         + " ack-timeout, max-attempts, max-retry-delay, dead-letter-topic,"

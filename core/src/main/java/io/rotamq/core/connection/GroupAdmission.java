@@ -1,0 +1,209 @@
+package io.rotamq.core.connection;
+
+import io.rotamq.core.choice.ChoiceRequest;
+import io.rotamq.core.choice.ClientChoice;
+import io.rotamq.core.choice.Enrollment;
+import io.rotamq.core.choice.OperatorRules;
+import io.rotamq.core.choice.RoutingKeyText;
+import io.rotamq.core.cluster.Cluster;
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.route.Routes;
+import io.rotamq.core.share.Group;
+import io.rotamq.core.share.Member;
+import io.rotamq.core.strategy.Roster;
+import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a session may join a group, and with which type and key, from the members that
+ * this node knows. Call it under {@link Routes#withAdmissionLock}. {@link AdmissionRace} asks again
+ * once this node knows all who joined earlier.
+ */
+record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) {
+    private static final String OCCUPIED = "the group is exclusive and has its member";
+    private static final String NEEDS_ACKNOWLEDGEMENTS =
+            "the group keeps order by acknowledgements (key_shared): subscribe with QoS 1 or 2";
+
+    /** From this feature level on, nodes read a choice in the records of members. */
+    private static final int FEATURE_LEVEL = 2;
+
+    /** The kind of the group. A stream has checked the request of its consumers. */
+    enum Kind {
+        PLAIN,
+        DURABLE,
+        DURABLE_EXCLUSIVE
+    }
+
+    record Applicant(
+            SubscriptionFilter filter,
+            String clientId,
+            int qos,
+            ChoiceRequest request,
+            Kind kind) {}
+
+    sealed interface Decision {}
+
+    record Refused(ReasonCode code, String reason) implements Decision {}
+
+    /**
+     * @param first whether it finds no other member, so that it decides what the group is
+     * @param contested whether a member that joins elsewhere at the same time could rule it out
+     */
+    record Accepted(@Nullable ClientChoice choice, boolean first, boolean contested)
+            implements Decision {
+        Enrollment enrollment(boolean mayBeTentative) {
+            return Enrollment.of(choice, contested && mayBeTentative);
+        }
+    }
+
+    /**
+     * @param subscribed whether the session is a confirmed member already
+     */
+    Decision decide(Applicant applicant, boolean subscribed) {
+        Group group = routes.group(applicant.filter());
+        ClientChoice choice = group == null ? null : group.members().choice();
+        OperatorRules rules = routes.rulesOf(applicant.filter());
+        boolean first = !hasOther(applicant, group, member -> !member.isVacant());
+        boolean chooses = false;
+        if (applicant.kind() == Kind.PLAIN
+                && applicant.request() instanceof ChoiceRequest.Asked asked) {
+            // A member from before consumers could choose repeats its request, now with effect.
+            chooses = subscribed ? choice == null : first;
+            ClientChoice wanted = chooses ? choose(asked, rules, choice, applicant) : choice;
+            String refusal = refusal(asked, rules, wanted, chooses);
+            if (refusal != null) {
+                return new Refused(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, refusal);
+            }
+            choice = wanted;
+        }
+
+        GroupSettings settings = rules.settings(choice);
+        if (settings.choice().strategy() == StrategyName.KEY_SHARED && applicant.qos() == 0) {
+            return new Refused(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, NEEDS_ACKNOWLEDGEMENTS);
+        }
+        boolean exclusive = isExclusive(applicant.kind(), settings);
+        boolean newlyLimited =
+                !subscribed || (chooses && !isExclusive(Kind.PLAIN, rules.settings(null)));
+        if (exclusive && newlyLimited && isOccupied(applicant, group, settings)) {
+            return new Refused(
+                    ReasonCode.QUOTA_EXCEEDED,
+                    settings.maximumMembers() == 1
+                            ? "the group has as many members as it may: 1"
+                            : OCCUPIED);
+        }
+        return new Accepted(choice, first, cluster != null && (chooses || exclusive));
+    }
+
+    /** Whether another member, which registered earlier, still awaits its decision. */
+    boolean hasEarlierRival(Applicant applicant, Member own) {
+        return hasMember(
+                own.group(),
+                other ->
+                        other.isTentative()
+                                && other.joined() > 0
+                                && !other.recipient().clientId().equals(applicant.clientId())
+                                && isEarlier(other, own));
+    }
+
+    /** Ties within a revision are broken by client identifier, so that all nodes agree. */
+    private static boolean isEarlier(Member other, Member own) {
+        return other.joined() == own.joined()
+                ? other.recipient().clientId().compareTo(own.recipient().clientId()) < 0
+                : own.joined() == 0 || other.joined() < own.joined();
+    }
+
+    /** A choice that the group's vacant members carry stays if it will do. */
+    private @Nullable ClientChoice choose(
+            ChoiceRequest.Asked asked,
+            OperatorRules rules,
+            @Nullable ClientChoice carried,
+            Applicant applicant) {
+        if ((carried != null && asked.isMetBy(rules.settings(carried)))
+                || !olderNodes().isEmpty()) {
+            return carried;
+        }
+        long time =
+                Math.max(loop.clock().wallMillis(), carried == null ? 0 : carried.chosenAt() + 1);
+        return rules.choose(asked, time, applicant.clientId());
+    }
+
+    /** Does not name the client that chose: members need not know each other. */
+    private @Nullable String refusal(
+            ChoiceRequest.Asked asked,
+            OperatorRules rules,
+            @Nullable ClientChoice choice,
+            boolean chooses) {
+        GroupSettings settings = rules.settings(choice);
+        if (!settings.get(GroupOption.CLIENT_OPTIONS)) {
+            return "clients may not choose this group's type or key (sharing.client-options)";
+        }
+        if (asked.isMetBy(settings)) {
+            return null;
+        }
+        boolean ofType = !asked.isTypeMetBy(settings);
+        boolean named = rules.names(ofType ? GroupOption.STRATEGY : GroupOption.KEY);
+        if (chooses && !named) {
+            return "choosing a type or key needs a newer RotaMQ on every node; upgrade "
+                    + String.join(", ", olderNodes());
+        }
+        String inForce =
+                ofType
+                        ? "the group is %s, not %s"
+                                .formatted(
+                                        settings.choice()
+                                                .strategy()
+                                                .name()
+                                                .toLowerCase(Locale.ROOT),
+                                        asked.type().label())
+                        : "the group's key is " + RoutingKeyText.of(settings.choice().key());
+        String why = choice == null ? "its members joined it so" : "an earlier member chose that";
+        return inForce + ": " + (named ? "an operator's rule says so" : why);
+    }
+
+    private List<String> olderNodes() {
+        return cluster == null ? List.of() : cluster.nodesBelow(FEATURE_LEVEL);
+    }
+
+    private static boolean isExclusive(Kind kind, GroupSettings settings) {
+        return settings.maximumMembers() == 1
+                || kind == Kind.DURABLE_EXCLUSIVE
+                || (kind == Kind.PLAIN && settings.choice().strategy() == StrategyName.EXCLUSIVE);
+    }
+
+    /** An offline session holds a plain group, but not a durable one. */
+    private static boolean isOccupied(
+            Applicant applicant, @Nullable Group group, GroupSettings settings) {
+        boolean offlineCounts = applicant.kind() == Kind.PLAIN || settings.maximumMembers() == 1;
+        return hasOther(
+                applicant,
+                group,
+                member -> member.takesPlace() && (offlineCounts || member.recipient().isOnline()));
+    }
+
+    /** The same client's session on another node is about to end, and does not count. */
+    private static boolean hasOther(
+            Applicant applicant, @Nullable Group group, Predicate<Member> counts) {
+        return hasMember(
+                group,
+                member ->
+                        !member.recipient().clientId().equals(applicant.clientId())
+                                && counts.test(member));
+    }
+
+    private static boolean hasMember(@Nullable Group group, Predicate<Member> test) {
+        Roster roster = group == null ? Roster.EMPTY : group.roster();
+        for (int i = 0; i < roster.size(); i++) {
+            if (test.test(Member.of(roster.member(i)))) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

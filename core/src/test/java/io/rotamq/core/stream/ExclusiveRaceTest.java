@@ -1,0 +1,46 @@
+package io.rotamq.core.stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.mqtt.ReasonCode;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Consumers on three nodes race for an exclusive durable group. */
+class ExclusiveRaceTest {
+    static IntStream seeds() {
+        return IntStream.range(0, 20);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void oneIsGrantedAndNoOtherGetsAJob(int seed) {
+        Random random = new Random(seed);
+        StreamCluster world = new StreamCluster(random);
+        world.declare(SubscriptionType.EXCLUSIVE, 3);
+        world.publish(2, StreamWorld.keys(5));
+        List<StreamClient> rivals =
+                Stream.of("n3", "n1", "n2")
+                        .map(node -> world.at(node).connect("at-" + node, 10, 0).work())
+                        .toList();
+
+        for (StreamClient rival : rivals) {
+            rival.subscribe(StreamWorld.GROUP, 1);
+            for (int steps = random.nextInt(8); steps > 0; steps--) {
+                world.step(random, "");
+            }
+        }
+        world.pass(1_000);
+
+        assertThat(rivals.stream().map(each -> each.granted() + " " + each.seen.size()))
+                .containsExactlyInAnyOrder(
+                        ReasonCode.GRANTED_QOS_1 + " 10",
+                        ReasonCode.QUOTA_EXCEEDED + " 0",
+                        ReasonCode.QUOTA_EXCEEDED + " 0");
+    }
+}
