@@ -9,6 +9,8 @@ import io.rotamq.cluster.LinkTiming;
 import io.rotamq.cluster.LinkTls;
 import io.rotamq.cluster.PeerStatus;
 import io.rotamq.cluster.RegistryStatistics;
+import io.rotamq.cluster.supervisor.EtcdSupervisor;
+import io.rotamq.cluster.supervisor.SupervisorStatus;
 import io.rotamq.core.Node;
 import io.rotamq.core.adoption.Fencing;
 import io.rotamq.core.cluster.Cluster;
@@ -22,6 +24,7 @@ import io.rotamq.replication.ReplicationStatus;
 import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.config.settings.ClusterSettings;
 import io.rotamq.server.config.settings.Configuration;
+import io.rotamq.server.folder.NodeServices;
 import io.rotamq.server.metrics.MetricsSink;
 import io.rotamq.server.metrics.MetricsSource;
 import io.rotamq.server.replication.ClusterReplication;
@@ -42,6 +45,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +55,7 @@ import org.slf4j.LoggerFactory;
 final class ClusterMembership implements Membership, MetricsSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterMembership.class);
     private static final Duration ETCD_CALL = Duration.ofSeconds(2);
+    private static final Duration ETCD_START = Duration.ofSeconds(15);
     private static final int LINK_THREADS = 1;
 
     private final EtcdRegistry registry;
@@ -57,6 +63,7 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
     private ClusterPorts ports;
     private volatile @Nullable Node node;
     private @Nullable ClusterReplication replication;
+    private @Nullable NodeServices services;
 
     private ClusterMembership(EtcdRegistry registry, GrpcLink link, ClusterPorts ports) {
         this.registry = registry;
@@ -112,6 +119,10 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
                         core(settings));
         ClusterMembership membership = new ClusterMembership(registry, link, ports);
         membership.replication = replication;
+        membership.services = NodeServices.of(configuration);
+        if (settings.replication().replicas() == 1) { // a replicated store waits for etcd anyway
+            membership.services.etcd().ifPresent(own -> own.awaitFirstQuorum(ETCD_START));
+        }
         return membership;
     }
 
@@ -325,12 +336,20 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
                 .map(Replication::status);
     }
 
+    @Override
+    public Optional<SupervisorStatus> supervisedEtcd() {
+        return Optional.ofNullable(services)
+                .flatMap(NodeServices::etcd)
+                .map(EtcdSupervisor::status);
+    }
+
     private String problem(ClusterSnapshot now, Registry.State state) {
-        String cluster = clusterProblem(now, state);
-        String replicas = replication == null ? "" : replication.problem();
-        return cluster.isEmpty() || replicas.isEmpty()
-                ? cluster + replicas
-                : cluster + "; " + replicas;
+        return Stream.of(
+                        clusterProblem(now, state),
+                        replication == null ? "" : replication.problem(),
+                        services == null ? "" : services.problem())
+                .filter(problem -> !problem.isEmpty())
+                .collect(Collectors.joining("; "));
     }
 
     private String clusterProblem(ClusterSnapshot now, Registry.State state) {

@@ -1,47 +1,101 @@
 package io.rotamq.server.folder;
 
+import io.rotamq.cluster.supervisor.EtcdSupervisor;
+import io.rotamq.cluster.supervisor.SupervisorSettings;
 import io.rotamq.server.config.peers.Authorities;
 import io.rotamq.server.config.settings.ClusterSettings;
 import io.rotamq.server.config.settings.Configuration;
+import io.rotamq.server.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What a node runs besides its broker. There is one per node, shared by all who open it, so that it
- * lasts while a fenced broker starts again in the same process. Thread-safe.
+ * What a node runs besides its broker: the renewal of its certificates, and its etcd. There is one
+ * per node, shared by all who open it, so that etcd keeps running while a fenced broker starts
+ * again in the same process. Thread-safe.
  */
 public final class NodeServices implements AutoCloseable {
     private static final Map<Key, NodeServices> OPEN = new HashMap<>();
 
     private final Key key;
     private final OwnCertificates certificates;
+    private final @Nullable EtcdSupervisor etcd;
     private int users;
 
-    private record Key(Path data, ClusterSettings cluster, Authorities authorities) {}
+    private record Key(Path data, ClusterSettings cluster, Authorities authorities) {
+        Key(Configuration configuration) {
+            this(configuration.node().data(), configuration.cluster(), configuration.authorities());
+        }
+    }
 
-    private NodeServices(Key key, OwnCertificates certificates) {
-        this.key = key;
-        this.certificates = certificates;
+    private NodeServices(Configuration configuration) throws IOException {
+        key = new Key(configuration);
+        certificates = OwnCertificates.start(configuration);
+        try {
+            ClusterSettings cluster = configuration.cluster();
+            etcd =
+                    cluster.enabled() && cluster.peers().supervisedEtcd()
+                            ? EtcdSupervisor.start(supervisorSettings(configuration))
+                            : null;
+        } catch (IOException e) {
+            certificates.close();
+            throw new IOException(FileErrors.describe(e), e);
+        }
+    }
+
+    private static SupervisorSettings supervisorSettings(Configuration configuration) {
+        ClusterSettings cluster = configuration.cluster();
+        ClusterSettings.Link link = cluster.link();
+        return new SupervisorSettings(
+                cluster.node(),
+                cluster.peers().listed(),
+                link.host(),
+                new SupervisorSettings.Tls(
+                        Objects.requireNonNull(link.ca()),
+                        Objects.requireNonNull(link.certificate()),
+                        Objects.requireNonNull(link.privateKey())),
+                configuration.node().data().resolve("etcd"),
+                cluster.peers().etcdProgram(),
+                SupervisorSettings.QUOTA);
     }
 
     /** Each call needs a {@link #close}. Exceptions have messages for the operator. */
     public static NodeServices open(Configuration configuration) throws IOException {
-        Key key =
-                new Key(
-                        configuration.node().data(),
-                        configuration.cluster(),
-                        configuration.authorities());
         synchronized (OPEN) {
-            NodeServices services = OPEN.get(key);
+            NodeServices services = OPEN.get(new Key(configuration));
             if (services == null) {
-                services = new NodeServices(key, OwnCertificates.start(configuration));
-                OPEN.put(key, services);
+                services = new NodeServices(configuration);
+                OPEN.put(services.key, services);
             }
             services.users++;
             return services;
         }
+    }
+
+    /** Those that a starting or running broker has opened. */
+    public static NodeServices of(Configuration configuration) {
+        synchronized (OPEN) {
+            return Objects.requireNonNull(OPEN.get(new Key(configuration)));
+        }
+    }
+
+    /** Empty unless the peers run etcd themselves. */
+    public Optional<EtcdSupervisor> etcd() {
+        return Optional.ofNullable(etcd);
+    }
+
+    /** What is wrong now; empty if nothing is. */
+    public String problem() {
+        return Stream.of(etcd == null ? "" : etcd.status().problem(), certificates.problem())
+                .filter(problem -> !problem.isEmpty())
+                .collect(Collectors.joining("; "));
     }
 
     @Override
@@ -51,6 +105,9 @@ public final class NodeServices implements AutoCloseable {
                 return;
             }
             OPEN.remove(key);
+        }
+        if (etcd != null) {
+            etcd.close();
         }
         certificates.close();
     }

@@ -1,5 +1,6 @@
 package io.rotamq.server.status;
 
+import io.rotamq.cluster.supervisor.SupervisorStatus;
 import io.rotamq.replication.ReplicationStatus;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,11 @@ public interface Membership {
 
     /** Empty while the node replicates nothing. */
     default Optional<ReplicationStatus> replicationStatus() {
+        return Optional.empty();
+    }
+
+    /** Empty unless the peers run etcd themselves. */
+    default Optional<SupervisorStatus> supervisedEtcd() {
         return Optional.empty();
     }
 

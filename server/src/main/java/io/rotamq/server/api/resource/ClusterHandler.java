@@ -4,6 +4,8 @@ import io.helidon.http.Status;
 import io.helidon.webserver.http.Handler;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
+import io.rotamq.cluster.supervisor.Peer;
+import io.rotamq.cluster.supervisor.SupervisorStatus;
 import io.rotamq.replication.ReplicationStatus;
 import io.rotamq.server.status.Membership;
 import java.util.LinkedHashMap;
@@ -39,9 +41,26 @@ public record ClusterHandler(Membership membership) implements Handler {
         registry.put("revision", etcd.revision());
         registry.put("requests", etcd.requests());
         registry.put("leases-lost", etcd.leasesLost());
+        membership
+                .supervisedEtcd()
+                .ifPresent(
+                        own ->
+                                registry.put(
+                                        "members",
+                                        own.members().stream()
+                                                .map(ClusterHandler::member)
+                                                .toList()));
         view.put("etcd", registry);
         view.put("peers", status.peers().stream().map(ClusterHandler::peer).toList());
         membership.replicationStatus().ifPresent(now -> view.put("replication", replication(now)));
+        return view;
+    }
+
+    private static Map<String, Object> member(SupervisorStatus.Member member) {
+        Map<String, Object> view = new LinkedHashMap<>();
+        view.put("node", member.peer().name());
+        view.put("address", member.peer().address(Peer.Port.ETCD_CLIENT));
+        view.put("state", label(member.state()));
         return view;
     }
 

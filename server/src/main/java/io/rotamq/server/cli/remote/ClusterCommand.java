@@ -45,7 +45,8 @@ final class ClusterCommand extends RemoteCommand.WithUsage {
     @Command(
             name = "remove",
             description = {
-                "Moves the replicas of a node, running or dead, to the other nodes.",
+                "Moves the replicas of a node, running or dead, to the other nodes, and removes its"
+                        + " etcd member.",
                 "Waits until they have moved; interrupting it does not stop them."
             })
     static final class Remove extends GroupsCommand.ApiCommand {
@@ -111,6 +112,9 @@ final class ClusterCommand extends RemoteCommand.WithUsage {
                             node
                                     + " is removed. If it still runs, stop it: its sessions then"
                                     + " move too.");
+            if (broker.get("/cluster", Map.of()).path("etcd").has("members")) {
+                context.out().println("If cluster.peers lists it, delete it there on every node.");
+            }
         }
 
         /** Empty once the node is drained. */
@@ -157,6 +161,14 @@ final class ClusterCommand extends RemoteCommand.WithUsage {
                         + " requests, "
                         + text(etcd, "leases-lost")
                         + " leases lost");
+        if (etcd.has("members")) {
+            summary.add(
+                    "etcd members",
+                    etcd.path("members")
+                            .valueStream()
+                            .map(member -> text(member, "node") + " " + text(member, "state"))
+                            .collect(Collectors.joining(", ")));
+        }
         summary.add("records", records(status));
         summary.add("sessions", text(status, "session-owners") + " with a known owner");
         JsonNode damaged = status.path("replication").path("set-aside");

@@ -1,0 +1,277 @@
+package io.rotamq.cluster.supervisor;
+
+import io.etcd.jetcd.api.StatusResponse;
+import io.rotamq.cluster.supervisor.EtcdAdmin.Member;
+import io.rotamq.cluster.supervisor.Membership.Role;
+import io.rotamq.cluster.supervisor.Plan.Step;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A listed peer's own etcd member: carries out the {@link Plan}. Confined to the supervisor's
+ * thread, except for {@link #report}.
+ */
+final class LocalMember {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
+    private static final Duration HAND_OVER = Duration.ofSeconds(2);
+    private static final long TURN_MILLIS = 60_000;
+
+    private final Peer self;
+    private final Connections connections;
+    private final MemberFiles files;
+    private final RestartingEtcd etcd;
+    private final EtcdAdmin own;
+    private final Chores chores;
+    private volatile Report report;
+    private long databaseBytes;
+
+    LocalMember(Peer self, SupervisorSettings settings, Connections connections, MemberFiles files)
+            throws IOException {
+        this.self = self;
+        this.connections = connections;
+        this.files = files;
+        etcd =
+                new RestartingEtcd(
+                        settings, EtcdProgram.find(settings.program()), connections, files);
+        etcd.requireFreePorts(
+                self, List.of(Peer.Port.ETCD_CLIENT, Peer.Port.ETCD_PEER, Peer.Port.SUPERVISOR));
+        own = new EtcdAdmin(connections, self);
+        chores = new Chores(own, settings.quota());
+        report =
+                new Report(
+                        self, settings.peers(), newTicket(), files.read(), Report.Health.WAITING);
+    }
+
+    Report report() {
+        return report;
+    }
+
+    long restarts() {
+        return etcd.restarts();
+    }
+
+    long databaseBytes() {
+        return databaseBytes;
+    }
+
+    /** Runs and probes etcd. {@code others} are the latest reports. */
+    void observe(Collection<Report> others) throws IOException, InterruptedException {
+        Membership stored = report.membership();
+        if (stored == null || stored.role() == Role.RETIRED || !stored.self().equals(self)) {
+            return;
+        }
+        if (!etcd.isRunning()) {
+            setHealth(false);
+        }
+        etcd.keepRunning(stored);
+        List<Member> members;
+        StatusResponse status;
+        try {
+            members = own.members();
+            status = own.status();
+        } catch (IOException e) {
+            LOG.debug("The local etcd does not serve: {}", e.getMessage());
+            setHealth(false);
+            etcd.didNotServe(self, others.stream().anyMatch(Report::isServing));
+            return;
+        }
+        etcd.served();
+        setHealth(true);
+        databaseBytes = status.getDbSize();
+        List<Peer> voters = voters(members, stored);
+        if (stored.role() != Role.VOTER || !voters.equals(stored.voters().peers())) {
+            store(
+                    stored.voting(
+                            status.getHeader().getMemberId(),
+                            new Membership.Voters(voters, status.getRaftIndex())));
+        }
+        chores.run(
+                status,
+                others.stream().filter(Report::isServing).count() + 1 >= voters.size()
+                        && System.currentTimeMillis() / TURN_MILLIS % voters.size()
+                                == voters.indexOf(self));
+    }
+
+    private static List<Peer> voters(List<Member> members, Membership stored) {
+        return members.stream()
+                .filter(member -> !member.learner())
+                .map(member -> member.name().isEmpty() ? known(member, stored) : member.peer())
+                .sorted(Comparator.comparing(Peer::name))
+                .toList();
+    }
+
+    private static Peer known(Member member, Membership stored) {
+        return stored.voters().peers().stream()
+                .filter(member::isAt)
+                .findFirst()
+                .orElse(member.peer());
+    }
+
+    private void setHealth(boolean serving) {
+        Report.Health health =
+                serving
+                        ? Report.Health.SERVING
+                        : etcd.isDamaged() ? Report.Health.DAMAGED : Report.Health.WAITING;
+        report = new Report(self, report.listed(), report.ticket(), report.membership(), health);
+    }
+
+    /** Takes the next step; returns why the member does not serve, or nothing. */
+    String act(Collection<Report> others) throws IOException, InterruptedException {
+        String waiting =
+                switch (Plan.next(report, others)) {
+                    case Step.Stay(String reason) -> reason;
+                    case Step.Found(Membership founding) -> found(founding);
+                    case Step.Check(Peer via) -> check(new EtcdAdmin(connections, via));
+                    case Step.Join(Peer via, Membership.Founding founding) ->
+                            join(new EtcdAdmin(connections, via), founding);
+                };
+        return waiting.isEmpty() || etcd.failure().isEmpty()
+                ? waiting
+                : waiting + "; the local member ended with " + etcd.failure();
+    }
+
+    private String found(Membership founding) throws IOException, InterruptedException {
+        if (founding.founding().generation() > 1) {
+            LOG.warn(
+                    "The peers' etcd data cannot form a quorum: starting an empty etcd, which the"
+                            + " nodes refill from their disks");
+        }
+        discard();
+        begin(founding);
+        return "starting";
+    }
+
+    private String check(EtcdAdmin via) throws IOException, InterruptedException {
+        Membership stored = Objects.requireNonNull(report.membership());
+        List<Member> members = via.members();
+        Optional<Member> listed =
+                members.stream()
+                        .filter(
+                                member ->
+                                        stored.id() == 0
+                                                ? member.isAt(self)
+                                                : member.id() == stored.id())
+                        .findFirst();
+        if (listed.isPresent()) {
+            if (listed.get().learner()) {
+                promote(via, listed.get());
+            }
+            return "the local member is catching up";
+        }
+        if (stored.role() == Role.LEARNER || members.stream().anyMatch(this::isFormerSelf)) {
+            return join(via, stored.founding());
+        }
+        LOG.warn("This node was removed from the cluster, and runs no etcd member any more");
+        etcd.reset();
+        store(stored.retired());
+        return "";
+    }
+
+    private static void promote(EtcdAdmin via, Member learner) {
+        try {
+            via.promote(learner.id());
+            LOG.info("The local etcd member has caught up and votes");
+        } catch (IOException e) {
+            LOG.debug("The local etcd member cannot vote yet: {}", e.getMessage());
+        }
+    }
+
+    private String join(EtcdAdmin via, Membership.Founding founding)
+            throws IOException, InterruptedException {
+        List<Member> members = via.members();
+        for (Member member : members) {
+            if (member.name().equals(self.name()) && !member.isAt(self) && isSupervised(member)) {
+                return "another running node is named %s: stop it".formatted(member.peer());
+            }
+            if (member.learner() && !isFormerSelf(member) && isSupervised(member)) {
+                return "waiting for "
+                        + member.peer()
+                        + " to finish joining"; // etcd takes one learner
+            }
+        }
+        discard();
+        for (Member member : members) {
+            if (member.learner() || isFormerSelf(member)) {
+                LOG.info("Removing the former etcd member {}", member.peer());
+                via.remove(member.id());
+            }
+        }
+        List<Member> all = via.addLearner(self);
+        long id = all.stream().filter(member -> member.isAt(self)).findFirst().orElseThrow().id();
+        LOG.info("Joining the peers' etcd through {}", via.member().name());
+        begin(
+                new Membership(
+                        founding,
+                        self,
+                        id,
+                        Role.LEARNER,
+                        all.stream()
+                                .map(
+                                        member ->
+                                                (member.id() == id ? self : member.peer()).name()
+                                                        + "="
+                                                        + member.url())
+                                .collect(Collectors.joining(",")),
+                        new Membership.Voters(
+                                all.stream()
+                                        .filter(member -> !member.learner())
+                                        .map(Member::peer)
+                                        .toList(),
+                                0)));
+        return "the local member is catching up";
+    }
+
+    private boolean isFormerSelf(Member member) {
+        return member.name().equals(self.name()) || member.isAt(self);
+    }
+
+    /** Whether a node runs at that member's address. */
+    private boolean isSupervised(Member member) {
+        try {
+            Report there = connections.reportAt(member.peer());
+            return there.usable() != null && member.isAt(there.self());
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private void discard() throws IOException, InterruptedException {
+        etcd.reset();
+        replace(null);
+        files.clear();
+    }
+
+    private void begin(Membership membership) throws IOException, InterruptedException {
+        files.write(membership);
+        replace(membership);
+        etcd.keepRunning(membership);
+    }
+
+    private void replace(@Nullable Membership membership) {
+        report = new Report(self, report.listed(), newTicket(), membership, Report.Health.WAITING);
+    }
+
+    private void store(Membership membership) throws IOException {
+        files.write(membership);
+        report = new Report(self, report.listed(), report.ticket(), membership, report.health());
+    }
+
+    private static String newTicket() {
+        return UUID.randomUUID().toString();
+    }
+
+    void stop() throws InterruptedException {
+        setHealth(false);
+        etcd.stop(HAND_OVER);
+    }
+}

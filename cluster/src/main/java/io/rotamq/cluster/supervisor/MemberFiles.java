@@ -1,0 +1,113 @@
+package io.rotamq.cluster.supervisor;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.SYNC;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The member's {@code membership} file and etcd's {@code data} directory, locked by one process.
+ */
+final class MemberFiles implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberFiles.class);
+
+    /** etcd allocates two log files of 64 MiB in advance. */
+    private static final long NEEDED_BYTES = 192 << 20;
+
+    private final Path directory;
+    private final Path file;
+    private final FileChannel lock;
+
+    MemberFiles(Path directory) throws IOException {
+        this.directory = Files.createDirectories(directory);
+        file = directory.resolve("membership");
+        lock = FileChannel.open(directory.resolve("lock"), CREATE, WRITE);
+        if (!tryLock()) {
+            lock.close();
+            throw new IOException(directory + " is in use by another node");
+        }
+    }
+
+    private boolean tryLock() throws IOException {
+        try {
+            return lock.tryLock() != null;
+        } catch (OverlappingFileLockException e) {
+            return false;
+        }
+    }
+
+    Path data() {
+        return directory.resolve("data").toAbsolutePath();
+    }
+
+    boolean hasSpace() {
+        return directory.toFile().getUsableSpace() > NEEDED_BYTES;
+    }
+
+    /** Null if there is none, or if a voter's data is gone: it would vote without its log. */
+    @Nullable Membership read() throws IOException {
+        if (!Files.exists(file)) {
+            return null;
+        }
+        try {
+            Membership stored =
+                    StateFormat.membership(
+                            new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
+            return stored.role() == Membership.Role.VOTER
+                            && !Files.isDirectory(data().resolve("member/wal"))
+                    ? null
+                    : stored;
+        } catch (IllegalArgumentException e) {
+            LOG.warn(
+                    "{} is damaged, so this node's etcd member is replaced: {}",
+                    file,
+                    e.getMessage());
+            return null;
+        }
+    }
+
+    void write(Membership membership) throws IOException {
+        Path temporary = directory.resolve("membership.tmp");
+        Files.writeString(
+                temporary, StateFormat.write(membership), CREATE, TRUNCATE_EXISTING, WRITE, SYNC);
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        syncDirectory();
+    }
+
+    /** The membership goes first, so that a crash leaves none with partial data. */
+    void clear() throws IOException {
+        Files.deleteIfExists(file);
+        syncDirectory();
+        if (Files.exists(data())) {
+            try (Stream<Path> paths = Files.walk(data())) {
+                for (Path path : paths.toList().reversed()) {
+                    Files.delete(path);
+                }
+            }
+        }
+    }
+
+    private void syncDirectory() throws IOException {
+        try (FileChannel channel = FileChannel.open(directory, READ)) {
+            channel.force(true);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        lock.close();
+    }
+}

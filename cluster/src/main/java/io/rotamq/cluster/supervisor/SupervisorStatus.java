@@ -1,0 +1,32 @@
+package io.rotamq.cluster.supervisor;
+
+import java.util.List;
+
+/**
+ * The peers' etcd as one node sees it.
+ *
+ * @param problem what is wrong; empty if nothing is
+ * @param members the voters, and the listed peers that are none
+ * @param restarts how often the local member has ended or was killed
+ * @param databaseBytes of the local member; 0 if there is none
+ */
+public record SupervisorStatus(
+        String problem, List<Member> members, long restarts, long databaseBytes) {
+
+    /** A peer's member. */
+    public record Member(Peer peer, State state) {}
+
+    public enum State {
+        SERVING,
+        /** Its node runs, but the member is starting, hangs or has no quorum. */
+        WAITING,
+        /** Its node does not answer. */
+        DOWN,
+        /** Listed, but not a voter: not started yet, joining or removed. */
+        ABSENT
+    }
+
+    public long count(State state) {
+        return members.stream().filter(member -> member.state() == state).count();
+    }
+}

@@ -1,0 +1,85 @@
+package io.rotamq.server.folder;
+
+import io.rotamq.cluster.supervisor.SupervisorStatus;
+import io.rotamq.cluster.supervisor.SupervisorStatus.State;
+import io.rotamq.formats.tls.PemReader;
+import io.rotamq.server.config.peers.Authorities;
+import io.rotamq.server.config.settings.ClusterSettings;
+import io.rotamq.server.config.settings.Configuration;
+import io.rotamq.server.config.settings.TlsSettings;
+import io.rotamq.server.metrics.MetricsSink;
+import io.rotamq.server.metrics.MetricsSource;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The expiry of the node's certificates, issued here or not, and the state of the peers' etcd. */
+public record FolderMetrics(Configuration configuration, NodeServices services)
+        implements MetricsSource {
+
+    @Override
+    public void collect(MetricsSink sink) {
+        if (configuration.listeners().tls().enabled()
+                || configuration.listeners().wss().enabled()) {
+            expiry(sink, "listener", configuration.tls().certificate());
+        }
+        TlsSettings admin = configuration.node().adminAccess().tls();
+        expiry(sink, "admin", admin == null ? null : admin.certificate());
+        Authorities.Authority clients = configuration.authorities().clients();
+        authority(sink, "client-ca", clients == null ? null : clients.certificate());
+        ClusterSettings cluster = configuration.cluster();
+        if (cluster.enabled()) {
+            expiry(sink, "node", cluster.link().certificate());
+            expiry(sink, "etcd-client", cluster.etcd().certificate());
+            authority(sink, "cluster-ca", cluster.link().ca());
+        }
+        services.etcd()
+                .ifPresent(etcd -> collect(sink.prefixed("rotamq_cluster_etcd_"), etcd.status()));
+    }
+
+    /** A chain ends with its first certificate to expire. */
+    private static void expiry(MetricsSink sink, String name, @Nullable Path file) {
+        expiries(file).min().ifPresent(seconds -> gauge(sink, name, seconds));
+    }
+
+    /** A file of CAs may still hold one that was replaced. */
+    private static void authority(MetricsSink sink, String name, @Nullable Path file) {
+        expiries(file).max().ifPresent(seconds -> gauge(sink, name, seconds));
+    }
+
+    private static LongStream expiries(@Nullable Path file) {
+        try {
+            return file == null
+                    ? LongStream.empty()
+                    : Stream.of(PemReader.certificates(file))
+                            .mapToLong(each -> each.getNotAfter().toInstant().getEpochSecond());
+        } catch (IOException loggedByItsUser) {
+            return LongStream.empty();
+        }
+    }
+
+    private static void gauge(MetricsSink sink, String name, long seconds) {
+        sink.with("certificate", name)
+                .gauge(
+                        "rotamq_certificate_expiry_timestamp_seconds",
+                        "When a certificate expires, in seconds since the epoch",
+                        seconds);
+    }
+
+    private static void collect(MetricsSink sink, SupervisorStatus status) {
+        sink.gauge(
+                "members",
+                "Voting members of the peers' etcd",
+                status.members().size() - status.count(State.ABSENT));
+        sink.gauge(
+                "members_serving", "Those of them that answer reads", status.count(State.SERVING));
+        sink.counter(
+                "restarts_total", "How often the local member ended or hung", status.restarts());
+        sink.gauge(
+                "database_bytes",
+                "The size of the local member's database",
+                status.databaseBytes());
+    }
+}
