@@ -25,6 +25,7 @@ paths:
           groups: {type: integer}
           retained: {type: integer, description: Without the topics under $SYS.}
           nodes: {type: array, items: {$ref: "#/components/schemas/NodeStatus"}}
+          down: {$ref: "#/components/schemas/DownNodes"}
           unreachable: {$ref: "#/components/schemas/Unreachable"}
   /api/v1/cluster:
     get:
@@ -46,6 +47,7 @@ paths:
           peers: {type: array, items: {$ref: "#/components/schemas/Peer"}}
           replication: {type: object}
           nodes: {type: array, items: {$ref: "#/components/schemas/NodeStatus"}}
+          down: {$ref: "#/components/schemas/DownNodes"}
           unreachable: {$ref: "#/components/schemas/Unreachable"}
 components:
   schemas:
@@ -76,6 +78,26 @@ components:
         uptime-seconds: {type: integer}
         health: {type: string}
         shards: {type: integer}
+        resources:
+          type: [object, "null"]
+          description: Null for a node of an older release, as is any figure that is unknown.
+          properties:
+            cpu-used: {type: [number, "null"], description: The cores that the broker used in the last five seconds.}
+            cpu-total: {type: integer}
+            memory-used: {type: [integer, "null"], description: The broker's resident bytes.}
+            memory-total: {type: [integer, "null"], description: Of the machine or container.}
+            disk-used: {type: [integer, "null"], description: "By all programs, on the disk of the data directory."}
+            disk-total: {type: [integer, "null"]}
+    DownNodes:
+      type: array
+      description: >-
+        Unreachable nodes that are listed in cluster.peers, hold replicas, or have crashed within the last hour.
+      items:
+        type: object
+        required: [node, since]
+        properties:
+          node: {type: string}
+          since: {type: [string, "null"], format: date-time, description: Null if it has not been seen since this node started.}
     Etcd:
       type: object
       required: [serving, watch-lag-ms, revision, requests, leases-lost]

@@ -59,7 +59,7 @@ paths:
   /api/v1/streams/{stream}/search:
     get:
       operationId: searchStream
-      summary: Find stored messages in all partitions, oldest first
+      summary: Find stored messages in all partitions, in order of time
       description: >-
         A request ends at `limit` matches, at `max-scanned` messages or after about two seconds. Repeat it with the same
         parameters and `cursor` until `next-cursor` is null.
@@ -69,6 +69,7 @@ paths:
         - {name: publisher, in: query, description: A client identifier, schema: {type: string}}
         - {name: from, in: query, description: "An age such as 1h, or a time (UTC if it has no zone)", schema: {type: string}}
         - {name: to, in: query, description: The same; exclusive, schema: {type: string}}
+        - {name: order, in: query, description: Which come first, schema: {type: string, enum: [oldest, newest], default: oldest}}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
         - {name: max-scanned, in: query, schema: {type: integer, minimum: 1, maximum: 1000000, default: 100000}}
         - {$ref: "#/components/parameters/cursor"}

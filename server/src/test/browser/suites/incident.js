@@ -54,11 +54,11 @@ async function findMessagesOfOneDevice() {
   await field("Key").fill("pump-2");
   await button("Find").click();
   await see("Found 3 messages in all");
-  assert.deepEqual(await column("Payload", results), ["pump-2 low", "pump-2 high", "pump-2 off"]);
+  assert.deepEqual(await column("Payload", results), ["pump-2 off", "pump-2 high", "pump-2 low"]);
   await checkLayout("search");
 
   // A time as the page shows it, east of UTC, selects the same instant.
-  const [first] = await column("Stored", results);
+  const first = (await column("Stored", results)).at(-1);
   await field("From").fill(first);
   await field("Key").fill("");
   await field("Topic").fill("site/pump-3/#");

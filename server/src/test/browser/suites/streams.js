@@ -148,7 +148,7 @@ test("a search stops at its bound, shows its progress, and continues", async (t)
   const meter = await connect(t, "meters");
   for (let i = 0; i < 130; i++) await meter.publishAsync(`meters/${i}`, String(i), { qos: 1 });
   await open("stream", { stream: "meters", publisher: "meters" });
-  await see(/Found 100 messages in the first \d+ of 130/);
+  await see(/Found 100 messages in the newest \d+ of 130/);
   await button("Continue").click();
   await see("Found 130 messages in all");
   assert.equal(new Set(await column("Payload", card("Find messages"))).size, 130);

@@ -1,7 +1,7 @@
 /** @import { Child } from "../lib/dom.js" */
 /** @import { Get } from "../lib/page.js" */
 import { h } from "../lib/dom.js";
-import { plural } from "../lib/format.js";
+import { dateTime, plural } from "../lib/format.js";
 import { dismissButton, lossRow } from "./losses.js";
 import { groupLink, groupProblems, growthProblem, problemBadge, urgency } from "./problems.js";
 import { table } from "./table.js";
@@ -54,8 +54,23 @@ export async function attention(get, largest, overview, refresh) {
   );
 }
 
+/**
+ * The nodes that are down, and those that are up but did not reply.
+ * @param {Api.Cluster} cluster
+ */
+export function absentNodes({ nodes, down, unreachable }) {
+  const names = new Set([...down.map(({ node }) => node), ...unreachable]);
+  for (const { node } of nodes) names.delete(node);
+  return [...names].map((node) => {
+    const known = down.find((each) => each.node === node);
+    if (!known) return { node, state: "no reply", detail: "" };
+    return { node, state: "down", detail: `since ${known.since ? dateTime(known.since) : "before this node started"}` };
+  });
+}
+
 /** @param {Api.Cluster} cluster @returns {Row[]} */
-function clusterRows({ nodes, unreachable, replication }) {
+function clusterRows(cluster) {
+  const { nodes, replication } = cluster;
   /** @param {string} label @param {"warn" | "bad"} tone @param {string} text */
   const row = (label, tone, text) => ({
     key: text,
@@ -65,7 +80,11 @@ function clusterRows({ nodes, unreachable, replication }) {
   });
   const { leaderless = 0, "under-replicated": under = 0 } = replication ?? {};
   return [
-    ...unreachable.map((node) => row("No reply", "bad", `Node ${node} does not reply`)),
+    ...absentNodes(cluster).map(({ node, detail }) =>
+      detail
+        ? row("Node down", "bad", `Node ${node} is down ${detail}`)
+        : row("No reply", "bad", `Node ${node} does not reply`),
+    ),
     ...(leaderless ? [row("No leader", "bad", `${plural(leaderless, "Raft group")} without a leader`)] : []),
     ...(under ? [row("Under-replicated", "warn", `${plural(under, "Raft group")} with too few replicas in sync`)] : []),
     ...nodes

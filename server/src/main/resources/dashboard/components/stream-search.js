@@ -21,7 +21,7 @@ const CRITERIA = {
   to: ["To", "Now"],
 };
 
-/** A card that finds stored messages in all partitions, oldest first. */
+/** A card that finds stored messages in all partitions, newest first. */
 export class StreamSearch {
   #status = h("div");
   #results = h("div");
@@ -77,7 +77,7 @@ export class StreamSearch {
   /** @param {number} limit @param {AbortSignal} signal */
   async #fetch(limit, signal) {
     const { messages, scanned, "next-cursor": cursor } = this.#found;
-    const query = { ...this.#criteria, limit, "max-scanned": SCANNED_PER_REQUEST, cursor };
+    const query = { ...this.#criteria, order: "newest", limit, "max-scanned": SCANNED_PER_REQUEST, cursor };
     /** @type {Api.SearchResult} */
     const part = await request("GET", this.#path, { query, signal });
     signal.throwIfAborted();
@@ -92,7 +92,7 @@ export class StreamSearch {
       this.#run.abort();
       this.#draw(false);
     };
-    const progress = finished ? "in all" : `in the first ${number(scanned)} of ${number(scanned + remaining)}`;
+    const progress = finished ? "in all" : `in the newest ${number(scanned)} of ${number(scanned + remaining)}`;
     patch(
       this.#status,
       h(

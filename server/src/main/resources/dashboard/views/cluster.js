@@ -1,8 +1,9 @@
 /** @import { Page } from "../lib/page.js" */
+import { absentNodes } from "../components/attention.js";
 import { table } from "../components/table.js";
-import { badge, card, empty, heading, name, stat } from "../components/widgets.js";
+import { badge, bar, card, empty, heading, name, stat } from "../components/widgets.js";
 import { h, patch } from "../lib/dom.js";
-import { NONE, bytes, duration, number } from "../lib/format.js";
+import { NONE, bytes, duration, number, plural } from "../lib/format.js";
 
 /** @type {Record<string, import("../components/widgets.js").Tone>} */
 const TONES = { up: "good", "in-sync": "good", lagging: "warn", rebuilding: "warn", draining: "warn", down: "bad" };
@@ -18,6 +19,7 @@ export function clusterView(page) {
       content,
       enabled && clusterStats(cluster),
       card("Nodes", nodesTable(cluster)),
+      card("Resources", resourcesTable(cluster.nodes)),
       replication && [
         card("Raft groups", raftGroups(replication.groups)),
         card("Replica placement", placement(replication)),
@@ -33,18 +35,20 @@ export function clusterView(page) {
         ),
     );
   });
-  return [heading("Cluster", "Nodes, links and replication."), content];
+  return [heading("Cluster", "Nodes, their resources, links and replication."), content];
 }
 
 /** @param {Api.Cluster} cluster */
-function clusterStats({ nodes, unreachable, etcd, replication }) {
+function clusterStats(cluster) {
+  const { nodes, etcd, replication } = cluster;
+  const absent = absentNodes(cluster).map(({ node }) => node);
   return h(
     "div.stats",
     stat(
       "Nodes",
-      `${nodes.length} of ${nodes.length + unreachable.length}`,
-      "replied",
-      unreachable.length ? "bad" : "neutral",
+      `${nodes.length} of ${nodes.length + absent.length}`,
+      absent.length ? `without ${absent.join(", ")}` : "replied",
+      absent.length ? "bad" : "neutral",
     ),
     etcd &&
       stat("etcd", etcd.serving ? "Serving" : "Down", `revision ${etcd.revision}`, etcd.serving ? "neutral" : "bad"),
@@ -64,12 +68,13 @@ function clusterStats({ nodes, unreachable, etcd, replication }) {
 }
 
 /** @param {Api.Cluster} cluster */
-function nodesTable({ nodes, unreachable }) {
-  /** @type {(Partial<Api.Node> & { node: string })[]} */
-  const rows = [...nodes, ...unreachable.map((node) => ({ node }))].sort((a, b) => a.node.localeCompare(b.node));
+function nodesTable(cluster) {
+  /** @type {(Partial<Api.Node> & { node: string, state?: string, detail?: string })[]} */
+  const rows = [...cluster.nodes, ...absentNodes(cluster)].sort((a, b) => a.node.localeCompare(b.node));
   return table(rows, (row) => row.node, {
     Node: (row) => name(row.node),
-    Health: (row) => nodeHealth(row.health),
+    Health: ({ health = "", state, detail }) =>
+      state ? [badge(state, "bad"), h("small", detail)] : nodeHealth(health),
     Version: (row) => row.version ?? NONE,
     Uptime: ({ "uptime-seconds": seconds }) => (seconds === undefined ? NONE : duration(seconds)),
     "Queue memory": (row) => bytes(row["memory-bytes"] ?? null),
@@ -81,9 +86,35 @@ function nodesTable({ nodes, unreachable }) {
   });
 }
 
-/** @param {string | undefined} health */
+/** @param {Api.Node[]} nodes */
+function resourcesTable(nodes) {
+  return table(nodes, (row) => row.node, {
+    Node: (row) => name(row.node),
+    CPU: (row) => usage(row.resources, "cpu", (used, total) => `${used.toFixed(2)} of ${plural(total, "core")}`),
+    Memory: (row) => usage(row.resources, "memory", ofBytes),
+    Disk: (row) => usage(row.resources, "disk", ofBytes),
+  });
+}
+
+/** @param {number} used @param {number} total */
+function ofBytes(used, total) {
+  return `${bytes(used)} of ${bytes(total)}`;
+}
+
+/**
+ * @param {Api.Node["resources"]} resources
+ * @param {"cpu" | "memory" | "disk"} kind
+ * @param {(used: number, total: number) => string} describe
+ */
+function usage(resources, kind, describe) {
+  const [used, total] = [resources?.[`${kind}-used`], resources?.[`${kind}-total`]];
+  if (typeof used !== "number" || !total) return NONE;
+  const percent = Math.round((100 * used) / total);
+  return [bar(used, total, `${percent}%`, percent >= 90 ? "--bad" : undefined), h("small", describe(used, total))];
+}
+
+/** @param {string} health */
 function nodeHealth(health) {
-  if (!health) return badge("no reply", "bad");
   const [state, ...detail] = health.split(": ");
   return [badge(state, state === "ready" ? "good" : "warn"), h("small", detail.join(": "))];
 }

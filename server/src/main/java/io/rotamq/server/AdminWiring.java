@@ -19,6 +19,7 @@ import io.rotamq.server.api.resource.RetainedRoutes;
 import io.rotamq.server.clock.ClockMonitor;
 import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.dashboard.DashboardRoutes;
+import io.rotamq.server.doctor.DoctorRoutes;
 import io.rotamq.server.explain.ExplainRoutes;
 import io.rotamq.server.explain.TraceRoutes;
 import io.rotamq.server.group.GroupDirectory;
@@ -32,6 +33,7 @@ import io.rotamq.server.loss.LossRoutes;
 import io.rotamq.server.metrics.MetricsSource;
 import io.rotamq.server.metrics.NodeMetrics;
 import io.rotamq.server.metrics.TransportMetrics;
+import io.rotamq.server.monitor.NodeMonitor;
 import io.rotamq.server.net.EventLoops;
 import io.rotamq.server.replication.ReplicationRoutes;
 import io.rotamq.server.sharing.NodeSharing;
@@ -135,6 +137,7 @@ final class AdminWiring {
             AdminServer.Services services,
             GroupDirectory groups,
             Supplier<String> health) {
+        NodeMonitor monitor = new NodeMonitor(configuration, node.cluster(), services.membership());
         List<ApiModule> all = new ArrayList<>();
         all.add(new ExplainRoutes(node, nodes));
         all.add(new TraceRoutes(node.tracer(), nodes));
@@ -144,7 +147,16 @@ final class AdminWiring {
                         nodes,
                         services.membership(),
                         health,
+                        monitor,
                         configuration.limits().memory()));
+        all.add(
+                new DoctorRoutes(
+                        configuration,
+                        nodes,
+                        services.membership(),
+                        monitor,
+                        health,
+                        membership == null ? "" : membership.ports().software()));
         all.add(new LossRoutes(node, nodes));
         all.add(new DashboardRoutes());
         all.add(new HistoryRoutes(node, nodes));

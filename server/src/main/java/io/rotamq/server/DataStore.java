@@ -19,6 +19,7 @@ import io.rotamq.server.sharing.StoredRules;
 import io.rotamq.server.status.Durability;
 import io.rotamq.server.status.HealthCheck;
 import io.rotamq.server.text.FileErrors;
+import io.rotamq.server.tuning.FileDescriptors;
 import io.rotamq.storage.Activity;
 import io.rotamq.storage.RocksDbStore;
 import io.rotamq.storage.StorageSettings;

@@ -10,6 +10,7 @@ import io.rotamq.server.net.Endpoints;
 import io.rotamq.server.net.EventLoops;
 import io.rotamq.server.net.TlsFiles;
 import io.rotamq.server.net.TransportLimits;
+import io.rotamq.server.tuning.FileDescriptors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,8 +26,6 @@ final class TransportConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(TransportConfiguration.class);
 
     /** A cap above this is usual, and worth a warning only when a connection is refused. */
-    private static final int FEW_CONNECTIONS = 10_000;
-
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
 
     private TransportConfiguration() {}
@@ -84,7 +83,7 @@ final class TransportConfiguration {
                 descriptors.connections(
                         configuration.storage().enabled(), configuration.cluster().enabled());
         if (possible < configured) {
-            LOG.atLevel(possible < FEW_CONNECTIONS ? Level.WARN : Level.INFO)
+            LOG.atLevel(possible < FileDescriptors.FEW_CONNECTIONS ? Level.WARN : Level.INFO)
                     .log(
                             "Accepting at most {} connections, not limits.max-connections ({}): the"
                                     + " process may open only {} files (ulimit -n, LimitNOFILE)",

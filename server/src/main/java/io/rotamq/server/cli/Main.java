@@ -2,6 +2,8 @@ package io.rotamq.server.cli;
 
 import io.rotamq.formats.tls.TlsRuntime;
 import io.rotamq.server.Broker;
+import io.rotamq.server.cli.inspect.DoctorCommand;
+import io.rotamq.server.cli.inspect.SubscribeCommand;
 import io.rotamq.server.cli.remote.RemoteCommands;
 import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
@@ -130,6 +132,8 @@ public final class Main implements Callable<Integer> {
         commands.put("config", () -> ConfigCommand.commandLine(context));
         commands.put("passwd", () -> new PasswdCommand(context));
         commands.putAll(RemoteCommands.byName(context));
+        commands.put("subscribe", () -> new SubscribeCommand(context));
+        commands.put("doctor", () -> new DoctorCommand(context));
         commands.put("restore", () -> new RestoreCommand(context));
         commands.put("store", () -> StoreCommand.commandLine(context));
         commands.put("work", () -> new WorkCommand(stopSignal::onStop));

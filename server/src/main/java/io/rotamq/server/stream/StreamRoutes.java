@@ -199,7 +199,16 @@ public final class StreamRoutes implements ApiModule {
     private Map<String, ?> search(ApiRequest request) throws StreamException {
         Map<String, String> given = request.query();
         allowOnly(
-                given, "key", "topic", "publisher", "from", "to", "limit", "max-scanned", "cursor");
+                given,
+                "key",
+                "topic",
+                "publisher",
+                "from",
+                "to",
+                "order",
+                "limit",
+                "max-scanned",
+                "cursor");
         // An empty field of a form means any.
         given.values().removeIf(String::isEmpty);
         StreamSearch.Query query =
@@ -208,7 +217,8 @@ public final class StreamRoutes implements ApiModule {
                         topicFilter(given.get("topic")),
                         given.get("publisher"),
                         position("from", given.getOrDefault("from", "earliest")),
-                        position("to", given.getOrDefault("to", "latest")));
+                        position("to", given.getOrDefault("to", "latest")),
+                        isNewestFirst(given.getOrDefault("order", "oldest")));
         if (query.from() instanceof Position.Time(long from)
                 && query.to() instanceof Position.Time(long to)
                 && from > to) {
@@ -233,6 +243,13 @@ public final class StreamRoutes implements ApiModule {
         view.put("remaining", found.remaining());
         view.put("next-cursor", found.next());
         return view;
+    }
+
+    private static boolean isNewestFirst(String order) throws StreamException {
+        if (!order.equals("oldest") && !order.equals("newest")) {
+            throw StreamException.invalid("order: allowed: oldest, newest");
+        }
+        return order.equals("newest");
     }
 
     private static @Nullable TopicFilter topicFilter(@Nullable String text) throws StreamException {

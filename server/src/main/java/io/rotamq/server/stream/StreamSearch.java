@@ -54,7 +54,8 @@ final class StreamSearch {
             @Nullable TopicFilter topic,
             @Nullable String publisher,
             Position from,
-            Position to) {}
+            Position to,
+            boolean newestFirst) {}
 
     record Match(int partition, StreamRecord record) {}
 
@@ -69,9 +70,9 @@ final class StreamSearch {
     /** The offsets of a partition that are still to be scanned. */
     private static final class Range {
         final int partition;
-        final long end;
         final Deque<StreamRecord> buffer = new ArrayDeque<>();
         long next;
+        long end;
 
         Range(int partition, long next, long end) {
             this.partition = partition;
@@ -108,19 +109,24 @@ final class StreamSearch {
         } else {
             resume(cursor);
         }
-        PriorityQueue<Range> oldest =
-                new PriorityQueue<>(
-                        Comparator.<Range>comparingLong(each -> each.buffer.element().time())
-                                .thenComparingInt(each -> each.partition));
-        fill(ranges, oldest);
+        Comparator<Range> byTime =
+                Comparator.<Range>comparingLong(each -> each.buffer.element().time())
+                        .thenComparingInt(each -> each.partition);
+        PriorityQueue<Range> queue =
+                new PriorityQueue<>(query.newestFirst() ? byTime.reversed() : byTime);
+        fill(ranges, queue);
         List<Match> matches = new ArrayList<>();
         long begun = System.nanoTime();
         long scanned = 0;
         long bytes = 0;
-        while (!oldest.isEmpty()) {
-            Range range = oldest.remove();
+        while (!queue.isEmpty()) {
+            Range range = queue.remove();
             StreamRecord record = range.buffer.remove();
-            range.next = record.offset() + 1;
+            if (query.newestFirst()) {
+                range.end = record.offset();
+            } else {
+                range.next = record.offset() + 1;
+            }
             if (matches(record)) {
                 matches.add(new Match(range.partition, record));
                 bytes += record.size();
@@ -129,9 +135,9 @@ final class StreamSearch {
                 break;
             }
             if (!range.buffer.isEmpty()) {
-                oldest.add(range);
+                queue.add(range);
             } else if (System.nanoTime() - begun < WORK_NANOS) {
-                fill(List.of(range), oldest);
+                fill(List.of(range), queue);
             } else {
                 break;
             }
@@ -180,30 +186,40 @@ final class StreamSearch {
     }
 
     /** Reads the next records of these ranges at once, and queues those that have any. */
-    private void fill(List<Range> empty, PriorityQueue<Range> oldest) throws StreamException {
+    private void fill(List<Range> empty, PriorityQueue<Range> queue) throws StreamException {
         List<Range> open = empty.stream().filter(each -> each.next < each.end).toList();
         int page = BUFFERED_RECORDS / Math.max(1, ranges.size());
         List<Result<List<StreamRecord>>> reads =
-                open.stream()
-                        .map(
-                                each ->
-                                        read(
-                                                each.partition,
-                                                new Position.Offset(each.next),
-                                                (int) Math.min(page, each.end - each.next)))
-                        .toList();
+                open.stream().map(each -> readPage(each, page)).toList();
         for (int i = 0; i < open.size(); i++) {
             Range range = open.get(i);
-            // Retention may have removed some, or all.
-            reads.get(i).await().stream()
-                    .filter(each -> each.offset() < range.end)
-                    .forEach(range.buffer::add);
+            List<StreamRecord> records = within(range, reads.get(i));
+            // A read is bounded in bytes too, so it may have ended before the newest.
+            while (query.newestFirst()
+                    && !records.isEmpty()
+                    && records.getLast().offset() + 1 < range.end) {
+                long unread = range.end - records.getLast().offset() - 1;
+                records = within(range, readPage(range, Math.min(records.size(), unread)));
+            }
+            range.buffer.addAll(query.newestFirst() ? records.reversed() : records);
             if (range.buffer.isEmpty()) {
                 range.next = range.end;
             } else {
-                oldest.add(range);
+                queue.add(range);
             }
         }
+    }
+
+    private Result<List<StreamRecord>> readPage(Range range, long page) {
+        int count = (int) Math.min(page, range.end - range.next);
+        long from = query.newestFirst() ? range.end - count : range.next;
+        return read(range.partition, new Position.Offset(from), count);
+    }
+
+    /** Retention may have removed some, or all. */
+    private static List<StreamRecord> within(Range range, Result<List<StreamRecord>> read)
+            throws StreamException {
+        return read.await().stream().filter(each -> each.offset() < range.end).toList();
     }
 
     private Result<List<StreamRecord>> read(int partition, Position from, int max) {

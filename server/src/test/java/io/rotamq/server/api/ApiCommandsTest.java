@@ -61,6 +61,25 @@ class ApiCommandsTest {
     }
 
     @Test
+    void subscribeAndListSubscriptions() {
+        api.client("listener").subscribe("news/+", 1);
+        run("publish news/1 \033[2Jhello --retain");
+
+        assertThat(run("subscribe news/# --count 1")).isEqualTo("news/1 \\u001b[2Jhello\n");
+        assertThat(run("clients subscriptions --topic news/1"))
+                .containsPattern("news/\\+ +listener");
+        assertThat(Cli.run("subscribe", "$share/g/news", "--admin", api.url()).err())
+                .contains("would take jobs");
+    }
+
+    @Test
+    void showResourcesAndCheckTheRunningBroker() {
+        ApiBroker.eventually(
+                () -> assertThat(run("status")).containsPattern("local +\\d+% +\\d+% +-"));
+        assertThat(run("doctor")).containsPattern("ok +health +local: ready").contains("Errors: 0");
+    }
+
+    @Test
     void listTheRoutesWithTheirRoles() {
         assertThat(run("openapi")).containsPattern("DELETE +/api/v1/client +admin");
     }

@@ -85,6 +85,24 @@ class ClusterApiTest {
                                                                     .filter("$share/x/y", 0))
                                                     .code())
                                     .isEqualTo(0x9E));
+            assertThat(
+                            a.get("/doctor")
+                                    .path("findings")
+                                    .valueStream()
+                                    .map(
+                                            each ->
+                                                    each.path("level").asString()
+                                                            + " "
+                                                            + each.path("check").asString()
+                                                            + " "
+                                                            + each.path("node").asString("")))
+                    .contains(
+                            "ok ports a",
+                            "ok ports b",
+                            "ok files b",
+                            "ok versions ",
+                            "ok clocks ",
+                            "warning replicas ");
             namesAStalledNode(a, b);
         }
     }

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -75,6 +76,42 @@ class StreamSearchTest {
         assertThat(payloads(search("key=b&from=1h&to=" + between)))
                 .containsExactly("b0", "b1", "b2");
         assertThat(payloads(search("key=nobody"))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"limit=1000", "limit=4", "max-scanned=7"})
+    void findsTheNewestFirstWhenAsked(String bound) {
+        assertThat(newestFirst("s", bound, "payload")).isEqualTo(payloads(search("")).reversed());
+        assertThat(newestFirst("s", bound + "&key=b&to=" + between, "payload"))
+                .containsExactly("b2", "b1", "b0");
+    }
+
+    @Test
+    void searchesBackwardsThroughMoreBytesThanOneReadReturns() {
+        api.call("POST", "/streams", "{'name':'large','topics':['large/#'],'partitions':1}");
+        RawClient camera = api.client("camera");
+        List<String> topics = IntStream.range(0, 12).mapToObj(i -> "large/" + i).toList();
+        topics.forEach(topic -> camera.publish(topic, "x".repeat(500_000), 1));
+
+        assertThat(newestFirst("large", "limit=100", "topic")).isEqualTo(topics.reversed());
+    }
+
+    private static List<String> newestFirst(String stream, String query, String field) {
+        List<String> all = new ArrayList<>();
+        String cursor = "";
+        do {
+            JsonNode step =
+                    api.get(
+                            "/streams/"
+                                    + stream
+                                    + "/search?order=newest&"
+                                    + query
+                                    + "&cursor="
+                                    + cursor);
+            all.addAll(step.path("messages").findValuesAsString(field));
+            cursor = step.path("next-cursor").asString("");
+        } while (!cursor.isEmpty());
+        return all;
     }
 
     @Test

@@ -12,6 +12,8 @@ import io.rotamq.server.api.Nodes;
 import io.rotamq.server.api.Route;
 import io.rotamq.server.history.GroupLoad;
 import io.rotamq.server.loss.LossView;
+import io.rotamq.server.monitor.NodeMonitor;
+import io.rotamq.server.monitor.Resources;
 import io.rotamq.server.status.Membership;
 import java.time.Duration;
 import java.util.Collection;
@@ -34,10 +36,11 @@ public final class OverviewRoutes implements ApiModule {
     private final String local;
     private final Membership membership;
     private final Supplier<String> health;
+    private final NodeMonitor monitor;
     private final long memoryLimit;
     private final NodeQuery<Boolean, NodeStatus> status;
 
-    /** A node of an older release reports nothing about its disk or its losses. */
+    /** A node of an older release reports nothing about its disk, losses or resources. */
     record NodeStatus(
             String node,
             String version,
@@ -53,7 +56,8 @@ public final class OverviewRoutes implements ApiModule {
             @Nullable Long diskLimit,
             Map<String, Long> counters,
             Map<String, Long> dropped,
-            @Nullable List<LossView> losses) {}
+            @Nullable List<LossView> losses,
+            @Nullable Resources resources) {}
 
     record Login(String name, String role, boolean tokens, String node, String version) {}
 
@@ -62,7 +66,9 @@ public final class OverviewRoutes implements ApiModule {
             Nodes nodes,
             Membership membership,
             Supplier<String> health,
+            NodeMonitor monitor,
             long memoryLimit) {
+        this.monitor = monitor;
         this.memoryLimit = memoryLimit;
         this.node = node;
         this.load = new GroupLoad(node);
@@ -83,6 +89,11 @@ public final class OverviewRoutes implements ApiModule {
     @Override
     public String openApi() {
         return "/openapi/overview.yaml";
+    }
+
+    @Override
+    public void close() {
+        monitor.close();
     }
 
     private Login login(Caller caller) {
@@ -116,6 +127,7 @@ public final class OverviewRoutes implements ApiModule {
                                 .filter(Objects::nonNull)
                                 .flatMap(List::stream)));
         view.put("nodes", all);
+        view.put("down", monitor.down());
         view.put("unreachable", answers.unreachable());
         return view;
     }
@@ -130,6 +142,7 @@ public final class OverviewRoutes implements ApiModule {
                 .ifPresent(view::putAll);
         Answers<NodeStatus> answers = status.askAll(true);
         view.put("nodes", answers.byNode().values());
+        view.put("down", monitor.down());
         view.put("unreachable", answers.unreachable());
         return view;
     }
@@ -172,6 +185,7 @@ public final class OverviewRoutes implements ApiModule {
                 node.pageBudget().limit(),
                 counters,
                 dropped,
-                LossView.of(node));
+                LossView.of(node),
+                monitor.resources());
     }
 }

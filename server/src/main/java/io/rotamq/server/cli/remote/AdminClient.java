@@ -3,6 +3,7 @@ package io.rotamq.server.cli.remote;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.server.cli.terminal.ExitStatus;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -20,7 +21,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -103,7 +106,35 @@ public final class AdminClient implements AutoCloseable {
         return ask("DELETE", path + query(parameters), BodyPublishers.noBody());
     }
 
+    /**
+     * Posts a request whose answer is JSON lines, and passes them on while {@code next} says so.
+     *
+     * @return false if the answer ended first
+     */
+    public boolean follow(String path, Map<String, ?> object, Predicate<JsonNode> next)
+            throws Failed {
+        BodyPublisher body = BodyPublishers.ofByteArray(JSON.writeValueAsBytes(object));
+        HttpResponse<Stream<String>> response = send("POST", path, body, BodyHandlers.ofLines());
+        try (Stream<String> lines = response.body()) {
+            if (response.statusCode() != 200) {
+                answer(
+                        response.statusCode(),
+                        lines.collect(Collectors.joining()).getBytes(StandardCharsets.UTF_8));
+            }
+            return !lines.filter(line -> !line.isEmpty()).map(JSON::readTree).allMatch(next);
+        } catch (UncheckedIOException | JacksonException e) {
+            throw failed("the connection to " + base + " was lost");
+        }
+    }
+
     private JsonNode ask(String method, String path, BodyPublisher body) throws Failed {
+        HttpResponse<byte[]> response = send(method, path, body, BodyHandlers.ofByteArray());
+        return answer(response.statusCode(), response.body());
+    }
+
+    private <T> HttpResponse<T> send(
+            String method, String path, BodyPublisher body, HttpResponse.BodyHandler<T> handler)
+            throws Failed {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(URI.create(base + path))
                         .timeout(PATIENCE)
@@ -113,7 +144,7 @@ public final class AdminClient implements AutoCloseable {
             request.header("Authorization", "Bearer " + token);
         }
         try {
-            return answer(http.send(request.build(), BodyHandlers.ofByteArray()));
+            return http.send(request.build(), handler);
         } catch (ConnectException e) {
             if (isUnknownHost(e)) {
                 throw failed("unknown host " + base.getHost());
@@ -136,14 +167,14 @@ public final class AdminClient implements AutoCloseable {
         }
     }
 
-    private JsonNode answer(HttpResponse<byte[]> response) throws Failed {
+    private JsonNode answer(int status, byte[] body) throws Failed {
         JsonNode json;
         try {
-            json = JSON.readTree(response.body());
+            json = JSON.readTree(body);
         } catch (JacksonException e) {
             throw failed("what answers at " + base + " is not the admin port of a broker");
         }
-        if (response.statusCode() == 200) {
+        if (status == 200) {
             json.path("warnings").values().forEach(each -> warnings.add(each.asString("")));
             json.path("unreachable")
                     .values()
@@ -156,15 +187,12 @@ public final class AdminClient implements AutoCloseable {
                                                     + " it"));
             return json;
         }
-        String problem = json.path("error").asString("HTTP status " + response.statusCode());
-        if (response.statusCode() == 401 && token.isEmpty()) {
+        String problem = json.path("error").asString("HTTP status " + status);
+        if (status == 401 && token.isEmpty()) {
             throw failed("the broker requires a token: set ROTAMQ_TOKEN or pass --token-file");
         }
-        boolean wrongUsage = response.statusCode() == 400;
-        throw new Failed(
-                problem,
-                wrongUsage ? ExitStatus.USAGE : ExitStatus.FAILED,
-                response.statusCode() == 403);
+        boolean wrongUsage = status == 400;
+        throw new Failed(problem, wrongUsage ? ExitStatus.USAGE : ExitStatus.FAILED, status == 403);
     }
 
     private static boolean isUnknownHost(Throwable failure) {

@@ -25,10 +25,20 @@ final class ClientsCommand extends RemoteCommand {
     static CommandLine commandLine(CommandContext context) {
         ClientsCommand command = new ClientsCommand(context);
         return command.withSubcommands(
-                "list", "show", "refusals", "disconnect", "delete", "bans", "ban", "unban");
+                "list",
+                "show",
+                "subscriptions",
+                "refusals",
+                "disconnect",
+                "delete",
+                "bans",
+                "ban",
+                "unban");
     }
 
-    @Command(name = "list", description = "Lists sessions; a search also matches user names.")
+    @Command(
+            name = "list",
+            description = "Lists sessions; a search also matches user names and addresses.")
     int list(
             @Mixin JsonOptions api,
             @Mixin ListOptions list,
@@ -62,6 +72,24 @@ final class ClientsCommand extends RemoteCommand {
                     String id) {
         return run(
                 api, broker -> broker.get("/api/v1/client", Map.of("id", id)), this::printSession);
+    }
+
+    @Command(name = "subscriptions", description = "Lists the subscriptions of all clients.")
+    int subscriptions(
+            @Mixin JsonOptions api,
+            @Mixin ListOptions list,
+            @Option(
+                            names = "--topic",
+                            paramLabel = "TOPIC",
+                            description = "Only those whose filter matches this topic.",
+                            defaultValue = "")
+                    String topic) {
+        return run(
+                api,
+                broker ->
+                        list.fetch(
+                                broker, "/api/v1/subscriptions", Map.of("topic", topic), "items"),
+                page("filter", "client-id", "node", "connected", "qos"));
     }
 
     private void printSession(JsonNode answer) {

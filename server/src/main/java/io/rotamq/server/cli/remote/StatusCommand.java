@@ -2,6 +2,7 @@ package io.rotamq.server.cli.remote;
 
 import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.JsonTables;
+import io.rotamq.server.cli.terminal.Table;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
@@ -58,11 +59,40 @@ final class StatusCommand extends GroupsCommand.JsonApiCommand {
                 "memory-bytes",
                 "disk-bytes",
                 "health");
+        for (JsonNode down : answer.path("down")) {
+            printLine(
+                    "DOWN: %s, since %s"
+                            .formatted(
+                                    down.path("node").asString(),
+                                    down.path("since").asString("before this node started")));
+        }
+        printResources(answer.path("nodes"));
         answer.path("losses").forEach(this::printLoss);
         printLine("");
         JsonTables.fields(answer, context.out(), "groups", "retained");
         JsonTables.counts(answer.path("counters"), context.out(), "COUNTER");
         JsonTables.counts(answer.path("dropped"), context.out(), "DROPPED");
+    }
+
+    private void printResources(JsonNode nodes) {
+        Table table = new Table("NODE", "CPU", "MEMORY", "DISK");
+        for (JsonNode node : nodes) {
+            JsonNode all = node.path("resources");
+            table.add(
+                    node.path("node").asString(),
+                    percent(all, "cpu"),
+                    percent(all, "memory"),
+                    percent(all, "disk"));
+        }
+        printLine("");
+        table.print(context.out());
+    }
+
+    private static String percent(JsonNode resources, String name) {
+        double total = resources.path(name + "-total").asDouble(0);
+        return resources.hasNonNull(name + "-used") && total > 0
+                ? Math.round(100 * resources.path(name + "-used").asDouble() / total) + "%"
+                : "-";
     }
 
     private void printLoss(JsonNode loss) {

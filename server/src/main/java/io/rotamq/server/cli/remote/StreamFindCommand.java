@@ -57,6 +57,9 @@ final class StreamFindCommand extends GroupsCommand.JsonApiCommand {
     @Option(names = "--to", paramLabel = "TIME", description = "The same; exclusive.")
     private @Nullable String to;
 
+    @Option(names = "--newest-first", description = "Search backwards from the end.")
+    private boolean newestFirst;
+
     @Option(
             names = "--limit",
             paramLabel = "N",
@@ -136,6 +139,7 @@ final class StreamFindCommand extends GroupsCommand.JsonApiCommand {
         query.put("publisher", publisher);
         query.put("from", from);
         query.put("to", to);
+        query.put("order", newestFirst ? "newest" : null);
         query.put("cursor", cursor);
         query.put("limit", Long.toString(Math.min(matches, PAGE)));
         query.put("max-scanned", Long.toString(Math.min(messages, STEP)));

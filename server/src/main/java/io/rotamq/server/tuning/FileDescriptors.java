@@ -1,6 +1,7 @@
-package io.rotamq.server;
+package io.rotamq.server.tuning;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.storage.StorageSettings;
 import java.lang.management.ManagementFactory;
 
@@ -11,7 +12,11 @@ import java.lang.management.ManagementFactory;
  * @param limit of the process ({@code ulimit -n})
  * @param open when this was measured
  */
-record FileDescriptors(long limit, long open) {
+@Internal
+public record FileDescriptors(long limit, long open) {
+    /** A limit that allows fewer deserves a warning. */
+    public static final int FEW_CONNECTIONS = 10_000;
+
     /** For listeners, admin requests, etcd, reloads and the files that the store is writing. */
     private static final int SPARE = 96;
 
@@ -24,7 +29,7 @@ record FileDescriptors(long limit, long open) {
     /** RocksDB's own minimum. */
     private static final int MIN_STORE_FILES = 20;
 
-    static FileDescriptors ofProcess() {
+    public static FileDescriptors ofProcess() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean os
                         && os.getMaxFileDescriptorCount() > 0
                 ? new FileDescriptors(
@@ -33,12 +38,12 @@ record FileDescriptors(long limit, long open) {
     }
 
     /** Table files that the store may keep open. */
-    int storeFiles() {
+    public int storeFiles() {
         return Math.clamp(limit / 8, MIN_STORE_FILES, StorageSettings.OPEN_FILES);
     }
 
     /** What remains for client connections; at least 1. */
-    int connections(boolean stored, boolean clustered) {
+    public int connections(boolean stored, boolean clustered) {
         long reserved = open + SPARE + (stored ? storeFiles() : 0) + (clustered ? LINKS : 0);
         if (stored && clustered) {
             reserved += storeFiles() + REPLICAS;
