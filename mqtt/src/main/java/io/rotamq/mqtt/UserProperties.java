@@ -67,6 +67,19 @@ public final class UserProperties {
     }
 
     /**
+     * Where the first user property of this name has the length of its value, among properties that
+     * are part of an array; -1 if there is none.
+     */
+    public static int valueIndex(byte[] array, int from, int to, byte[] name) {
+        for (int at = from; at < to; at = next(array, at)) {
+            if (hasName(array, at, name)) {
+                return skip(array, at + 1);
+            }
+        }
+        return -1;
+    }
+
+    /**
      * The properties without the user properties of this name; the same array if there are none.
      */
     public static byte[] without(byte[] properties, byte[] name) {

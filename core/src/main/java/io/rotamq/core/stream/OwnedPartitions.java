@@ -12,6 +12,9 @@ import io.rotamq.core.stream.delay.DelayedQueue;
 import io.rotamq.core.stream.dispatch.ConsumerGroup;
 import io.rotamq.core.stream.dispatch.DispatchPreview;
 import io.rotamq.core.stream.dispatch.DurableSubscription;
+import io.rotamq.core.stream.gate.GapRequest;
+import io.rotamq.core.stream.gate.StreamGates;
+import io.rotamq.core.stream.gate.WaitingKey;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.log.RetentionEnforcer;
 import io.rotamq.core.stream.model.Callback;
@@ -56,6 +59,7 @@ public final class OwnedPartitions {
     private final Map<Integer, Partition> partitions = new TreeMap<>();
     private final RetentionEnforcer retention = new RetentionEnforcer(new Events());
     private final Map<Long, DurableSubscription> subscriptions = new LinkedHashMap<>();
+    private final StreamGates gates;
 
     private StreamDefinition definition;
     private @Nullable DelayedQueue delayed;
@@ -71,6 +75,12 @@ public final class OwnedPartitions {
         this.subject = LogSubject.of("stream", definition.name());
         this.operations = new OperationQueue(loop);
         this.deadLetterOperations = new OperationQueue(loop);
+        this.gates =
+                new StreamGates(
+                        definition,
+                        loop,
+                        home.streams().gateBudget(),
+                        () -> home.host().deadLetters(loop.index()));
     }
 
     /** Creates a partition that is neither open nor attached. */
@@ -83,6 +93,8 @@ public final class OwnedPartitions {
         retention.add(partition);
         if (DelayedStream.isIt(definition)) {
             delayed = home.streams().delayed().lead(partition, loop, new Events()::failed);
+        } else {
+            gates.add(partition);
         }
     }
 
@@ -99,6 +111,7 @@ public final class OwnedPartitions {
     public void detach(Partition partition) {
         partition.close();
         deadLetters.remove(partition);
+        gates.remove(partition);
         if (partitions.remove(partition.index(), partition)) {
             retention.remove(partition);
             subscriptions.values().forEach(each -> each.detach(partition));
@@ -227,6 +240,7 @@ public final class OwnedPartitions {
         operations.submit(
                 updated -> {
                     definition = next;
+                    gates.update(next.gate(), partitions.values());
                     next.subscriptions().forEach(each -> running(each).update(each));
                     updated.done(List.of());
                 },
@@ -256,6 +270,10 @@ public final class OwnedPartitions {
                             },
                             then);
                 });
+    }
+
+    public void gaps(Partition partition, GapRequest request, Callback<List<WaitingKey>> then) {
+        loop.execute(() -> gates.handle(partition, request, then));
     }
 
     private DeadLetterQueue deadLettersOf(Partition partition) {
@@ -333,7 +351,9 @@ public final class OwnedPartitions {
                                         sizes(),
                                         subscriptions.values().stream()
                                                 .map(DurableSubscription::status)
-                                                .toList())));
+                                                .toList(),
+                                        List.of(),
+                                        gates.figures())));
     }
 
     public List<StreamStatus.PartitionStatus> sizes() {
@@ -363,6 +383,7 @@ public final class OwnedPartitions {
                     stopped = true;
                     subscriptions.values().forEach(DurableSubscription::close);
                     partitions().forEach(Partition::close);
+                    partitions().forEach(gates::remove);
                     Callback.all(
                             partitions(),
                             (partition, each) -> partition.log().delete(each),
@@ -382,6 +403,7 @@ public final class OwnedPartitions {
         long now = loop.now();
         loop.schedule(now + TICK_MILLIS, this::tick);
         subscriptions.values().forEach(DurableSubscription::tick);
+        gates.tick();
         if (delayed != null) {
             delayed.start();
         }

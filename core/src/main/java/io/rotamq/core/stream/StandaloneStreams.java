@@ -8,6 +8,8 @@ import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.delay.DelayedReply;
 import io.rotamq.core.stream.delay.DelayedRequest;
+import io.rotamq.core.stream.gate.GapRequest;
+import io.rotamq.core.stream.gate.WaitingKey;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
@@ -244,6 +246,16 @@ final class StandaloneStreams implements StreamBackend {
         } catch (StreamException e) {
             then.failed(e);
         }
+    }
+
+    @Override
+    public void gaps(
+            StreamDefinition stream,
+            int partition,
+            GapRequest request,
+            Callback<List<WaitingKey>> then) {
+        OwnedPartitions owned = stream(stream).owned();
+        owned.gaps(owned.partitions().get(partition), request, then);
     }
 
     @Override

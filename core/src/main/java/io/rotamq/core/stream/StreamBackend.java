@@ -4,6 +4,8 @@ import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.delay.DelayedReply;
 import io.rotamq.core.stream.delay.DelayedRequest;
+import io.rotamq.core.stream.gate.GapRequest;
+import io.rotamq.core.stream.gate.WaitingKey;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.Position;
@@ -50,6 +52,12 @@ public interface StreamBackend {
             int partition,
             DeadLetterRequest request,
             Callback<DeadLetterReply> then);
+
+    void gaps(
+            StreamDefinition stream,
+            int partition,
+            GapRequest request,
+            Callback<List<WaitingKey>> then);
 
     void delayed(StreamDefinition stream, DelayedRequest request, Callback<DelayedReply> then);
 

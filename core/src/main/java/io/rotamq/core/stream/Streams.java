@@ -6,6 +6,9 @@ import io.rotamq.core.port.Store;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.dispatch.DispatchPreview;
+import io.rotamq.core.stream.gate.GapRequest;
+import io.rotamq.core.stream.gate.GateBudget;
+import io.rotamq.core.stream.gate.WaitingKey;
 import io.rotamq.core.stream.log.RecordCache;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
@@ -47,6 +50,7 @@ public final class Streams {
     private volatile Catalog catalog = new Catalog(List.of());
     private volatile @Nullable TopicTrie<Stream> index;
 
+    private @Nullable GateBudget gateBudget;
     private int nextShard;
 
     /** Derives the wanted catalog from the current one. */
@@ -91,6 +95,7 @@ public final class Streams {
                             new RecordCache(cacheBytes / host.shards()),
                             new AtomicLong()));
         }
+        gateBudget = new GateBudget(host.loop(0).settings().limits().memory());
         backend = chosen;
     }
 
@@ -186,6 +191,20 @@ public final class Streams {
         backend().deadLetters(stream, stream.select(partition).getFirst(), request, then);
     }
 
+    /** Lists or releases the waiting keys of one partition, at its leader. */
+    @Internal
+    public synchronized void gaps(
+            String name, int partition, GapRequest request, Callback<List<WaitingKey>> then)
+            throws StreamException {
+        StreamDefinition stream = catalog.get(name);
+        if (stream.gate().sequence() == null) {
+            throw StreamException.conflict(
+                    "stream %1$s has no option sequence; add it with rotamq streams update %1$s --sequence SOURCE"
+                            .formatted(name));
+        }
+        backend().gaps(stream, stream.select(partition).getFirst(), request, then);
+    }
+
     /** The counts of dead letters in this node's partitions of a stream. */
     public synchronized void localDeadLetters(String name, Callback<List<DeadLetterReply>> then)
             throws StreamException {
@@ -243,6 +262,10 @@ public final class Streams {
     @Internal
     public DelayedStore delayed() {
         return delayed;
+    }
+
+    synchronized GateBudget gateBudget() {
+        return Objects.requireNonNull(gateBudget);
     }
 
     boolean isOpen() {

@@ -27,6 +27,7 @@ public record TraceEvent(long time, Step type, Map<Field, Object> fields) {
         REFUSE,
         DISCONNECT,
         DEAD_LETTER,
+        GATE,
         DELAY,
         RELEASE,
         CANCEL

@@ -110,7 +110,7 @@ class StreamWorld {
     private Node start() {
         Node started =
                 new Node(
-                        CoreSettings.defaults(awake.length),
+                        settings(awake.length),
                         new Ports(
                                 clock(),
                                 shard -> awake[shard] = true,
@@ -136,6 +136,11 @@ class StreamWorld {
             started.enablePresence(_ -> 1883).start();
         }
         return started;
+    }
+
+    /** Called by the constructor. */
+    CoreSettings settings(int shards) {
+        return CoreSettings.defaults(shards);
     }
 
     /** Called by the constructor. */

@@ -89,6 +89,9 @@ final class EventView {
                             + ")";
             case "drop" -> dropped();
             case "dead_letter" -> deadLettered();
+            case "gate" ->
+                    "%s at stream %s: %s (%s)"
+                            .formatted(get("topic"), get("stream"), get("reason"), get("detail"));
             case "refuse" ->
                     (get("operation").equals("connection") ? "closed the " : "refused a ")
                             + get("operation")

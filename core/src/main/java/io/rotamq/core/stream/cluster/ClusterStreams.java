@@ -12,6 +12,8 @@ import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.delay.DelayedReply;
 import io.rotamq.core.stream.delay.DelayedRequest;
+import io.rotamq.core.stream.gate.GapRequest;
+import io.rotamq.core.stream.gate.WaitingKey;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GateOptions;
@@ -206,6 +208,15 @@ public final class ClusterStreams implements StreamBackend {
     }
 
     @Override
+    public void gaps(
+            StreamDefinition stream,
+            int partition,
+            GapRequest request,
+            Callback<List<WaitingKey>> then) {
+        operate(stream, each -> each.gaps(partition, request, then));
+    }
+
+    @Override
     public void status(StreamDefinition stream, Callback<StreamStatus> then) {
         operate(stream, each -> each.status(stream, then));
     }
@@ -230,7 +241,9 @@ public final class ClusterStreams implements StreamBackend {
                                                         own.partitions(),
                                                         own.subscriptions().stream()
                                                                 .map(this::withLocalConsumers)
-                                                                .toList()))));
+                                                                .toList(),
+                                                        List.of(),
+                                                        own.gate()))));
     }
 
     private SubscriptionStatus withLocalConsumers(SubscriptionStatus status) {

@@ -5,6 +5,8 @@ import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.delay.DelayedReply;
 import io.rotamq.core.stream.delay.DelayedRequest;
+import io.rotamq.core.stream.gate.GapRequest;
+import io.rotamq.core.stream.gate.WaitingKey;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -216,6 +218,13 @@ final class RemoteOperations {
         } else {
             requests.ask(leader, out, STATUS_MILLIS, read);
         }
+    }
+
+    void gaps(int partition, GapRequest request, Callback<List<WaitingKey>> then) {
+        askLeader(
+                partition,
+                request.writeTo(request(RequestHandler.GAPS).integers(List.of(partition))),
+                then.after(in -> then.done(in.list(() -> WaitingKey.read(in)))));
     }
 
     void delayed(DelayedRequest request, Callback<DelayedReply> then) {

@@ -4,6 +4,7 @@ import io.rotamq.core.stream.BacklogImports;
 import io.rotamq.core.stream.OwnedPartitions;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.delay.DelayedRequest;
+import io.rotamq.core.stream.gate.GapRequest;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Position;
@@ -30,6 +31,7 @@ final class RequestHandler {
     static final int DEAD_LETTERS = 5;
     static final int CUTOVER = 6;
     static final int IMPORT = 7;
+    static final int GAPS = 20;
     static final int DELAYED = 30;
 
     private final OwnedPartitions owned;
@@ -73,6 +75,7 @@ final class RequestHandler {
                         imports.measure(
                                 in.number(),
                                 reply.after(own -> reply.done(own.writeTo(new Encoder()))));
+                case GAPS -> gaps(in, reply);
                 case DELAYED ->
                         owned.delayed()
                                 .handle(
@@ -104,6 +107,14 @@ final class RequestHandler {
                 position(in),
                 in.integer(),
                 reply.after(records -> reply.done(out.list(records, write))));
+    }
+
+    private void gaps(Decoder in, Callback<Encoder> reply) throws StreamException {
+        Encoder out = new Encoder();
+        owned.gaps(
+                partitions(in).getFirst(),
+                GapRequest.read(in),
+                reply.after(keys -> reply.done(out.list(keys, each -> each.writeTo(out)))));
     }
 
     private void redrive(Decoder in, Callback<Encoder> reply) throws StreamException {

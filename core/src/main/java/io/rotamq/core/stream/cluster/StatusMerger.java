@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.cluster;
 
+import io.rotamq.core.stream.model.GateFigure;
 import io.rotamq.core.stream.model.JobStatus;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamStatus;
@@ -32,12 +33,21 @@ record StatusMerger(StreamDefinition stream, StreamPeers peers, Map<String, Stre
                 (node, part) ->
                         part.partitions()
                                 .forEach(each -> put(partitions, each.partition(), node, each)));
+        Map<GateFigure, Long> gate = new EnumMap<>(GateFigure.class);
+        parts.values()
+                .forEach(
+                        part ->
+                                part.gate()
+                                        .forEach(
+                                                (figure, value) ->
+                                                        gate.merge(figure, value, Long::sum)));
         return new StreamStatus(
                 stream,
                 parts.values().stream().mapToLong(StreamStatus::appended).sum(),
                 List.copyOf(partitions.values()),
                 stream.subscriptions().stream().map(this::subscription).toList(),
-                List.copyOf(unreachable));
+                List.copyOf(unreachable),
+                gate);
     }
 
     private SubscriptionStatus subscription(SubscriptionDefinition definition) {

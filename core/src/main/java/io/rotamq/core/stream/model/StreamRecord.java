@@ -2,6 +2,7 @@ package io.rotamq.core.stream.model;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.ByteBuffer;
@@ -129,43 +130,72 @@ public final class StreamRecord {
      * imported one.
      */
     public boolean isFor(long subscription) {
-        if ((bytes[1] & TARGETED) == 0) {
-            return true;
-        }
-        long target = ByteBuffer.wrap(bytes).getLong(topicAt(bytes[1]) - Long.BYTES);
-        return target > 0 ? target == subscription : target != -subscription;
+        long target = target();
+        return target == 0 || (target > 0 ? target == subscription : target != -subscription);
+    }
+
+    /** As it was given to {@link #encode}. */
+    @Internal
+    public long target() {
+        return (bytes[1] & TARGETED) == 0
+                ? 0
+                : ByteBuffer.wrap(bytes).getLong(topicField() - Long.BYTES);
+    }
+
+    /** Whether its publisher has this client identifier, in UTF-8. */
+    @Internal
+    public boolean isFrom(byte[] publisher) {
+        int at = fieldEnd(keyField());
+        return Arrays.equals(bytes, at + Short.BYTES, fieldEnd(at), publisher, 0, publisher.length);
     }
 
     public TopicName topic() {
         if (topic == null) {
-            topic = Objects.requireNonNull(TopicName.parse(field(topicAt(bytes[1]))));
+            topic = Objects.requireNonNull(TopicName.parse(field(topicField())));
         }
         return topic;
     }
 
     /** The key in UTF-8. */
     public byte[] keyBytes() {
-        return field(skip(topicAt(bytes[1])));
+        return field(keyField());
     }
 
     public String key() {
-        return text(skip(topicAt(bytes[1])));
+        return text(keyField());
     }
 
     /** The publisher's client identifier. */
     public String publisher() {
-        return text(skip(skip(topicAt(bytes[1]))));
+        return text(fieldEnd(keyField()));
     }
 
     /** Encoded as in {@link Publish#properties()}. */
     public byte[] properties() {
-        int from = propertiesAt() + Integer.BYTES;
-        int to = payloadAt();
+        int from = propertiesStart();
+        int to = payloadStart();
         return from == to ? Publish.NO_PROPERTIES : Arrays.copyOfRange(bytes, from, to);
     }
 
     public byte[] payload() {
-        return Arrays.copyOfRange(bytes, payloadAt(), bytes.length);
+        return Arrays.copyOfRange(bytes, payloadStart(), bytes.length);
+    }
+
+    /** Where in {@link #encoded} the topic has its two bytes of length. */
+    @Internal
+    public int topicField() {
+        return topicAt(bytes[1]);
+    }
+
+    /** The same for the key. */
+    @Internal
+    public int keyField() {
+        return fieldEnd(topicField());
+    }
+
+    @Internal
+    public int propertiesStart() {
+        return propertiesAt() + Integer.BYTES;
     }
 
     private static int topicAt(int flags) {
@@ -175,10 +205,11 @@ public final class StreamRecord {
     }
 
     private int propertiesAt() {
-        return skip(skip(skip(topicAt(bytes[1]))));
+        return fieldEnd(fieldEnd(keyField()));
     }
 
-    private int payloadAt() {
+    @Internal
+    public int payloadStart() {
         int at = propertiesAt();
         return at + Integer.BYTES + (u16(at) << Short.SIZE | u16(at + Short.BYTES));
     }
@@ -187,7 +218,9 @@ public final class StreamRecord {
         return new String(bytes, at + Short.BYTES, u16(at), UTF_8);
     }
 
-    private int skip(int at) {
+    /** The index after a field that begins with two bytes of length. */
+    @Internal
+    public int fieldEnd(int at) {
         return at + Short.BYTES + u16(at);
     }
 
@@ -196,6 +229,6 @@ public final class StreamRecord {
     }
 
     private byte[] field(int at) {
-        return Arrays.copyOfRange(bytes, at + Short.BYTES, skip(at));
+        return Arrays.copyOfRange(bytes, at + Short.BYTES, fieldEnd(at));
     }
 }

@@ -1,6 +1,7 @@
 package io.rotamq.core.stream.model;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -12,13 +13,24 @@ import org.jspecify.annotations.Nullable;
  * @param appended messages stored
  * @param partitions in a cluster, those whose leader replied
  * @param unreachable the nodes that did not reply
+ * @param gate empty unless the stream has {@code deduplicate} or {@code sequence}
  */
 public record StreamStatus(
         StreamDefinition definition,
         long appended,
         List<PartitionStatus> partitions,
         List<SubscriptionStatus> subscriptions,
-        List<String> unreachable) {
+        List<String> unreachable,
+        Map<GateFigure, Long> gate) {
+    public StreamStatus(
+            StreamDefinition definition,
+            long appended,
+            List<PartitionStatus> partitions,
+            List<SubscriptionStatus> subscriptions,
+            List<String> unreachable) {
+        this(definition, appended, partitions, subscriptions, unreachable, Map.of());
+    }
+
     public StreamStatus(
             StreamDefinition definition,
             long appended,

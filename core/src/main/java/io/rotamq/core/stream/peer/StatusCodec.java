@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.peer;
 
+import io.rotamq.core.stream.model.GateFigure;
 import io.rotamq.core.stream.model.JobStatus;
 import io.rotamq.core.stream.model.RecordRange;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -38,6 +39,9 @@ public final class StatusCodec {
         out.list(
                 status.subscriptions(),
                 each -> writeJobs(out.number(each.definition().id()), each.jobs()));
+        out.list(
+                status.gate().isEmpty() ? List.of() : List.of(GateFigure.values()),
+                figure -> out.number(status.gate().getOrDefault(figure, 0L)));
     }
 
     /** Leaves out subscriptions that the definition does not have. */
@@ -51,6 +55,13 @@ public final class StatusCodec {
             in.list(() -> Map.entry(in.number(), readJobs(in)))
                     .forEach(each -> jobs.put(each.getKey(), each.getValue()));
         }
+        Map<GateFigure, Long> gate = new EnumMap<>(GateFigure.class);
+        Iterator<Long> figures = (in.hasMore() ? in.list(in::number) : List.<Long>of()).iterator();
+        for (GateFigure figure : GateFigure.values()) {
+            if (figures.hasNext()) {
+                gate.put(figure, figures.next());
+            }
+        }
         return new StreamStatus(
                 stream,
                 appended,
@@ -62,7 +73,9 @@ public final class StatusCodec {
                                         each.with(
                                                 jobs.getOrDefault(
                                                         each.definition().id(), JobStatus.NONE)))
-                        .toList());
+                        .toList(),
+                List.of(),
+                gate);
     }
 
     private static void writeJobs(Encoder out, JobStatus jobs) {

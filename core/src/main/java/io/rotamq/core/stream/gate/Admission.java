@@ -1,0 +1,145 @@
+package io.rotamq.core.stream.gate;
+
+import io.rotamq.core.stream.gate.Sequencer.Outcome;
+import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.GateFigure;
+import io.rotamq.core.stream.model.GateOptions.Deduplicate;
+import io.rotamq.core.stream.model.GateOptions.Reason;
+import io.rotamq.core.stream.model.GateOptions.Sequence;
+import io.rotamq.core.stream.model.StreamRecord;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Takes a batch of published records through {@code deduplicate} and then {@code sequence}. */
+final class Admission {
+    private final GateContext context;
+    private final Rules rules;
+    private final GateState state;
+    private final GateBatch batch;
+    private final Sequencer sequencer;
+    private final Entry[] entries;
+    private int next;
+
+    private static final class Entry {
+        final StreamRecord record;
+        final boolean bypasses;
+        long number = FieldReader.NO_NUMBER;
+
+        /** Null if the record is unreadable. */
+        @Nullable String name;
+
+        @Nullable Checkpoint checkpoint;
+
+        Entry(byte[] encoded) {
+            record = new StreamRecord(0, encoded);
+            bypasses = GateRecords.bypasses(record);
+        }
+    }
+
+    Admission(
+            GateContext context,
+            Rules rules,
+            GateState state,
+            GateBatch batch,
+            List<byte[]> records) {
+        this.context = context;
+        this.rules = rules;
+        this.state = state;
+        this.batch = batch;
+        sequencer = new Sequencer(context, state, batch, rules.options.sequence());
+        entries = records.stream().map(Entry::new).toArray(Entry[]::new);
+    }
+
+    /** Reads the checkpoints that are not in memory all at once, and then decides in order. */
+    void run(Callback<Boolean> then) {
+        Set<String> absent = new LinkedHashSet<>();
+        for (Entry entry : entries) {
+            entry.number = entry.bypasses ? FieldReader.NO_NUMBER : rules.number(entry.record);
+            String name = entry.number == FieldReader.NO_NUMBER ? null : rules.name(entry.record);
+            entry.name = name;
+            entry.checkpoint = name == null ? null : state.checkpoints.recent(name);
+            if (name != null && entry.checkpoint == null) {
+                absent.add(name);
+            }
+        }
+        state.checkpoints.get(absent, then.after(read -> decide(read, then)));
+    }
+
+    private void decide(Map<String, Checkpoint> read, Callback<Boolean> then) {
+        while (next < entries.length) {
+            Entry entry = entries[next];
+            if (entry.checkpoint == null && entry.name != null) {
+                entry.checkpoint = read.get(entry.name);
+            }
+            if (deduplicate(entry) == Outcome.REFUSED) {
+                batch.refused.set(next);
+            }
+            next++;
+            Checkpoint checkpoint = entry.checkpoint;
+            if (checkpoint != null
+                    && checkpoint.canRelease()
+                    && !sequencer.release(checkpoint, then.after(_ -> decide(read, then)))) {
+                return;
+            }
+        }
+        then.done(true);
+    }
+
+    private Outcome deduplicate(Entry entry) {
+        Deduplicate options = rules.options.deduplicate();
+        FieldReader id = rules.id;
+        StreamRecord record = entry.record;
+        if (options == null || id == null || entry.bypasses) {
+            return sequence(entry);
+        }
+        if (!id.find(record)) {
+            batch.count(GateFigure.WITHOUT_ID, 1);
+            return sequence(entry);
+        }
+        if (state.ids.isRepeat(record, id, batch.now - options.window())) {
+            batch.count(GateFigure.REPEATS, 1);
+            context.trace(batch, record, "repeat", () -> "key " + record.key() + " has had its id");
+            return Outcome.SET_ASIDE;
+        }
+        if (state.ids.isFull()) {
+            context.refused(
+                    batch,
+                    record,
+                    "this node remembers "
+                            + context.budget.maxIds()
+                            + " ids; shorten deduplicate.window, or raise limits.memory");
+            return Outcome.REFUSED;
+        }
+        Outcome outcome = sequence(entry);
+        if (outcome == Outcome.STORED) {
+            state.ids.add(batch.now);
+        }
+        return outcome;
+    }
+
+    private Outcome sequence(Entry entry) {
+        Sequence options = rules.options.sequence();
+        if (options == null || entry.bypasses) {
+            batch.append(entry.record.encoded());
+            return Outcome.STORED;
+        }
+        if (entry.checkpoint != null) {
+            return sequencer.admit(options, entry.checkpoint, entry.number, entry.record);
+        }
+        String problem =
+                entry.number == FieldReader.NO_NUMBER
+                        ? "no whole number in " + options.number()
+                        : "more than "
+                                + Rules.MAX_GENERATION_BYTES
+                                + " bytes in "
+                                + options.generation();
+        return sequencer.reject(
+                options,
+                entry.record,
+                Reason.UNREADABLE,
+                "key " + entry.record.key() + ", " + problem);
+    }
+}

@@ -1,0 +1,176 @@
+package io.rotamq.core.stream.gate;
+
+import io.rotamq.core.port.Log;
+import io.rotamq.core.stream.log.OwnedLog;
+import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.StreamRecord;
+import java.nio.ByteBuffer;
+import java.security.DigestException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+
+/**
+ * The ids that a partition stored within the window. All are in memory, since nearly every look-up
+ * is of a new id; the rows, a block of ids each, are read only by the next owner.
+ */
+final class RecentIds {
+    private static final int ENTRY_BYTES = 2 * Long.BYTES;
+
+    /** Small appends rewrite their block until it is this full, so that there are few rows. */
+    private static final int FULL_BLOCK_BYTES = 32 * ENTRY_BYTES;
+
+    private static final long BLOCK_SECONDS = 60;
+    private static final int SEGMENTS_PER_TICK = 4;
+    private static final long MILLIS = 1_000;
+
+    private final GateBudget budget;
+    private final IdTable table = new IdTable();
+    private final MessageDigest sha256 = sha256();
+    private final ByteBuffer digest = ByteBuffer.allocate(sha256.getDigestLength());
+
+    private ByteBuffer block = ByteBuffer.allocate(FULL_BLOCK_BYTES);
+    private long blockSecond;
+    private long blockSerial;
+    private boolean blockChanged;
+
+    /** No row is from an earlier second; the maximum if there is none. */
+    private long oldestRow = Long.MAX_VALUE;
+
+    private long newestRow;
+    private long charged;
+    private int nextSegment;
+    private long high;
+    private long low;
+
+    RecentIds(GateBudget budget) {
+        this.budget = budget;
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java runtime has SHA-256", e);
+        }
+    }
+
+    /** Leaves out the ids up to that time. */
+    void load(OwnedLog log, long expired, Callback<Boolean> then) {
+        GateRows.forEach(log, GateRows.IDS.all(), row -> load(row, expired / MILLIS), then);
+    }
+
+    private void load(Log.Row row, long expired) {
+        ByteBuffer key = GateRows.afterPrefix(row);
+        noteRow(key.getLong());
+        blockSerial = Math.max(blockSerial, key.getLong());
+        for (ByteBuffer in = ByteBuffer.wrap(row.value()); in.hasRemaining(); ) {
+            long first = in.getLong();
+            long second = in.getLong();
+            if (IdTable.second(second) > expired) {
+                table.add(first, second);
+            }
+        }
+    }
+
+    /**
+     * Whether the record's key and the id that the reader has found were stored since that time.
+     */
+    boolean isRepeat(StreamRecord record, FieldReader id, long since) {
+        int key = record.keyField();
+        sha256.update(record.encoded(), key, record.fieldEnd(key) - key);
+        sha256.update(record.encoded(), id.start(), id.length());
+        try {
+            sha256.digest(digest.array(), 0, digest.capacity());
+        } catch (DigestException e) {
+            throw new IllegalStateException(e);
+        }
+        high = digest.getLong(0) | 1;
+        low = (long) digest.getInt(Long.BYTES) << Integer.SIZE;
+        return table.contains(high, low, since / MILLIS);
+    }
+
+    boolean isFull() {
+        return budget.ids.get() + table.size() - charged >= budget.maxIds();
+    }
+
+    /** Remembers the id of the last {@link #isRepeat}, from the end of this second. */
+    void add(long now) {
+        long second = now / MILLIS + 1;
+        boolean closed =
+                block.position() >= FULL_BLOCK_BYTES || second >= blockSecond + BLOCK_SECONDS;
+        if (!blockChanged && (closed || block.position() == 0)) {
+            block.clear();
+            blockSecond = second;
+            blockSerial++;
+        }
+        if (!block.hasRemaining()) {
+            block = ByteBuffer.allocate(2 * block.capacity()).put(block.flip());
+        }
+        block.putLong(high).putLong(low | second);
+        blockChanged = true;
+        table.add(high, low | second);
+    }
+
+    /** Adds the new ids to their append. */
+    void save(GateBatch batch) {
+        if (blockChanged) {
+            blockChanged = false;
+            noteRow(blockSecond);
+            byte[] key =
+                    GateRows.IDS.key(ENTRY_BYTES).putLong(blockSecond).putLong(blockSerial).array();
+            batch.change(new Log.Row(key, Arrays.copyOf(block.array(), block.position())));
+            charge(table.size());
+        }
+    }
+
+    private void noteRow(long second) {
+        oldestRow = Math.min(oldestRow, second);
+        newestRow = Math.max(newestRow, second);
+    }
+
+    /** Frees a part of the memory; an eighth of the window late, unless it is needed. */
+    void tick(long now, long window) {
+        long until = (now - window) / MILLIS;
+        long due = isFull() ? until : until - window / 8 / MILLIS;
+        for (int i = 0; i < SEGMENTS_PER_TICK; i++) {
+            table.expire(nextSegment, due, until);
+            nextSegment = (nextSegment + 1) % IdTable.SEGMENTS;
+        }
+        charge(table.size());
+    }
+
+    /** Range deletions slow reads down, so there are at most eight per window, and one a minute. */
+    boolean hasExpiredRows(long now, long window) {
+        return oldestRow < keptFrom(now, window) - Math.max(BLOCK_SECONDS, window / 8 / MILLIS);
+    }
+
+    void deleteExpiredRows(GateBatch batch, long window) {
+        long from = keptFrom(batch.now, window);
+        byte[] to = GateRows.IDS.key(Long.BYTES).putLong(from).array();
+        batch.change(
+                new Log.RowChange.DeleteRange(new Log.RowRange(GateRows.IDS.all().from(), to)));
+        oldestRow = newestRow < from ? Long.MAX_VALUE : from;
+    }
+
+    private static long keptFrom(long now, long window) {
+        return (now - window) / MILLIS - BLOCK_SECONDS;
+    }
+
+    boolean hasRows() {
+        return oldestRow != Long.MAX_VALUE;
+    }
+
+    long size() {
+        return table.size();
+    }
+
+    void close() {
+        charge(0);
+    }
+
+    private void charge(long ids) {
+        budget.ids.addAndGet(ids - charged);
+        charged = ids;
+    }
+}
