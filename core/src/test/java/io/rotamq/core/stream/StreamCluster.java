@@ -10,7 +10,6 @@ import io.rotamq.core.cluster.SimRegistries;
 import io.rotamq.core.cluster.SimRegistry;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
-import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.MemoryStore;
 import io.rotamq.core.port.Ports;
 import io.rotamq.core.port.Store;
@@ -58,7 +57,7 @@ class StreamCluster extends StreamWorld {
             long incarnation = ++incarnations;
             core =
                     new Node(
-                            CoreSettings.defaults(SHARDS),
+                            settings(SHARDS),
                             new Ports(
                                     clock(),
                                     shard -> woken[shard] = true,
