@@ -286,6 +286,22 @@ declare namespace Api {
     node: string;
     connected: boolean;
   }
+  interface DelayedMessage extends RetainedSummary {
+    id: string;
+    due: string;
+    publisher: string;
+  }
+  interface DelayedList {
+    items: DelayedMessage[];
+    "next-cursor": string | null;
+    "stored-messages": number;
+    "stored-bytes": number;
+    "overdue-seconds": number;
+  }
+  interface CancelledDelays {
+    cancelled: number;
+    "next-cursor": string | null;
+  }
   interface RetainedSummary {
     topic: string;
     qos: number;

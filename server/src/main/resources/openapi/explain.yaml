@@ -27,6 +27,7 @@ components:
         client: {type: string}
         node: {type: string, description: The node of the client's session.}
         connected: {type: boolean}
+        delay: {type: integer, description: "Seconds, for $delayed/SECONDS/TOPIC. The other fields then describe TOPIC."}
         ingress: {type: string, description: The node at which the publish is taken to arrive.}
         text: {type: string}
         deliveries: {type: array, description: Copies by plain subscriptions., items: {$ref: "#/components/schemas/ExpectedDelivery"}}

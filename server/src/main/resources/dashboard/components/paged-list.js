@@ -33,11 +33,11 @@ export class Pager {
 
   /**
    * False if the page has become empty, and the previous one is being loaded instead.
-   * @param {Api.List<unknown>} list
+   * @param {{ items: unknown[], total?: number, "next-cursor": string | null }} list
    */
   show({ items, total, "next-cursor": next }) {
     const cursors = this.#cursors;
-    if (!items.length && cursors.length) {
+    if (!items.length && !next && cursors.length) {
       this.#turnTo(cursors.slice(0, -1));
       return false;
     }
@@ -45,7 +45,8 @@ export class Pager {
     patch(
       this.element,
       (next || offset > 0) && [
-        h("span.muted", `${number(offset + 1)}–${number(offset + items.length)} of ${number(total)}`),
+        total !== undefined &&
+          h("span.muted", `${number(offset + 1)}–${number(offset + items.length)} of ${number(total)}`),
         this.#button("Previous", offset ? cursors.slice(0, -1) : null),
         this.#button("Next", next ? [...cursors, next] : null),
       ],

@@ -14,6 +14,9 @@ const ROWS = 200;
 /** @type {Record<string, import("../components/widgets.js").Tone>} */
 const TONES = {
   publish: "info",
+  delay: "info",
+  release: "info",
+  cancel: "warn",
   send: "info",
   ack: "good",
   return: "warn",

@@ -40,6 +40,8 @@ import io.rotamq.server.sharing.NodeSharing;
 import io.rotamq.server.status.Durability;
 import io.rotamq.server.status.Membership;
 import io.rotamq.server.status.Phase;
+import io.rotamq.server.stream.DelayedMetrics;
+import io.rotamq.server.stream.DelayedRoutes;
 import io.rotamq.server.stream.StreamMetrics;
 import io.rotamq.server.stream.StreamService;
 import io.rotamq.server.subscription.SubscriptionRoutes;
@@ -165,6 +167,7 @@ final class AdminWiring {
         all.add(new ClientRoutes(node.admin(), nodes));
         all.add(new SubscriptionRoutes(node, nodes));
         all.add(new RetainedRoutes(node.admin(), nodes));
+        all.add(new DelayedRoutes(node.streams().delayed()));
         all.add(new SharingRoutes(groups));
         all.add(new ReplicationRoutes(membership == null ? null : membership.replication()));
         added.forEach(module -> all.add(module.apply(nodes)));
@@ -184,6 +187,7 @@ final class AdminWiring {
                                 "The value of limits.memory",
                                 configuration.limits().memory()));
         sources.add(new StreamMetrics(streams));
+        sources.add(new DelayedMetrics(node.streams().delayed()));
         sources.add(clock);
         if (data != null) {
             sources.add(data);

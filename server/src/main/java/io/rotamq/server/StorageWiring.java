@@ -63,6 +63,7 @@ record StorageWiring(
         StreamService streams = new StreamService(node.streams(), configuration.streams());
         try {
             if (data != null) {
+                node.streams().delayed().limits(configuration.delayed());
                 lifecycle.open(data.store(), data.logs(), data.slots());
                 streams.deadLetters()
                         .enable(

@@ -11,18 +11,21 @@ import io.rotamq.core.port.Identity;
 import io.rotamq.core.publish.TopicPermissions;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
+import io.rotamq.core.stream.delay.DelayedTopic;
 import io.rotamq.mqtt.Packet;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Subscribe;
 import io.rotamq.mqtt.SubscribeRequest;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +40,7 @@ final class ClientAccess {
     private final EventLoop loop;
     private final Authorizer authorizer;
     private final Identity identity;
+    private final Predicate<TopicName> isMatched;
 
     /** Least recently used first; null until the service is asked. */
     private @Nullable SequencedMap<AccessRequest, Entry> cache;
@@ -76,7 +80,12 @@ final class ClientAccess {
         }
     }
 
-    ClientAccess(EventLoop loop, Authorizer authorizer, Identity identity) {
+    ClientAccess(
+            EventLoop loop,
+            Authorizer authorizer,
+            Identity identity,
+            Predicate<TopicName> isMatched) {
+        this.isMatched = isMatched;
         this.loop = loop;
         this.authorizer = authorizer;
         this.identity = identity;
@@ -95,6 +104,18 @@ final class ClientAccess {
         }
         Entry entry = entry(publish);
         return Refusal.of(entry.decision, entry.outage);
+    }
+
+    /**
+     * Whether a publish to {@code $delayed} has subscribers of that very topic, and may reach them.
+     */
+    boolean reachesAtOnce(Publish publish) {
+        if (!isMatched.test(publish.topic())) {
+            return false;
+        }
+        Decision decision = local(publish);
+        return (decision.equals(Decision.ASK) ? entry(publish).decision : decision)
+                instanceof Decision.Allowed;
     }
 
     /** Null if the subscription is allowed. An outage does not take away one that exists. */
@@ -144,15 +165,27 @@ final class ClientAccess {
         if (packet instanceof Subscribe subscribe) {
             return unanswered(subscribe);
         }
-        if (packet instanceof Publish publish && local(publish).equals(Decision.ASK)) {
-            Entry entry = entry(publish);
-            if (!isUsable(entry)) {
-                Deque<AccessRequest> one = new ArrayDeque<>(1);
-                one.add(entry.request);
-                return one;
-            }
+        if (!(packet instanceof Publish publish)) {
+            return null;
         }
-        return null;
+        if (!DelayedTopic.isDelayed(publish.topic())) {
+            return addUnanswered(publish, null);
+        }
+        DelayedTopic delayed = TopicPermissions.delayable(publish.topic());
+        Deque<AccessRequest> missing =
+                delayed == null ? null : addUnanswered(delayed.retarget(publish), null);
+        return isMatched.test(publish.topic()) ? addUnanswered(publish, missing) : missing;
+    }
+
+    private @Nullable Deque<AccessRequest> addUnanswered(
+            Publish publish, @Nullable Deque<AccessRequest> missing) {
+        Entry entry = local(publish).equals(Decision.ASK) ? entry(publish) : null;
+        if (entry == null || isUsable(entry)) {
+            return missing;
+        }
+        Deque<AccessRequest> all = missing == null ? new ArrayDeque<>(1) : missing;
+        all.add(entry.request);
+        return all;
     }
 
     private @Nullable Deque<AccessRequest> unanswered(Subscribe subscribe) {

@@ -107,7 +107,11 @@ public final class ConnectHandler {
                 will == null
                         ? Decision.ALLOWED
                         : TopicPermissions.decide(
-                                authorizer, identity, will.topic(), will.qos(), will.retain());
+                                authorizer,
+                                identity,
+                                TopicPermissions.judged(will.topic()),
+                                will.qos(),
+                                will.retain());
         if (will != null && decision.equals(Decision.ASK)) {
             askAboutWill(connect, will, login, client);
         } else {
@@ -137,7 +141,8 @@ public final class ConnectHandler {
         client.bufferInput();
         authorizer.ask(
                 login.identity(),
-                new AccessRequest.Publishing(will.topic(), will.qos(), will.retain()),
+                new AccessRequest.Publishing(
+                        TopicPermissions.judged(will.topic()), will.qos(), will.retain()),
                 answer -> loop.execute(() -> willAnswered(connect, login, answer, client)));
     }
 

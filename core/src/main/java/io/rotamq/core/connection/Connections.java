@@ -62,7 +62,10 @@ public final class Connections {
 
     ClientAccess access(Identity client) {
         return new ClientAccess(
-                loop, client.isUnrestricted() ? Authorizer.ALLOW_ALL : authorizer, client);
+                loop,
+                client.isUnrestricted() ? Authorizer.ALLOW_ALL : authorizer,
+                client,
+                pipeline::isMatched);
     }
 
     void remove(ClientConnection client) {

@@ -10,11 +10,14 @@ import io.rotamq.core.publish.AckQueue;
 import io.rotamq.core.publish.ControlCharacterPolicy;
 import io.rotamq.core.publish.PendingCommit;
 import io.rotamq.core.publish.PublishPipeline;
+import io.rotamq.core.publish.PublishResult;
 import io.rotamq.core.publish.PublishResult.Accepted;
 import io.rotamq.core.publish.PublishResult.Refused;
 import io.rotamq.core.publish.ThrottledPublishers;
+import io.rotamq.core.publish.TopicPermissions;
 import io.rotamq.core.session.SourceDeliveries;
 import io.rotamq.core.share.Backpressure;
+import io.rotamq.core.stream.delay.DelayedTopic;
 import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.Packet;
 import io.rotamq.mqtt.Puback;
@@ -94,11 +97,35 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
     private void route(Publish publish) {
         loop.meter().count(Counter.PUBLISHES_RECEIVED);
         loop.meter().add(Counter.BYTES_RECEIVED, publish.payload().length);
-        if (!admit(publish)) {
-            return;
-        }
         boolean storesPacketId = publish.qos() == 2 && peer.session().isDurable();
-        switch (pipeline.publishFromClient(publish, peer.publisher, storesPacketId)) {
+        if (DelayedTopic.isDelayed(publish.topic())) {
+            delay(publish, storesPacketId);
+        } else if (admit(publish, peer.access.refusal(publish))) {
+            answer(publish, pipeline.publishFromClient(publish, peer.publisher, storesPacketId));
+        }
+    }
+
+    /**
+     * The delay needs the permission for its target, and a delivery at once that for the whole
+     * topic.
+     */
+    private void delay(Publish publish, boolean storesPacketId) {
+        DelayedTopic delayed = TopicPermissions.delayable(publish.topic());
+        ClientAccess.Refusal denial =
+                delayed == null ? null : peer.access.refusal(delayed.retarget(publish));
+        boolean atOnce = peer.access.reachesAtOnce(publish);
+        boolean onlyAtOnce = atOnce && denial != null && !denial.outage();
+        if (admit(publish, onlyAtOnce ? null : denial)) {
+            answer(
+                    publish,
+                    onlyAtOnce
+                            ? pipeline.publishFromClient(publish, peer.publisher, storesPacketId)
+                            : pipeline.delay(publish, peer.publisher, atOnce, storesPacketId));
+        }
+    }
+
+    private void answer(Publish publish, PublishResult result) {
+        switch (result) {
             case Accepted accepted -> accepted(publish, accepted);
             case Refused refused -> refused(publish, refused);
         }
@@ -158,9 +185,8 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
         accepted(publish, Accepted.COMPLETE);
     }
 
-    /** Checks permission and characters; false if the publish was rejected. */
-    private boolean admit(Publish publish) {
-        ClientAccess.Refusal denial = peer.access.refusal(publish);
+    /** Acts on a denial and checks the characters; false if the publish was rejected. */
+    private boolean admit(Publish publish, ClientAccess.@Nullable Refusal denial) {
         if (denial != null && denial.outage()) {
             report(publish, DropReason.AUTHORIZATION_UNAVAILABLE, denial.code(), denial.reason());
             refuseForNow(publish, denial.code(), denial.reason());
@@ -263,11 +289,20 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
     }
 
     private void refused(Publish publish, Refused refused) {
-        report(publish, refused.dropReason(), ReasonCode.QUOTA_EXCEEDED, refused.reason());
-        if (refused == Refused.BACKLOG_FULL) {
-            reject(publish, ReasonCode.QUOTA_EXCEEDED, refused.reason());
+        ReasonCode code = refused.code();
+        boolean invalid = code == ReasonCode.TOPIC_NAME_INVALID;
+        if (invalid && publish.qos() > 0 && !peer.isV5()) {
+            // Its client would repeat it for ever, so it is acknowledged, and only the operator
+            // knows.
+            loop.meter().refuse(Operation.PUBLISH, code, peer.identity, refused.reason());
+            loop.meter().drop(refused.dropReason(), 1, peer.identity, publish.topic());
         } else {
-            refuseForNow(publish, ReasonCode.QUOTA_EXCEEDED, refused.reason());
+            report(publish, refused.dropReason(), code, refused.reason());
+        }
+        if (invalid || refused == Refused.BACKLOG_FULL) {
+            reject(publish, code, refused.reason());
+        } else {
+            refuseForNow(publish, code, refused.reason());
         }
     }
 

@@ -8,6 +8,7 @@ import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.port.Meter;
+import io.rotamq.core.publish.TopicPermissions;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
 import io.rotamq.core.share.Member;
@@ -134,7 +135,10 @@ public final class SessionAuthorization {
                                 client,
                                 who ->
                                         authorizer.publish(
-                                                who, will.topic(), will.qos(), will.retain()))
+                                                who,
+                                                TopicPermissions.judged(will.topic()),
+                                                will.qos(),
+                                                will.retain()))
                         != null) {
             meter.dropWithoutLoss(DropReason.NOT_AUTHORIZED, 1, client, "will for " + will.topic());
             return false;

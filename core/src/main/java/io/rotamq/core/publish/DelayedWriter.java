@@ -37,13 +37,10 @@ final class DelayedWriter {
 
     /** Why no publish to this {@code $delayed} topic can be stored; null if one can. */
     @Nullable Refused obstacle(TopicName topic) {
-        DelayedTopic delayed = DelayedTopic.parse(topic);
-        if (delayed == null) {
-            return Refused.DELAY_MALFORMED;
-        }
-        if (TopicPermissions.isReserved(delayed.target())
-                || DelayedTopic.isDelayed(delayed.target())) {
-            return Refused.DELAY_RESERVED;
+        if (TopicPermissions.delayable(topic) == null) {
+            return DelayedTopic.parse(topic) == null
+                    ? Refused.DELAY_MALFORMED
+                    : Refused.DELAY_RESERVED;
         }
         if (!store.isEnabled()) {
             return Refused.DELAY_WITHOUT_STORAGE;

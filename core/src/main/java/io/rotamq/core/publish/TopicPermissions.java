@@ -3,6 +3,7 @@ package io.rotamq.core.publish;
 import io.rotamq.core.client.BridgeSessions;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Identity;
+import io.rotamq.core.stream.delay.DelayedTopic;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,22 @@ public final class TopicPermissions {
         return isForbidden(client, topic)
                 ? new Authorizer.Decision.Denied(RESERVED_TOPIC)
                 : authorizer.publish(client, topic, qos, retain);
+    }
+
+    /** The topic that the ACL judges: that of a delayed message is where it will go. */
+    public static TopicName judged(TopicName topic) {
+        DelayedTopic delayed = delayable(topic);
+        return delayed == null ? topic : delayed.target();
+    }
+
+    /** Null unless it is a well-formed delayed topic whose target is not reserved. */
+    public static @Nullable DelayedTopic delayable(TopicName topic) {
+        DelayedTopic delayed = DelayedTopic.parse(topic);
+        return delayed == null
+                        || isReserved(delayed.target())
+                        || DelayedTopic.isDelayed(delayed.target())
+                ? null
+                : delayed;
     }
 
     private static boolean isForbidden(Identity client, TopicName topic) {

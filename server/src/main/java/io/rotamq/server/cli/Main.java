@@ -2,6 +2,7 @@ package io.rotamq.server.cli;
 
 import io.rotamq.formats.tls.TlsRuntime;
 import io.rotamq.server.Broker;
+import io.rotamq.server.cli.delayed.DelayedCommand;
 import io.rotamq.server.cli.inspect.DoctorCommand;
 import io.rotamq.server.cli.inspect.SubscribeCommand;
 import io.rotamq.server.cli.remote.RemoteCommands;
@@ -134,6 +135,7 @@ public final class Main implements Callable<Integer> {
         commands.putAll(RemoteCommands.byName(context));
         commands.put("subscribe", () -> new SubscribeCommand(context));
         commands.put("doctor", () -> new DoctorCommand(context));
+        commands.put("delayed", () -> DelayedCommand.commandLine(context));
         commands.put("restore", () -> new RestoreCommand(context));
         commands.put("store", () -> StoreCommand.commandLine(context));
         commands.put("work", () -> new WorkCommand(stopSignal::onStop));

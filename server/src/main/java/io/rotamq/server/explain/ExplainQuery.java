@@ -55,6 +55,10 @@ record ExplainQuery(
         return request.query(name).filter(text -> !text.isEmpty()).orElse(null);
     }
 
+    ExplainQuery with(String otherTopic, @Nullable String otherPublisher) {
+        return new ExplainQuery(otherTopic, client, otherPublisher, qos, retain, size, property);
+    }
+
     Publish publish() {
         byte[] properties =
                 property == null

@@ -1,6 +1,9 @@
 package io.rotamq.server.explain;
 
 import io.rotamq.core.Node;
+import io.rotamq.core.publish.TopicPermissions;
+import io.rotamq.core.stream.delay.DelayedTopic;
+import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiModule;
 import io.rotamq.server.api.ApiRequest;
@@ -8,6 +11,7 @@ import io.rotamq.server.api.NodeQuery;
 import io.rotamq.server.api.Nodes;
 import io.rotamq.server.api.Route;
 import java.util.List;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code GET /api/v1/explain}. */
 public final class ExplainRoutes implements ApiModule {
@@ -38,6 +42,22 @@ public final class ExplainRoutes implements ApiModule {
 
     private Object explain(ApiRequest request) throws ApiException {
         ExplainQuery query = ExplainQuery.of(request, maximumQos);
+        TopicName topic = TopicName.of(query.topic());
+        if (!DelayedTopic.isDelayed(topic)) {
+            return explain(query);
+        }
+        // Without a publisher, since the ACL judges the target.
+        ObjectNode stored = explain(query.with(query.topic(), null));
+        DelayedTopic delayed = TopicPermissions.delayable(topic);
+        return delayed == null || DelayedExplanation.isRefusal(stored)
+                ? stored
+                : DelayedExplanation.of(
+                        delayed,
+                        stored,
+                        explain(query.with(delayed.target().toString(), query.publisher())));
+    }
+
+    private ObjectNode explain(ExplainQuery query) throws ApiException {
         return new ExplanationView(query, explain.askAll(query), local).json();
     }
 }

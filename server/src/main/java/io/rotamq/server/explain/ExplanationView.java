@@ -21,6 +21,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Merges the nodes' explanations into the API's answer. */
 final class ExplanationView {
+    static final String REFUSED = "The publish would be refused.";
+
     private final ExplainQuery query;
     private final Answers<NodeExplanation> answers;
 
@@ -65,9 +67,7 @@ final class ExplanationView {
         json.put("node", sessionNode);
         json.put("connected", session.connected());
         json.put("ingress", ingress);
-        json.put(
-                "text",
-                refusal != null ? "The publish would be refused." : summary(groups, atIngress));
+        json.put("text", refusal != null ? REFUSED : summary(groups, atIngress));
         json.put("deliveries", deliveries);
         if (refusal == null && query.client() == null) {
             List<Map<String, String>> listed = subscribers();

@@ -13,7 +13,9 @@ import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.server.config.settings.StreamSettings;
+import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +27,8 @@ import org.slf4j.LoggerFactory;
 public final class StreamLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(StreamLifecycle.class);
     private static final long MAX_BUFFER_BYTES = 64 << 20;
+    private static final Duration RELEASE_WAIT = Duration.ofSeconds(2);
+    private static final Duration RELEASE_POLL = Duration.ofMillis(2);
 
     private final Streams streams;
     private final @Nullable Cluster cluster;
@@ -96,6 +100,22 @@ public final class StreamLifecycle {
                 throw e;
             }
             LOG.warn("Streams of the configuration file: {}", e.getMessage());
+        }
+        streams.delayed().releasing(true);
+    }
+
+    /**
+     * Stops releasing delayed messages, and waits for those that the next leader would repeat.
+     *
+     * @param barrier returns once every shard has finished its current task
+     */
+    public void stopReleasing(Runnable barrier) {
+        streams.delayed().releasing(false);
+        barrier.run();
+        long began = System.nanoTime();
+        while (streams.delayed().hasUnfinishedReleases()
+                && System.nanoTime() - began < RELEASE_WAIT.toNanos()) {
+            LockSupport.parkNanos(RELEASE_POLL.toNanos());
         }
     }
 

@@ -5,7 +5,10 @@ import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.ImportProgress;
 import io.rotamq.core.stream.Redrive;
 import io.rotamq.core.stream.Streams;
+import io.rotamq.core.stream.delay.DelayedReply;
+import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.DelayedStream;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
@@ -200,9 +203,23 @@ public final class StreamService {
 
     public void delete(String name) throws StreamException {
         refuseIfInFile(isInFile(name), "stream " + name);
+        if (DelayedStream.isIt(definition(name))) {
+            refuseIfDelaying(name);
+        }
         long messages = status(name).messages();
         change(current -> current.without(name));
         LOG.info("Deleted stream {} with {} messages", name, messages);
+    }
+
+    /** Its log is empty, so nothing else shows what a deletion would lose. */
+    private void refuseIfDelaying(String name) throws StreamException {
+        DelayedReply reply =
+                Result.of(then -> streams.delayed().request(DelayedRequest.TOTALS, then));
+        if (reply.totals().messages() > 0) {
+            throw StreamException.conflict(
+                    "stream %s holds the delayed messages, %d now; first run rotamq delayed cancel --all"
+                            .formatted(name, reply.totals().messages()));
+        }
     }
 
     /** Creates a subscription; its filter may be left out if the stream has only one. */

@@ -42,6 +42,10 @@ final class CatalogRules {
                             + " lose their order per key; restore them, or delete the stream"
                             + " first");
         }
+        if (DelayedStream.isIt(stream) || (old != null && DelayedStream.isIt(old))) {
+            checkDelayed(stream, old);
+            return;
+        }
         for (TopicFilter filter : stream.topics()) {
             if (RESERVED.matcher(filter.toString()).matches()
                     && !filter.toString().startsWith(PRESENCE)
@@ -61,6 +65,21 @@ final class CatalogRules {
                 throw invalid(stream, subscription.group() + " is declared twice");
             }
             checkSubscription(stream, subscription);
+        }
+    }
+
+    private static void checkDelayed(StreamDefinition stream, @Nullable StreamDefinition old)
+            throws StreamException {
+        if (!stream.topics().equals(List.of(DelayedStream.FILTER))
+                || (old != null && !old.topics().equals(stream.topics()))
+                || stream.partitions() != 1
+                || !stream.subscriptions().isEmpty()
+                || !stream.gate().equals(GateOptions.NONE)) {
+            throw invalid(
+                    stream,
+                    DelayedStream.TOPIC
+                            + " is reserved for the broker's stream of delayed messages, which has"
+                            + " one partition and no other topics, subscriptions or filters");
         }
     }
 

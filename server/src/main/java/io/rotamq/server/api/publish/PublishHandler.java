@@ -109,6 +109,11 @@ public final class PublishHandler implements Route.Handler {
         }
 
         @Override
+        public void invalid(String reason) {
+            outcome.complete(new Outcome(Status.BAD_REQUEST_400, "topic: " + reason));
+        }
+
+        @Override
         public void refused(String reason) {
             outcome.complete(new Outcome(Status.SERVICE_UNAVAILABLE_503, reason));
         }

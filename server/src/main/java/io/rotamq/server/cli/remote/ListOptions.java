@@ -39,7 +39,8 @@ public final class ListOptions {
         return fetch(broker, path, query, key, limit);
     }
 
-    static JsonNode fetch(
+    /** The same for at most {@code limit} items, without a search. */
+    public static JsonNode fetch(
             AdminClient broker, String path, Map<String, String> parameters, String key, int limit)
             throws AdminClient.Failed {
         if (limit < 1) {

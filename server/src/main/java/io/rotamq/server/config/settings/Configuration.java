@@ -1,5 +1,6 @@
 package io.rotamq.server.config.settings;
 
+import io.rotamq.core.stream.delay.DelayLimits;
 import io.rotamq.server.config.bridge.BridgeDefinition;
 import io.rotamq.server.config.bridge.BridgeSettings;
 import io.rotamq.server.config.parser.ConfigurationException;
@@ -24,6 +25,7 @@ public record Configuration(
         SubscriptionSettings subscriptions,
         SharingSettings sharing,
         RetainedSettings retained,
+        DelayLimits delayed,
         SysSettings sys,
         SecuritySettings security,
         LogSettings log,
@@ -53,6 +55,7 @@ public record Configuration(
                 SubscriptionSettings.of(values),
                 SharingSettings.of(values),
                 RetainedSettings.of(values),
+                DelaySettings.of(values),
                 SysSettings.of(values),
                 SecuritySettings.of(values),
                 LogSettings.of(values),

@@ -30,6 +30,7 @@ public final class Settings {
                     StreamSettings.SECTION,
                     BridgeSettings.SECTION,
                     RetainedSettings.SECTION,
+                    DelaySettings.SECTION,
                     SysSettings.SECTION,
                     LogSettings.SECTION,
                     ClusterSettings.SECTION);
