@@ -9,4 +9,5 @@ import "./suites/streams.js";
 import "./suites/incident.js";
 import "./suites/markup.js";
 import "./suites/live-updates.js";
+import "./suites/access.js";
 import "./suites/viewer.js";

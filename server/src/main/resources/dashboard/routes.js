@@ -1,5 +1,7 @@
 /** @import { Child } from "./lib/dom.js" */
 /** @import { Page } from "./lib/page.js" */
+import { bansView } from "./views/bans.js";
+import { certificatesView } from "./views/certificates.js";
 import { clientView, clientsView } from "./views/clients.js";
 import { clusterView } from "./views/cluster.js";
 import { explainView } from "./views/explain.js";
@@ -8,11 +10,13 @@ import { groupsView } from "./views/groups.js";
 import { overviewView } from "./views/overview.js";
 import { publishView } from "./views/publish.js";
 import { retainedView } from "./views/retained.js";
+import { rulesView } from "./views/rules.js";
 import { settingsView } from "./views/settings.js";
 import { streamView, streamsView } from "./views/streams.js";
 import { subscriptionsView } from "./views/subscriptions.js";
 import { traceView } from "./views/trace.js";
 import { tracesView } from "./views/traces.js";
+import { usersView } from "./views/users.js";
 
 /**
  * A navigation entry, which links to the first of its views. The icon is an SVG path in a 24 × 24 box.
@@ -36,6 +40,12 @@ export const SECTIONS = [
   { label: "Clients", icon: "M4 5h16v11H4zM8 20h8M12 16v4", views: { clients: clientsView, client: clientView } },
   { label: "Subscriptions", icon: "M4 5h16l-6 8v6l-4-2v-4z", views: { subscriptions: subscriptionsView } },
   { label: "Retained", icon: "M6 4h12v16l-6-4-6 4z", views: { retained: retainedView } },
+  {
+    label: "Users and rules",
+    icon: "M8 8a4 4 0 1 0 8 0 4 4 0 1 0-8 0M4 21c0-8 16-8 16 0",
+    views: { users: usersView, rules: rulesView, certificates: certificatesView },
+  },
+  { label: "Bans", icon: "M4 12a8 8 0 1 0 16 0 8 8 0 1 0-16 0M6.5 6.5l11 11", views: { bans: bansView } },
   { label: "Cluster", icon: "M4 4h16v6H4zM4 14h16v6H4zM8 7h.1M8 17h.1", views: { cluster: clusterView } },
   { label: "Explain", icon: "M4 10a6 6 0 1 0 12 0 6 6 0 1 0-12 0M15 15l5 5", views: { explain: explainView } },
   { label: "Trace", icon: "M4 6h8M8 12h9M13 18h7", views: { traces: tracesView, trace: traceView } },

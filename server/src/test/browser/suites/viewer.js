@@ -19,6 +19,11 @@ test("a viewer can read, but has no enabled control that changes anything", asyn
     ["Publish", "publish"],
     ["Subscribe", "publish"],
     ["Save", "settings"],
+    ["Add user", "users"],
+    ["Remove", "users"],
+    ["Add rule", "rules"],
+    ["Issue certificate", "certificates"],
+    ["Ban", "bans"],
   ];
   for (const [label, view, query] of controls) {
     await open(view, query);

@@ -1,5 +1,4 @@
 /** @import { Page } from "../lib/page.js" */
-import { banButton, bansCard } from "../components/bans.js";
 import { actionButton, change } from "../components/dialogs.js";
 import { dropsTable } from "../components/drops.js";
 import { select } from "../components/forms.js";
@@ -20,12 +19,12 @@ import {
   properties,
   stat,
 } from "../components/widgets.js";
-import { nullIfMissing } from "../lib/api.js";
 import { h, patch } from "../lib/dom.js";
 import { NONE, bytes, dateTime, duration, number } from "../lib/format.js";
 import { sum } from "../lib/rates.js";
 import { parseGroup } from "../lib/topics.js";
 import { navigate } from "../lib/url.js";
+import { banButton } from "./bans.js";
 
 const NEVER_EXPIRES = 0xffff_ffff;
 
@@ -47,22 +46,17 @@ export function clientsView(page) {
     "Clients",
     select("state", { "": "Any state", connected: "Connected", offline: "Offline", "rate-limited": "Rate-limited" }),
   );
-  const [refusals, bans] = [h("div"), h("div.stack")];
+  const refusals = h("div");
   page.poll(3000, async (get) => {
     const none = empty("No clients yet", "Connect any MQTT 3.1.1 or 5 client:", "mosquitto_sub -i demo -t 'demo/#'");
     list.show(await get("/clients", list.query), clientsTable, none);
     /** @type {{ items: Api.Refusal[] }} */
     const { items } = await get("/refusals", { search: list.search, limit: 20 });
     patch(refusals, refusalsTable(items));
-    // A broker that is embedded with its own authenticator has no bans.
-    /** @type {{ items: Api.Ban[] } | null} */
-    const banned = await get("/bans").catch(nullIfMissing);
-    patch(bans, banned && bansCard(banned.items, page));
   });
   return [
     heading("Clients", "Connected clients and offline sessions. Search by client id, user or address.", banButton()),
     list.element,
-    bans,
     card("Recent refusals", refusals),
   ];
 }
@@ -108,7 +102,7 @@ export function clientView(page) {
         linkButton("Explain", "explain", { client: id }),
         linkButton("Trace", "traces", { client: id }),
         client.connected && disconnectButton(id),
-        banButton(id),
+        banButton({ clientId: id }),
         deleteButton(id),
       ),
       subscribeRefused(client),

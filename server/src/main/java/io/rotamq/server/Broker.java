@@ -14,6 +14,7 @@ import io.rotamq.server.api.Route;
 import io.rotamq.server.clock.ClockMonitor;
 import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.config.settings.Configuration;
+import io.rotamq.server.config.settings.SecuritySettings;
 import io.rotamq.server.folder.NodeServices;
 import io.rotamq.server.logging.RateLimitedEventLog;
 import io.rotamq.server.net.BoundEndpoint;
@@ -22,10 +23,7 @@ import io.rotamq.server.net.Endpoint;
 import io.rotamq.server.net.Endpoints;
 import io.rotamq.server.net.EventLoops;
 import io.rotamq.server.replication.ClusterReplication;
-import io.rotamq.server.security.ReloadableSecurity;
 import io.rotamq.server.security.Security;
-import io.rotamq.server.security.ban.BanRoutes;
-import io.rotamq.server.security.ban.Bans;
 import io.rotamq.server.sharing.NodeSharing;
 import io.rotamq.server.status.Phase;
 import io.rotamq.server.stream.StreamLifecycle;
@@ -60,7 +58,7 @@ public final class Broker implements RunningBroker {
     private final @Nullable ClusterMembership membership;
     private final RateLimitedEventLog events;
     private final ClockMonitor clock;
-    private @Nullable ReloadableSecurity access;
+    private @Nullable AccessWiring access;
     private @Nullable NodeSharing sharing;
     private volatile Phase phase = Phase.STARTING;
     private @Nullable Endpoints endpoints;
@@ -95,21 +93,8 @@ public final class Broker implements RunningBroker {
     public static Broker start(Configuration configuration, StoreOpener opener)
             throws StartException {
         ClockMonitor clock = openClock(configuration);
-        try {
-            Bans bans =
-                    Bans.open(
-                            configuration.storage().enabled()
-                                    ? configuration.node().data().resolve("bans.json")
-                                    : null);
-            ReloadableSecurity access =
-                    ReloadableSecurity.open(configuration.security(), bans::refusal);
-            Broker broker = start(configuration, clock, access.security(), bans, opener);
-            broker.access = access;
-            access.watch(broker.node::reauthorize);
-            return broker;
-        } catch (IOException e) {
-            throw new StartException(String.valueOf(e.getMessage()), e);
-        }
+        AccessWiring access = AccessWiring.open(configuration);
+        return start(configuration, clock, access.security().security(), access, opener);
     }
 
     /** The same, with a custom authenticator and authorizer. */
@@ -130,7 +115,7 @@ public final class Broker implements RunningBroker {
             Configuration configuration,
             ClockMonitor clock,
             Security security,
-            @Nullable Bans bans,
+            @Nullable AccessWiring access,
             StoreOpener opener)
             throws StartException {
         NodeServices services = openServices(configuration);
@@ -138,7 +123,7 @@ public final class Broker implements RunningBroker {
         try {
             // Early, so that liveness probes succeed during a long recovery.
             admin = AdminWiring.listen(configuration);
-            Broker broker = start(configuration, clock, security, bans, opener, admin);
+            Broker broker = start(configuration, clock, security, access, opener, admin);
             broker.services = services;
             return broker;
         } catch (StartException | RuntimeException e) {
@@ -162,7 +147,7 @@ public final class Broker implements RunningBroker {
             Configuration configuration,
             ClockMonitor clock,
             Security security,
-            @Nullable Bans bans,
+            @Nullable AccessWiring access,
             StoreOpener opener,
             @Nullable AdminServer admin)
             throws StartException {
@@ -188,8 +173,10 @@ public final class Broker implements RunningBroker {
                         membership == null ? null : membership.ports());
         Broker broker = new Broker(node, loops, storage, events, clock);
         broker.admin = admin;
+        broker.access = access;
         clock.start();
         try {
+            broker.restoreAccess();
             // The rules come first: recovered groups need their strategy and offline policy.
             NodeSharing sharing = storage.sharing(node);
             broker.sharing = sharing;
@@ -197,9 +184,7 @@ public final class Broker implements RunningBroker {
             storage.recover(node);
             PresenceSweeper presence =
                     configuration.sys().presence() ? node.enablePresence(broker::portOf) : null;
-            loops.start(node, security.precheck());
-            broker.awaitRecoveryTasks();
-
+            broker.startShards(security.precheck());
             if (membership != null) {
                 membership.join(node, membership::statefulNodes);
 
@@ -211,7 +196,7 @@ public final class Broker implements RunningBroker {
             if (presence != null) {
                 presence.start();
             }
-            broker.listen(configuration, sharing, streams, bans);
+            broker.listen(configuration, sharing, streams);
         } catch (IOException | StreamException e) {
             broker.stop();
             throw new StartException(String.valueOf(e.getMessage()), e);
@@ -221,6 +206,20 @@ public final class Broker implements RunningBroker {
         }
         broker.phase = Phase.READY;
         return broker;
+    }
+
+    private void restoreAccess() throws IOException {
+        if (access != null) {
+            access.restore(node, data);
+        }
+    }
+
+    private void startShards(ConnectPrecheck precheck) {
+        loops.start(node, precheck);
+        awaitRecoveryTasks();
+        if (access != null) {
+            access.security().watch(node::reauthorize);
+        }
     }
 
     @Override
@@ -260,7 +259,7 @@ public final class Broker implements RunningBroker {
     public void reload(Configuration next) throws IOException {
         List<Runnable> changes = new ArrayList<>();
         if (access != null) {
-            changes.add(access.prepareReload(next.security()));
+            changes.add(access.security().prepareReload(next.security()));
         }
         if (endpoints != null) {
             changes.add(endpoints.prepareReload());
@@ -273,6 +272,11 @@ public final class Broker implements RunningBroker {
         }
         changes.forEach(Runnable::run);
         Objects.requireNonNull(sharing).reconfigure(next.sharing().rules());
+    }
+
+    @Override
+    public SecuritySettings inForce(SecuritySettings configured) {
+        return access == null ? configured : access.security().settings();
     }
 
     /** The route table of the admin port. */
@@ -363,11 +367,7 @@ public final class Broker implements RunningBroker {
         }
     }
 
-    private void listen(
-            Configuration configuration,
-            NodeSharing sharing,
-            StreamService streams,
-            @Nullable Bans bans)
+    private void listen(Configuration configuration, NodeSharing sharing, StreamService streams)
             throws IOException {
         List<Endpoint> bound = new ArrayList<>();
         Endpoints opened = TransportConfiguration.bind(configuration, loops);
@@ -377,9 +377,9 @@ public final class Broker implements RunningBroker {
         }
         adminWiring =
                 new AdminWiring(configuration, node, loops, data, membership, adoptions, clock);
-        if (bans != null) {
-            adminWiring.add(
-                    nodes -> new BanRoutes(bans, nodes, membership != null, node::reauthorize));
+        if (access != null) {
+            access.addRoutes(adminWiring, node);
+            access.warnIfNobodyCanLogIn();
         }
         adminWiring.start(admin, () -> phase, sharing, streams, events);
         if (admin != null) {

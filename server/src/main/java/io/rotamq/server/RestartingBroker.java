@@ -1,6 +1,7 @@
 package io.rotamq.server;
 
 import io.rotamq.server.config.settings.Configuration;
+import io.rotamq.server.config.settings.SecuritySettings;
 import io.rotamq.server.folder.NodeServices;
 import java.io.IOException;
 import java.time.Duration;
@@ -85,6 +86,12 @@ public final class RestartingBroker implements RunningBroker {
     public List<RunningBroker.Endpoint> endpoints() {
         RunningBroker running = current;
         return running == null ? List.of() : running.endpoints();
+    }
+
+    @Override
+    public SecuritySettings inForce(SecuritySettings configured) {
+        RunningBroker running = current;
+        return running == null ? configured : running.inForce(configured);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.rotamq.server;
 
 import io.rotamq.server.config.settings.Configuration;
+import io.rotamq.server.config.settings.SecuritySettings;
 import java.io.IOException;
 import java.util.List;
 
@@ -30,6 +31,11 @@ public interface RunningBroker {
      */
     default void reload(Configuration configuration) throws IOException {
         throw new IOException("this broker cannot be reloaded");
+    }
+
+    /** Its security settings as its runtime users change them. */
+    default SecuritySettings inForce(SecuritySettings configured) {
+        return configured;
     }
 
     /**

@@ -1,11 +1,15 @@
 package io.rotamq.dashboard;
 
+import io.rotamq.formats.tls.CertificateAuthority;
 import io.rotamq.server.Broker;
 import io.rotamq.server.api.Role;
 import io.rotamq.server.api.access.TokensFile;
 import io.rotamq.server.config.Assignment;
 import io.rotamq.server.config.ConfigurationReader;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -41,6 +45,10 @@ class DashboardBrowserTest {
 
     /** With the configured security, as the command starts it: a test broker has no bans. */
     private static Broker start(Path data, Path tokens) throws Exception {
+        CertificateAuthority.Issued ca =
+                CertificateAuthority.create("Devices", Instant.now(), Duration.ofDays(3_650)).own();
+        Path certificate = Files.writeString(data.resolveSibling("ca.pem"), ca.certificatePem());
+        Path key = Files.writeString(data.resolveSibling("ca.key"), ca.keyPem());
         List<Assignment> settings =
                 Stream.of(
                                 "node.shards=2",
@@ -51,6 +59,8 @@ class DashboardBrowserTest {
                                 "websocket.enabled=false",
                                 "admin.port=0",
                                 "admin.tokens-file=" + tokens,
+                                "tls.ca.certificate=" + certificate,
+                                "tls.ca.private-key=" + key,
                                 "sys.interval=0s")
                         .map(Assignment::set)
                         .toList();

@@ -72,7 +72,7 @@ final class StartCommand implements Callable<Integer> {
             context.printError(e);
             return ExitStatus.FAILED;
         }
-        SecuritySettings security = configuration.security();
+        SecuritySettings security = broker.inForce(configuration.security());
         boolean isOpen = security.allowAnonymous() == SecuritySettings.AllowAnonymous.TRUE;
         security.notice().ifPresent(isOpen ? log::warn : log::info);
         reloader.attach(broker);

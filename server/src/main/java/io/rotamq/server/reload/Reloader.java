@@ -49,7 +49,7 @@ public final class Reloader {
             broker.reload(loaded.configuration());
             Logging.setLevel(loaded.configuration().log().level());
             loaded.warnings().forEach(LOG::warn);
-            loaded.configuration().security().notice().ifPresent(LOG::warn);
+            broker.inForce(loaded.configuration().security()).notice().ifPresent(LOG::warn);
             LOG.info(
                     "Reloaded users, ACL, admin tokens, sharing rules, rate limits, certificates"
                             + " and log level");

@@ -17,10 +17,21 @@ final class Credential {
     private static final SecretKeySpec KEY = randomKey();
 
     private final StoredPassword stored;
+    private final boolean fast;
     private volatile byte @Nullable [] verified;
 
     Credential(StoredPassword stored) {
+        this(stored, false);
+    }
+
+    private Credential(StoredPassword stored, boolean fast) {
         this.stored = stored;
+        this.fast = fast;
+    }
+
+    /** For a hash that costs no more than the cache: it needs no {@link #verify}. */
+    static Credential fast(StoredPassword stored) {
+        return new Credential(stored, true);
     }
 
     StoredPassword stored() {
@@ -40,6 +51,9 @@ final class Credential {
     }
 
     boolean isVerified(byte[] password) {
+        if (fast) {
+            return stored.matches(password);
+        }
         byte[] known = verified;
         return known != null && MessageDigest.isEqual(known, digest(password));
     }

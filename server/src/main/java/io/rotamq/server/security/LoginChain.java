@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides who a client is: the name in its certificate, or else the user of its token or password.
- * A login service is asked about every client that has no token and is not in the users file. It
+ * A login service is asked about every client that has no token and is not one of the users. It
  * also holds the restrictions that apply however a client logged in. Thread-safe.
  */
 final class LoginChain implements Authenticator, ConnectPrecheck {
@@ -41,17 +41,27 @@ final class LoginChain implements Authenticator, ConnectPrecheck {
     private final IdentitySettings identity;
     private final Authenticator credentials;
     private final ConnectPrecheck credentialChecks;
-    private final @Nullable Users users;
+    private final @Nullable Passwords users;
+    private final @Nullable JwtLogin jwt;
     private final @Nullable LoginHook hook;
     private final @Nullable RevocationLists revocations;
     private final ClientIdPattern clientIds;
 
     LoginChain(
             SecuritySettings settings,
-            @Nullable Users users,
+            @Nullable Passwords users,
             @Nullable JwtLogin jwt,
             @Nullable RevocationLists revocations)
             throws IOException {
+        this(settings, users, jwt, revocations, hook(settings));
+    }
+
+    private LoginChain(
+            SecuritySettings settings,
+            @Nullable Passwords users,
+            @Nullable JwtLogin jwt,
+            @Nullable RevocationLists revocations,
+            @Nullable LoginHook hook) {
         Authenticator passwords =
                 new PasswordAuthenticator(
                         users, settings.acceptsAnonymous(), settings.certificateLogin());
@@ -64,17 +74,31 @@ final class LoginChain implements Authenticator, ConnectPrecheck {
             this.credentials = tokens;
             this.credentialChecks = tokens;
         }
-        HttpSettings http = settings.http();
-        this.hook =
-                http.login() == null
-                        ? null
-                        : new LoginHook(http.login(), http, settings.acceptsAnonymous());
+        this.hook = hook;
+        this.jwt = jwt;
         this.users = users;
         this.settings = settings;
         this.identity = settings.identity();
-
         this.revocations = revocations;
         this.clientIds = ClientIdPattern.of(identity.clientId());
+    }
+
+    private static @Nullable LoginHook hook(SecuritySettings settings) throws IOException {
+        HttpSettings http = settings.http();
+        return http.login() == null
+                ? null
+                : new LoginHook(http.login(), http, settings.acceptsAnonymous());
+    }
+
+    /** The same with runtime users, which make the settings verify user names. */
+    LoginChain withRuntimeUsers(RuntimeUsers all) {
+        return all.equals(users)
+                ? this
+                : new LoginChain(settings.withRuntimeUsers(), all, jwt, revocations, hook);
+    }
+
+    SecuritySettings settings() {
+        return settings;
     }
 
     @Override
@@ -193,7 +217,7 @@ final class LoginChain implements Authenticator, ConnectPrecheck {
         Result result = credentials.reauthenticate(client);
         boolean unproven =
                 method == LoginMethod.UNVERIFIED
-                        || (method == LoginMethod.PASSWORD && settings.usersFile() == null);
+                        || (method == LoginMethod.PASSWORD && users == null);
         return unproven && settings.verifiesUsers() && result instanceof Result.Accepted
                 ? UNPROVEN
                 : result;

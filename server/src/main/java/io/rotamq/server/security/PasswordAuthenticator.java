@@ -22,19 +22,19 @@ final class PasswordAuthenticator implements Authenticator {
     private static final Result DELETED =
             new Result.Refused(ReasonCode.NOT_AUTHORIZED, "the user no longer exists");
 
-    private final @Nullable Users users;
+    private final @Nullable Passwords users;
     private final boolean acceptsAnonymous;
     private final boolean certificateLogin;
 
     /**
      * Creates the authenticator.
      *
-     * @param users null without a users file; user names are then unverified
+     * @param users null if there are none; user names are then unverified
      * @param acceptsAnonymous whether a client may connect without a user name
      * @param certificateLogin whether a verified client certificate replaces the user name
      */
     PasswordAuthenticator(
-            @Nullable Users users, boolean acceptsAnonymous, boolean certificateLogin) {
+            @Nullable Passwords users, boolean acceptsAnonymous, boolean certificateLogin) {
         this.certificateLogin = certificateLogin;
         this.users = users;
         this.acceptsAnonymous = acceptsAnonymous;

@@ -6,10 +6,10 @@ import java.util.function.BooleanSupplier;
 
 /** Verifies passwords off the event loops. */
 final class PasswordChecks implements ConnectPrecheck {
-    private final Users users;
+    private final Passwords users;
     private final LoginThreads threads = new LoginThreads("rotamq-passwords-");
 
-    PasswordChecks(Users users) {
+    PasswordChecks(Passwords users) {
         this.users = users;
     }
 

@@ -21,11 +21,12 @@ record PasswordHash(int iterations, byte[] salt, byte[] hash) implements StoredP
     static final int MOST_ITERATIONS = 10_000_000;
     private static final int SALT_BYTES = 16;
     private static final int HASH_BYTES = 32;
+    private static final SecureRandom RANDOM = new SecureRandom();
 
     /** Hashes with a random salt. */
     static PasswordHash of(byte[] password, int iterations) {
         byte[] salt = new byte[SALT_BYTES];
-        new SecureRandom().nextBytes(salt);
+        RANDOM.nextBytes(salt);
         return new PasswordHash(iterations, salt, derive(password, salt, iterations));
     }
 

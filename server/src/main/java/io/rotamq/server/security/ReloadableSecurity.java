@@ -9,18 +9,24 @@ import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.Connect;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.clock.SteadyClock;
-import io.rotamq.server.config.settings.RateSettings;
 import io.rotamq.server.config.settings.SecuritySettings;
 import io.rotamq.server.net.ConnectPrecheck;
+import io.rotamq.server.security.acl.Acl;
 import io.rotamq.server.security.external.RuleResolver;
+import io.rotamq.server.security.record.AccessRecord;
+import io.rotamq.server.security.record.AccessStore;
+import io.rotamq.server.security.record.IssuedCertificate;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -29,12 +35,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The users, JWT keys and ACL of a running broker, which a reload replaces together. Thread-safe.
+ * The users, JWT keys and ACL of a running broker, which a reload replaces together, and its
+ * runtime users, rules and revoked certificates. Thread-safe.
  */
 public final class ReloadableSecurity
         implements Authenticator, Authorizer, ConnectPrecheck, AutoCloseable {
@@ -47,57 +55,72 @@ public final class ReloadableSecurity
     private final boolean filtersDeliveries;
     private final Function<Identity, Result.@Nullable Refused> bans;
     private final RuleResolver rules = new RuleResolver();
-    private volatile Snapshot current;
+    private final AccessStore store;
+    private volatile SecuritySnapshot current;
     private final AtomicLong reloads = new AtomicLong();
     private volatile Runnable onChange = () -> {};
 
-    private record Snapshot(
-            @Nullable Users users,
-            @Nullable JwtLogin jwt,
-            @Nullable RevocationLists revocations,
-            RateSettings rates,
-            Security security) {
-        static Snapshot load(SecuritySettings settings, @Nullable Snapshot previous)
-                throws IOException {
-            Path file = settings.usersFile();
-            Users users =
-                    file == null
-                            ? null
-                            : Users.open(file, previous == null ? null : previous.users());
-            JwtLogin jwt = JwtLogin.open(settings, previous == null ? null : previous.jwt());
-            if (jwt != null) {
-                jwt.logSkippedKeys();
-            }
-            RevocationLists revocations = Security.revocations(settings);
-            return new Snapshot(
-                    users,
-                    jwt,
-                    revocations,
-                    settings.rates(),
-                    Security.of(settings, users, jwt, revocations));
-        }
-    }
-
     private ReloadableSecurity(
-            Snapshot first,
-            boolean filtersDeliveries,
-            Function<Identity, Result.@Nullable Refused> bans) {
+            SecuritySettings settings,
+            AccessStore store,
+            Function<Identity, Result.@Nullable Refused> bans)
+            throws IOException {
         this.bans = bans;
-        this.filtersDeliveries = filtersDeliveries;
-        current = first;
+        this.store = store;
+        this.filtersDeliveries = settings.filterDeliveries();
+        current = SecuritySnapshot.load(settings, store.records(), null);
     }
 
     /**
-     * Reads the users, if there are any.
+     * Reads the users, if there are any, and follows the records.
      *
      * @param bans gives the refusal of a banned client, and null for any other
      * @throws IOException when their file cannot be used; the message is for operators
      */
+    @Internal
     public static ReloadableSecurity open(
-            SecuritySettings settings, Function<Identity, Result.@Nullable Refused> bans)
+            SecuritySettings settings,
+            AccessStore store,
+            Function<Identity, Result.@Nullable Refused> bans)
             throws IOException {
-        return new ReloadableSecurity(
-                Snapshot.load(settings, null), settings.filterDeliveries(), bans);
+        ReloadableSecurity security = new ReloadableSecurity(settings, store, bans);
+        store.records().listen(security::recordsChanged);
+        return security;
+    }
+
+    /** Sessions are checked again unless the change only lets more clients in. */
+    private synchronized void recordsChanged(List<AccessRecord> changed, boolean replaced) {
+        Set<String> kinds = changed.stream().map(AccessRecord::kind).collect(Collectors.toSet());
+        SecuritySnapshot before = current;
+        SecuritySnapshot next = before.withUsers(store.records());
+        current = kinds.contains(AccessRecord.RULE) ? next.withRules(store.records()) : next;
+        if (kinds.contains(AccessRecord.RULE)) {
+            reloads.incrementAndGet();
+        }
+        boolean onlyNewUsers =
+                !replaced
+                        && kinds.equals(Set.of(AccessRecord.USER))
+                        && next.logins().equals(before.logins());
+        if (!onlyNewUsers) {
+            onChange.run();
+        }
+    }
+
+    /** The settings in force: they verify user names once a runtime user was added. */
+    @Internal
+    public SecuritySettings settings() {
+        return current.logins().settings();
+    }
+
+    @Internal
+    public Set<String> usersOfFile() {
+        Users users = current.users();
+        return users == null ? Set.of() : users.names();
+    }
+
+    @Internal
+    public Acl acl() {
+        return current.acl();
     }
 
     /** A view that always answers from the current users and rules. */
@@ -120,12 +143,15 @@ public final class ReloadableSecurity
      * @throws IOException when the users file cannot be used; the message is for operators
      */
     public Runnable prepareReload(SecuritySettings settings) throws IOException {
-        Snapshot next = Snapshot.load(settings, current);
-        return () -> {
-            current = next;
-            reloads.incrementAndGet();
-            onChange.run();
-        };
+        SecuritySnapshot next = SecuritySnapshot.load(settings, store.records(), current);
+        return () -> reload(next);
+    }
+
+    /** The records may have changed since it was loaded. */
+    private synchronized void reload(SecuritySnapshot next) {
+        current = next.withUsers(store.records()).withRules(store.records());
+        reloads.incrementAndGet();
+        onChange.run();
     }
 
     private void poll() {
@@ -158,7 +184,7 @@ public final class ReloadableSecurity
 
     @Override
     public boolean begin(Connect connect, BooleanSupplier wanted, Runnable then) {
-        return current.security().precheck().begin(connect, wanted, then);
+        return current.logins().begin(connect, wanted, then);
     }
 
     @Override
@@ -167,12 +193,25 @@ public final class ReloadableSecurity
             Supplier<ConnectionInfo> info,
             BooleanSupplier wanted,
             Consumer<@Nullable Result> then) {
-        return current.security().precheck().begin(connect, info, wanted, then);
+        CompletableFuture<Boolean> caughtUp = store.caughtUp();
+        if (caughtUp.isDone()) {
+            return current.logins().begin(connect, info, wanted, then);
+        }
+        // The user may have been removed while this node was cut off.
+        ConnectionInfo known = info.get();
+        var _ =
+                caughtUp.thenRun(
+                        () -> {
+                            if (!current.logins().begin(connect, () -> known, wanted, then)) {
+                                then.accept(null);
+                            }
+                        });
+        return true;
     }
 
     @Override
     public Result authenticate(Connect connect, ConnectionInfo info) {
-        return current.security().authenticator().authenticate(connect, info);
+        return current.logins().authenticate(connect, info);
     }
 
     @Override
@@ -182,19 +221,22 @@ public final class ReloadableSecurity
 
     @Override
     public Result reauthenticate(Identity client) {
-        return current.security().authenticator().reauthenticate(client);
+        return current.logins().reauthenticate(client);
     }
 
     @Override
     public Result.@Nullable Refused restriction(Identity client) {
         Result.Refused banned = bans.apply(client);
         Result.Refused refusal = banned != null ? banned : certificateRefusal(client);
-        return refusal != null ? refusal : current.security().authenticator().restriction(client);
+        return refusal != null ? refusal : current.logins().restriction(client);
     }
 
     /** A resumed TLS session has not had its certificate checked again. */
-    private static Result.@Nullable Refused certificateRefusal(Identity client) {
+    private Result.@Nullable Refused certificateRefusal(Identity client) {
         PeerCertificate certificate = client.connection().certificate();
+        if (certificate != null && IssuedCertificate.isRevoked(certificate, store.records())) {
+            return new Result.Refused(ReasonCode.NOT_AUTHORIZED, "the certificate is revoked");
+        }
         long until = certificate == null ? Long.MAX_VALUE : certificate.validUntil().getAsLong();
         if (until > SteadyClock.SYSTEM.latestMillis()) {
             return null;
@@ -209,59 +251,59 @@ public final class ReloadableSecurity
 
     @Override
     public boolean usesUsernameAsClientId() {
-        return current.security().authenticator().usesUsernameAsClientId();
+        return current.logins().usesUsernameAsClientId();
     }
 
     @Override
     public long credentialVersion(String username) {
-        return current.security().authenticator().credentialVersion(username);
+        return current.logins().credentialVersion(username);
     }
 
     @Override
     public boolean trusts(AccessToken token) {
-        return current.security().authenticator().trusts(token);
+        return current.logins().trusts(token);
     }
 
     @Override
     public Decision publish(Identity client, TopicName topic) {
-        return current.security().authorizer().publish(client, topic);
+        return current.authorizer().publish(client, topic);
     }
 
     @Override
     public Decision subscribe(Identity client, TopicFilter filter) {
-        return current.security().authorizer().subscribe(client, filter);
+        return current.authorizer().subscribe(client, filter);
     }
 
     @Override
     public Decision join(Identity client, String shareName, TopicFilter filter) {
-        return current.security().authorizer().join(client, shareName, filter);
+        return current.authorizer().join(client, shareName, filter);
     }
 
     @Override
     public Decision publish(Identity client, TopicName topic, int qos, boolean retain) {
-        return current.security().authorizer().publish(client, topic, qos, retain);
+        return current.authorizer().publish(client, topic, qos, retain);
     }
 
     @Override
     public Decision subscribeOrJoin(Identity client, SubscriptionFilter filter, int qos) {
         return filtersDeliveries && !filter.isShared()
                 ? Decision.ALLOWED
-                : current.security().authorizer().subscribeOrJoin(client, filter, qos);
+                : current.authorizer().subscribeOrJoin(client, filter, qos);
     }
 
     @Override
     public RateLimit rateLimit(Identity client) {
-        return current.rates().limitOf(client.username());
+        return settings().rates().limitOf(client.username());
     }
 
     @Override
     public boolean asksService() {
-        return current.security().authorizer().asksService();
+        return current.authorizer().asksService();
     }
 
     @Override
     public boolean isSameLogin(Identity previous, Identity client) {
-        return current.security().authorizer().isSameLogin(previous, client);
+        return current.authorizer().isSameLogin(previous, client);
     }
 
     @Override
@@ -271,7 +313,7 @@ public final class ReloadableSecurity
 
     @Override
     public void ask(Identity client, AccessRequest request, Consumer<Answer> then) {
-        current.security().authorizer().ask(client, request, then);
+        current.authorizer().ask(client, request, then);
     }
 
     @Override
@@ -281,13 +323,13 @@ public final class ReloadableSecurity
 
     @Override
     public Decision receive(Identity client, TopicName topic) {
-        Authorizer rules = current.security().authorizer();
+        Authorizer rules = current.authorizer();
         return rules.allowsEverything() ? Decision.ALLOWED : rules.receive(client, topic);
     }
 
     @Override
     public boolean allowsEverything() {
-        return current.security().authorizer().allowsEverything();
+        return current.authorizer().allowsEverything();
     }
 
     @Override

@@ -29,23 +29,13 @@ public record Security(
             Users.open(file);
         }
         JwtLogin jwt = JwtLogin.open(settings, null);
-        of(settings, null, jwt, revocations(settings));
+        var _ = new LoginChain(settings, null, jwt, revocations(settings));
+        AuthorizerChain.of(settings, Authorizer.ALLOW_ALL);
         return jwt == null ? List.of() : jwt.skippedKeys();
     }
 
     static @Nullable RevocationLists revocations(SecuritySettings settings) throws IOException {
         Path file = settings.identity().crlFile();
         return file == null ? null : new RevocationLists(file);
-    }
-
-    static Security of(
-            SecuritySettings settings,
-            @Nullable Users users,
-            @Nullable JwtLogin jwt,
-            @Nullable RevocationLists revocations)
-            throws IOException {
-        LoginChain logins = new LoginChain(settings, users, jwt, revocations);
-        return new Security(
-                logins, AuthorizerChain.of(settings, AccessRules.of(settings.acl())), logins);
     }
 }

@@ -6,19 +6,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The users of a file, following its changes. A password is checked in two steps, because an event
- * loop must not block: {@link #verify} computes the slow hash on another thread, then {@link
- * #isVerified} answers at once. Thread-safe.
- */
-final class Users {
+/** The users of a file, following its changes. Thread-safe. */
+final class Users implements Passwords {
     private static final Logger LOG = LoggerFactory.getLogger(Users.class);
     private static final long STALE_NANOS = 2_000_000_000L;
 
@@ -71,8 +69,8 @@ final class Users {
         return new Users(file, previous == null ? Map.of() : previous.credentials);
     }
 
-    /** Blocks for the time of a hash. */
-    void verify(String name, byte[] password) {
+    @Override
+    public void verify(String name, byte[] password) {
         refresh();
         Map<String, Credential> now = credentials;
         Credential credential = now.get(name);
@@ -84,18 +82,18 @@ final class Users {
         }
     }
 
-    /** Whether {@link #verify} found this password to be right. */
-    boolean isVerified(String name, byte[] password) {
-        Credential credential = find(name);
-        return credential != null && credential.isVerified(password);
+    Set<String> names() {
+        return Collections.unmodifiableSet(credentials.keySet());
     }
 
-    @Nullable Credential find(String name) {
+    @Override
+    public @Nullable Credential find(String name) {
         return credentials.get(name);
     }
 
     /** Whether the file was checked for changes a moment ago. */
-    boolean isUpToDate() {
+    @Override
+    public boolean isUpToDate() {
         return System.nanoTime() - refreshedAt < STALE_NANOS;
     }
 
@@ -108,7 +106,7 @@ final class Users {
     }
 
     /** An invalid or missing file changes nothing. */
-    private synchronized void refresh() {
+    synchronized void refresh() {
         refreshedAt = System.nanoTime();
         try {
             Stamp now = Stamp.of(file);

@@ -12,6 +12,7 @@ import io.rotamq.server.config.parser.Glob;
 import io.rotamq.server.config.settings.SecuritySettings.AclRule;
 import io.rotamq.server.config.settings.SecuritySettings.Action;
 import io.rotamq.server.config.settings.SecuritySettings.Permission;
+import io.rotamq.server.security.acl.AccessRules;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

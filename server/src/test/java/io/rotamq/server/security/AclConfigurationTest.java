@@ -8,6 +8,7 @@ import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.config.ConfigurationReader;
 import io.rotamq.server.config.LoadedConfiguration;
+import io.rotamq.server.security.acl.AccessRules;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

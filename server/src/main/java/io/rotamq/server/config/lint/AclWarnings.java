@@ -1,5 +1,6 @@
 package io.rotamq.server.config.lint;
 
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SharePattern;
 import io.rotamq.mqtt.topic.TopicPattern;
 import io.rotamq.server.config.parser.Glob;
@@ -12,7 +13,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Finds ACL rules that are valid but cannot do what their author meant. */
-final class AclWarnings {
+@Internal
+public final class AclWarnings {
     private static final Pattern PLACEHOLDER = Pattern.compile("%[uc]|\\$\\{");
     private static final TopicPattern BRIDGE_STATES = TopicPattern.of("$SYS/broker/connection/#");
 
@@ -41,12 +43,12 @@ final class AclWarnings {
         }
     }
 
-    AclWarnings(List<AclRule> rules) {
+    public AclWarnings(List<AclRule> rules) {
         this.rules = rules.stream().map(Parsed::of).toList();
     }
 
     /** The problem of the rule at that index, with its fix. */
-    Optional<String> of(int index) {
+    public Optional<String> of(int index) {
         Parsed parsed = rules.get(index);
         return placeholder(parsed.rule())
                 .or(() -> unmatchable(parsed))

@@ -214,12 +214,6 @@ public final class ConsistencyCheck {
         if (security.verifiesUsers() || security.allowAnonymous() == AllowAnonymous.TRUE) {
             return;
         }
-        if (security.allowAnonymous() == AllowAnonymous.FALSE && !certificates) {
-            throw values.conflict(
-                    SecuritySettings.ALLOW_ANONYMOUS,
-                    "is false, but there are neither users (security.users-file) nor client"
-                            + " certificates: nobody could connect");
-        }
         for (Endpoint endpoint : clientListeners().toList()) {
             boolean authenticated = endpoint.tls() && certificates;
             if (!authenticated && !endpoint.listener().isLoopback()) {
@@ -237,6 +231,6 @@ public final class ConsistencyCheck {
                 endpoint.listener().host()
                         + " is not a loopback address, and without users everybody could connect;"
                         + " set security.users-file, or security.allow-anonymous: true if that is"
-                        + " meant");
+                        + " meant, or false to admit only the users of rotamq users add");
     }
 }

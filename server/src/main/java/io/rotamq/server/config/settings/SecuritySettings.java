@@ -1,9 +1,11 @@
 package io.rotamq.server.config.settings;
 
+import io.rotamq.mqtt.Internal;
 import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.EntryListType;
 import io.rotamq.server.config.parser.Glob;
+import io.rotamq.server.config.parser.Origin;
 import io.rotamq.server.config.parser.RawValue;
 import io.rotamq.server.config.parser.Schema;
 import io.rotamq.server.config.parser.Section;
@@ -13,7 +15,10 @@ import io.rotamq.server.config.parser.ValueTypes;
 import io.rotamq.server.config.parser.Values;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  *     allows everything
  * @param filterDeliveries whether the ACL applies to each message of a plain subscription
  * @param certificateLogin whether a verified client certificate needs no user name
+ * @param runtimeUsers whether user names are verified against the users added while running
  */
 public record SecuritySettings(
         AllowAnonymous allowAnonymous,
@@ -37,14 +43,31 @@ public record SecuritySettings(
         boolean certificateLogin,
         IdentitySettings identity,
         HttpSettings http,
-        RateSettings rates) {
+        RateSettings rates,
+        boolean runtimeUsers) {
     public SecuritySettings {
         acl = List.copyOf(acl);
+    }
+
+    @Internal
+    public SecuritySettings withRuntimeUsers() {
+        return new SecuritySettings(
+                allowAnonymous,
+                usersFile,
+                acl,
+                jwt,
+                filterDeliveries,
+                certificateLogin,
+                identity,
+                http,
+                rates,
+                true);
     }
 
     /** Whether a client has to prove its user name, by password, token, certificate or hook. */
     public boolean verifiesUsers() {
         return usersFile != null
+                || runtimeUsers
                 || jwt.enabled()
                 || identity.usesCertificates()
                 || http.login() != null;
@@ -90,6 +113,23 @@ public record SecuritySettings(
         public AclRule(Glob user, Glob client, Action action, String topic, Permission permission) {
             this(user, client, action, topic, permission, false);
         }
+
+        @Internal
+        public boolean usesUserName() {
+            return !user.equals(Glob.ANY) || topic.contains("%u");
+        }
+
+        /** By key, as {@link SecuritySettings#runtimeRule} reads them. */
+        @Internal
+        public Map<String, String> texts() {
+            return Map.of(
+                    ACL_USER.key(), user.pattern(),
+                    ACL_CLIENT.key(), client.pattern(),
+                    ACL_ACTION.key(), action.name().toLowerCase(Locale.ROOT),
+                    ACL_TOPIC.key(), topic,
+                    ACL_PERMISSION.key(), permission.name().toLowerCase(Locale.ROOT),
+                    ACL_ANONYMOUS.key(), String.valueOf(anonymous));
+        }
     }
 
     /** Whether a client without a user name may connect. */
@@ -119,9 +159,11 @@ public record SecuritySettings(
                     ValueTypes.choice(AllowAnonymous.class),
                     "loopback",
                     "Whether clients may connect without a user name. `loopback`: only if there is"
-                        + " no users file or JWT key; every listener must then be on a loopback"
-                        + " address or require client certificates, or the broker refuses to start."
-                        + " `true`: always, from any address. `false`: never.");
+                        + " no users file, added user or JWT key; every listener must then be on a"
+                        + " loopback address or require client certificates, or the broker refuses"
+                        + " to start. `true`: always, from any address. `false`: never, which also"
+                        + " lets a broker whose users all come from `rotamq users add` listen on"
+                        + " any address.");
     public static final Setting<Optional<Path>> USERS_FILE =
             Setting.of(
                     "security.users-file",
@@ -189,31 +231,33 @@ public record SecuritySettings(
                     ValueTypes.choice(Permission.class),
                     "allow",
                     "Whether the rule allows or denies it.");
+    private static final Schema ACL_ENTRY =
+            Schema.of(
+                    List.of(
+                            ACL_USER,
+                            ACL_ANONYMOUS,
+                            ACL_CLIENT,
+                            ACL_ACTION,
+                            ACL_TOPIC,
+                            ACL_PERMISSION));
     public static final Setting<List<RawValue.Entry>> ACL =
             Setting.of(
                     "security.acl",
-                    new EntryListType(
-                            Schema.of(
-                                    List.of(
-                                            ACL_USER,
-                                            ACL_ANONYMOUS,
-                                            ACL_CLIENT,
-                                            ACL_ACTION,
-                                            ACL_TOPIC,
-                                            ACL_PERMISSION))),
+                    new EntryListType(ACL_ENTRY),
                     "",
                     "Who may publish and subscribe to which topics. The first rule that applies"
                         + " decides. Without rules everything is allowed; with rules, anything that"
-                        + " none allows is denied.");
+                        + " none allows is denied. The rules of `rotamq acl add` follow these.");
 
     public static final Section SECTION =
             new Section(
                     "Security",
                     "Without users the broker accepts every client, so it refuses to listen beyond"
-                        + " loopback unless `security.allow-anonymous` is `true`. `rotamq passwd"
-                        + " FILE USER` adds a user to the file that `security.users-file` names. A"
-                        + " verified client certificate ([TLS](#tls)) can replace a user name. A"
-                        + " wrong password is refused with 0x86, a missing user name with 0x87. See"
+                        + " loopback unless `security.allow-anonymous` is `true`. `rotamq users add"
+                        + " NAME` adds a user, and `rotamq passwd FILE USER` one to the file that"
+                        + " `security.users-file` names. A verified client certificate"
+                        + " ([TLS](#tls)) can replace a user name. A wrong password is refused with"
+                        + " 0x86, a missing user name with 0x87. See"
                         + " [Access](../operations/access.md).",
                     Stream.of(
                                     List.<Setting<?>>of(
@@ -239,11 +283,13 @@ public record SecuritySettings(
                     "cannot be combined with security.http.authorize.url, which decides on"
                             + " subscriptions");
         }
-        boolean hasUsers =
+        boolean configuresUsers =
                 users.isPresent()
                         || jwt.enabled()
                         || identity.usesCertificates()
                         || http.login() != null;
+        boolean runtimeUsers = !configuresUsers && admitsOnlyRuntimeUsers(values);
+        boolean hasUsers = configuresUsers || runtimeUsers;
         if (!hasUsers) {
             identity.warnOfUnverifiedNames(values);
         }
@@ -252,7 +298,7 @@ public record SecuritySettings(
         }
         List<AclRule> acl = new ArrayList<>();
         for (RawValue.Entry entry : values.get(ACL)) {
-            acl.add(rule(entry, values.with(entry.assigned()), hasUsers));
+            acl.add(rule(entry.origin(), entry.name(), values.with(entry.assigned()), hasUsers));
         }
         return new SecuritySettings(
                 values.get(ALLOW_ANONYMOUS),
@@ -263,13 +309,39 @@ public record SecuritySettings(
                 values.get(CERTIFICATE_LOGIN),
                 identity,
                 http,
-                RateSettings.of(values, hasUsers));
+                RateSettings.of(values, hasUsers),
+                runtimeUsers);
     }
 
-    private static AclRule rule(RawValue.Entry entry, Values fields, boolean hasUsers)
+    /** A required certificate lets a client in under any name, which must stay so. */
+    private static boolean admitsOnlyRuntimeUsers(Values values) {
+        boolean certificates =
+                values.get(CERTIFICATE_LOGIN)
+                        && values.get(TlsSettings.CLIENT_CERTIFICATE)
+                                == TlsSettings.ClientCertificate.REQUIRED;
+        return values.get(ALLOW_ANONYMOUS) == AllowAnonymous.FALSE && !certificates;
+    }
+
+    /** Reads a rule of the admin API as one of the file is read. */
+    @Internal
+    public static AclRule runtimeRule(Map<String, String> texts) throws ConfigurationException {
+        Origin origin = Origin.request();
+        Map<Setting<?>, RawValue> assigned = new LinkedHashMap<>();
+        for (Map.Entry<String, String> each : texts.entrySet()) {
+            Setting<?> setting = ACL_ENTRY.find(each.getKey());
+            if (setting == null) {
+                throw ConfigurationException.at(
+                        origin, each.getKey(), ACL_ENTRY.unknown(each.getKey()));
+            }
+            assigned.put(setting, new RawValue.Scalar(each.getKey(), each.getValue(), origin));
+        }
+        return rule(origin, "the rule", Values.of(assigned), true);
+    }
+
+    private static AclRule rule(Origin origin, String name, Values fields, boolean hasUsers)
             throws ConfigurationException {
         if (!fields.isSet(ACL_TOPIC)) {
-            throw ConfigurationException.at(entry.origin(), entry.name(), "has no topic");
+            throw ConfigurationException.at(origin, name, "has no topic");
         }
         AclRule rule =
                 new AclRule(
@@ -279,17 +351,14 @@ public record SecuritySettings(
                         fields.get(ACL_TOPIC),
                         fields.get(ACL_PERMISSION),
                         fields.get(ACL_ANONYMOUS));
-        boolean usesUserName = !rule.user().equals(Glob.ANY) || rule.topic().contains("%u");
-        if (usesUserName && rule.anonymous()) {
+        if (rule.usesUserName() && rule.anonymous()) {
             throw ConfigurationException.at(
-                    entry.origin(),
-                    entry.name(),
-                    "is for anonymous clients, but depends on a user name");
+                    origin, name, "is for anonymous clients, but depends on a user name");
         }
-        if (usesUserName && !hasUsers) {
+        if (rule.usesUserName() && !hasUsers) {
             throw ConfigurationException.at(
-                    entry.origin(),
-                    entry.name(),
+                    origin,
+                    name,
                     "is about user names, but without security.users-file anybody can claim any");
         }
         return rule;

@@ -1,6 +1,8 @@
 package io.rotamq.server.security.ban;
 
 import io.rotamq.server.net.AddressRange;
+import io.rotamq.server.security.record.AccessRecord;
+import io.rotamq.server.security.record.AccessRecords;
 import java.util.Comparator;
 import java.util.List;
 
@@ -18,7 +20,7 @@ record Ban(String kind, String value, String reason, long changedAt, long until)
     static final List<String> KINDS = List.of(CLIENT_ID, USER, ADDRESS);
     static final long FOREVER = Long.MAX_VALUE;
 
-    /** A total order, so that all nodes keep the same one of two changes. */
+    /** A total order, so that all nodes list bans alike. */
     static final Comparator<Ban> OLDEST_FIRST =
             Comparator.comparingLong(Ban::changedAt)
                     .thenComparingLong(Ban::until)
@@ -30,7 +32,25 @@ record Ban(String kind, String value, String reason, long changedAt, long until)
         return kind + " " + value;
     }
 
+    static Ban of(AccessRecord record) {
+        String[] subject = record.name().split(" ", 2);
+        String[] fields = record.value().split(" ", 2);
+        return new Ban(
+                subject[0], subject[1], fields[1], record.changedAt(), Long.parseLong(fields[0]));
+    }
+
     String key() {
         return key(kind, value);
+    }
+
+    /** {@code by} is empty if it is not known. */
+    AccessRecord toRecord(String by) {
+        return new AccessRecord(
+                AccessRecord.BAN,
+                AccessRecords.asStored(key()),
+                changedAt,
+                by,
+                Math.max(until, changedAt),
+                AccessRecords.asStored(until + " " + reason));
     }
 }

@@ -1,80 +1,46 @@
 package io.rotamq.server.security.ban;
 
-import io.rotamq.server.api.Answers;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiJson;
 import io.rotamq.server.api.ApiModule;
 import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.api.NodeQuery;
 import io.rotamq.server.api.Nodes;
 import io.rotamq.server.api.Route;
 import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.config.parser.NumericTypes;
 import io.rotamq.server.config.parser.ValueType;
 import io.rotamq.server.net.AddressRange;
-import io.rotamq.server.text.FileErrors;
+import io.rotamq.server.security.record.AccessRecords;
+import io.rotamq.server.security.record.AccessStore;
 import io.rotamq.server.text.Tokens;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/**
- * Lists, adds and lifts bans. A change goes to all nodes at once, and each node also fetches what
- * it has missed from the others.
- */
+/** Lists, adds and lifts bans. */
 public final class BanRoutes implements ApiModule {
-    private static final Logger LOG = LoggerFactory.getLogger(BanRoutes.class);
     private static final String PATH = "/api/v1/bans";
     private static final int MAX_VALUE = 512;
     private static final int MAX_REASON = 200;
-    private static final long SYNC_SECONDS = 2;
     private static final ValueType<Duration> DURATION =
             NumericTypes.duration(Duration.ofSeconds(1), Duration.ofDays(3_650));
 
     private final Bans bans;
-    private final Runnable onChange;
-    private final NodeQuery<String, BanList> fetch;
-    private final NodeQuery<BanList, Boolean> store;
-    private final ScheduledExecutorService synchronizer =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().name("rotamq-bans").daemon().factory());
-
-    record BanList(List<Ban> bans) {}
+    private final AccessStore store;
+    private final OlderNodeExchange olderNodes;
 
     record Listed(List<ObjectNode> items, List<String> unreachable) {}
 
-    /** {@code onChange} disconnects the clients that are now banned. */
-    public BanRoutes(Bans bans, Nodes nodes, boolean clustered, Runnable onChange) {
+    @Internal
+    public BanRoutes(Bans bans, AccessStore store, Nodes nodes, boolean clustered) {
         this.bans = bans;
-        this.onChange = onChange;
-        this.fetch =
-                nodes.register(
-                        "bans",
-                        String.class,
-                        BanList.class,
-                        known -> new BanList(known.equals(digest()) ? List.of() : bans.all()));
-        this.store =
-                nodes.register(
-                        "store-bans",
-                        BanList.class,
-                        Boolean.class,
-                        changes -> apply(changes.bans()));
-        if (clustered) {
-            var _ =
-                    synchronizer.scheduleWithFixedDelay(
-                            this::synchronizeQuietly, 0, SYNC_SECONDS, TimeUnit.SECONDS);
-        }
+        this.store = store;
+        this.olderNodes = new OlderNodeExchange(bans, store, nodes, clustered);
     }
 
     @Override
@@ -92,7 +58,7 @@ public final class BanRoutes implements ApiModule {
 
     @Override
     public void close() {
-        synchronizer.shutdownNow();
+        olderNodes.close();
     }
 
     private Listed list() throws ApiException {
@@ -125,63 +91,38 @@ public final class BanRoutes implements ApiModule {
             throw new ApiException(409, Bans.LIMIT + " bans are in force: lift one first");
         }
         Ban ban = new Ban(kind, value, reason, changeTime(kind, value), until);
-        return view(ban)
-                .putPOJO("unreachable", store.askAll(new BanList(List.of(ban))).unreachable());
+        return view(ban).putPOJO("unreachable", change(ban, request));
     }
 
     private ObjectNode lift(ApiRequest request) throws ApiException {
         String kind = kind(request.required("kind"));
         String value = value(kind, request.required("value"));
         synchronize();
-        Ban ban = bans.find(kind, value);
+        Ban ban = bans.find(Ban.key(kind, value));
         if (ban == null || !Bans.isInForce(ban)) {
             throw new ApiException(
                     404, "the " + kind + " \"" + Tokens.abbreviate(value) + "\" is not banned");
         }
         Ban lifted = new Ban(kind, value, "", changeTime(kind, value), 0);
-        return view(ban)
-                .putPOJO("unreachable", store.askAll(new BanList(List.of(lifted))).unreachable());
+        return view(ban).putPOJO("unreachable", change(lifted, request));
     }
 
     /** Later than the previous change, even if another node's clock is ahead. */
     private long changeTime(String kind, String value) {
-        Ban previous = bans.find(kind, value);
+        Ban previous = bans.find(Ban.key(kind, value));
         return Math.max(
                 SteadyClock.SYSTEM.wallMillis(), previous == null ? 0 : previous.changedAt() + 1);
     }
 
-    private boolean apply(List<Ban> changes) throws ApiException {
-        if (!changes.isEmpty() && bans.merge(changes)) {
-            onChange.run();
-        }
-        try {
-            bans.save();
-            return true;
-        } catch (IOException e) {
-            throw ApiException.unavailable(
-                    "the change applies, but would not survive a restart: "
-                            + FileErrors.describe(e));
-        }
+    /** Returns the nodes that did not confirm it. */
+    private List<String> change(Ban ban, ApiRequest request) throws ApiException {
+        List<String> unreachable = store.change(List.of(ban.toRecord(request.caller().name())));
+        return store.olderNodes().isEmpty() ? unreachable : olderNodes.push(ban);
     }
 
     /** Takes what other nodes know; returns those that did not answer. */
     private List<String> synchronize() throws ApiException {
-        Answers<BanList> answers = fetch.askAll(digest());
-        apply(answers.byNode().values().stream().flatMap(list -> list.bans().stream()).toList());
-        return answers.unreachable();
-    }
-
-    private void synchronizeQuietly() {
-        try {
-            synchronize();
-        } catch (ApiException | RuntimeException e) { // it would cancel the schedule
-            LOG.warn("Fetching the bans of other nodes failed: {}", e.getMessage());
-        }
-    }
-
-    private String digest() {
-        return UUID.nameUUIDFromBytes(bans.all().toString().getBytes(StandardCharsets.UTF_8))
-                .toString();
+        return store.olderNodes().isEmpty() ? store.synchronize() : olderNodes.pull();
     }
 
     private static String kind(String text) throws ApiException {
@@ -196,7 +137,7 @@ public final class BanRoutes implements ApiModule {
             throw ApiRequest.invalid("value", text, "1 to " + MAX_VALUE + " characters");
         }
         if (!kind.equals(Ban.ADDRESS)) {
-            return text;
+            return AccessRecords.asStored(text);
         }
         AddressRange range = AddressRange.parse(text);
         if (range == null) {

@@ -1,4 +1,4 @@
-/** Bans of client identifiers, users and addresses: their store, API and spread between nodes. */
+/** Bans of client identifiers, users and addresses: whom they refuse, and their API. */
 @NullMarked
 package io.rotamq.server.security.ban;
 

@@ -4,6 +4,7 @@ import io.rotamq.core.client.AccessRequest;
 import io.rotamq.core.client.ParsedRules;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Identity;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -39,6 +40,18 @@ public final class AuthorizerChain implements Authorizer {
                         ? null
                         : new Hook(http.authorize(), http, Placeholders.AUTHORIZE);
         this.cacheMillis = http.cache().toMillis();
+    }
+
+    private AuthorizerChain(Authorizer acl, AuthorizerChain previous) {
+        this.acl = acl;
+        this.hook = previous.hook;
+        this.cacheMillis = previous.cacheMillis;
+    }
+
+    /** What {@link #of} returned, with another ACL. */
+    @Internal
+    public static Authorizer withAcl(Authorizer previous, Authorizer acl) {
+        return previous instanceof AuthorizerChain chain ? new AuthorizerChain(acl, chain) : acl;
     }
 
     /**

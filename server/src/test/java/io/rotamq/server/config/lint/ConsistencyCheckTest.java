@@ -91,7 +91,8 @@ class ConsistencyCheckTest {
                                 + host
                                 + " is not a loopback address, and without users everybody could"
                                 + " connect; set security.users-file, or security.allow-anonymous:"
-                                + " true if that is meant");
+                                + " true if that is meant, or false to admit only the users of"
+                                + " rotamq users add");
     }
 
     @Test
@@ -130,12 +131,12 @@ class ConsistencyCheckTest {
     }
 
     @Test
-    void doesNotStartABrokerToWhichNobodyCouldConnect() {
-        assertThat(error("security.allow-anonymous=false"))
-                .isEqualTo(
-                        "--set: security.allow-anonymous: is false, but there are neither users"
-                                + " (security.users-file) nor client certificates: nobody could"
-                                + " connect");
+    void listensEverywhereForRuntimeUsersAloneWhenAnonymousClientsAreRefused() throws Exception {
+        Configuration configuration =
+                Configurations.of("mqtt.host=0.0.0.0", "security.allow-anonymous=false");
+
+        assertThat(configuration.security().verifiesUsers()).isTrue();
+        assertThat(configuration.security().acceptsAnonymous()).isFalse();
     }
 
     @Test

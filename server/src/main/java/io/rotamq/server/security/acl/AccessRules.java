@@ -1,4 +1,4 @@
-package io.rotamq.server.security;
+package io.rotamq.server.security.acl;
 
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Identity;
@@ -15,12 +15,12 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of {@code security.acl}: the first match decides, and the default is to deny. Each
- * client's rules are resolved once and cached.
+ * The ACL as an authorizer: the first match decides, and the default is to deny. Each client's
+ * rules are resolved once and cached.
  *
  * <p>Thread-safe. Two loops may resolve the same client at once, which is harmless.
  */
-final class AccessRules implements Authorizer {
+public final class AccessRules implements Authorizer {
 
     private static final int KEPT = 65_536;
 
@@ -32,7 +32,7 @@ final class AccessRules implements Authorizer {
     private final AtomicReferenceArray<@Nullable ClientRules> kept =
             new AtomicReferenceArray<>(KEPT);
 
-    private AccessRules(List<AclRule> rules) {
+    AccessRules(List<AclRule> rules) {
         this.rules = rules;
         for (int i = 0; i < rules.size(); i++) {
             String user = rules.get(i).user().pattern();
@@ -41,7 +41,7 @@ final class AccessRules implements Authorizer {
     }
 
     /** Everything is allowed if there are no rules. */
-    static Authorizer of(List<AclRule> rules) {
+    public static Authorizer of(List<AclRule> rules) {
         return rules.isEmpty() ? Authorizer.ALLOW_ALL : new AccessRules(rules);
     }
 

@@ -1,4 +1,4 @@
-package io.rotamq.server.security;
+package io.rotamq.server.security.acl;
 
 import io.rotamq.core.port.Authorizer.Decision;
 import io.rotamq.core.port.Identity;
@@ -35,10 +35,10 @@ final class ClientRules {
         return client;
     }
 
-    private record TopicRule(TopicFilter filter, Decision decision) {}
+    private record TopicRule(TopicFilter filter, Decision decision, int number) {}
 
     private record SubscribeRule(
-            @Nullable SharePattern share, TopicPattern topics, Decision decision) {
+            @Nullable SharePattern share, TopicPattern topics, Decision decision, int number) {
         boolean allows() {
             return decision instanceof Decision.Allowed;
         }
@@ -81,15 +81,15 @@ final class ClientRules {
                         : new Decision.Denied("denied by ACL rule " + number);
         SharePattern share = SharePattern.parse(filter.toString());
         if (share == null && rule.action() != Action.SUBSCRIBE) {
-            publishRules.add(new TopicRule(filter, decision));
+            publishRules.add(new TopicRule(filter, decision, number));
         }
         if (share == null && rule.action() != Action.PUBLISH) {
-            receiveRules.add(new TopicRule(filter, decision));
+            receiveRules.add(new TopicRule(filter, decision, number));
         }
         if (rule.action() != Action.PUBLISH) {
             TopicPattern topics =
                     share == null ? TopicPattern.of(filter.toString()) : share.topics();
-            subscribeRules.add(new SubscribeRule(share, topics, decision));
+            subscribeRules.add(new SubscribeRule(share, topics, decision, number));
         }
     }
 
@@ -97,7 +97,7 @@ final class ClientRules {
         if (topic.equals(lastAllowed)) {
             return Decision.ALLOWED;
         }
-        Decision decision = firstMatch(publishRules, topic);
+        Decision decision = decision(firstMatch(publishRules, topic));
         if (decision instanceof Decision.Allowed && topic.length() <= MAX_CACHED_TOPIC_BYTES) {
             lastAllowed = topic;
         }
@@ -105,26 +105,44 @@ final class ClientRules {
     }
 
     Decision receive(TopicName topic) {
-        return firstMatch(receiveRules, topic);
+        return decision(firstMatch(receiveRules, topic));
     }
 
-    private static Decision firstMatch(List<TopicRule> rules, TopicName topic) {
+    int ruleForPublish(TopicName topic) {
+        TopicRule rule = firstMatch(publishRules, topic);
+        return rule == null ? 0 : rule.number();
+    }
+
+    private static Decision decision(@Nullable TopicRule rule) {
+        return rule == null ? NO_RULE : rule.decision();
+    }
+
+    private static @Nullable TopicRule firstMatch(List<TopicRule> rules, TopicName topic) {
         for (int i = 0; i < rules.size(); i++) {
             TopicRule rule = rules.get(i);
             if (rule.filter().matches(topic)) {
-                return rule.decision();
+                return rule;
             }
         }
-        return NO_RULE;
+        return null;
+    }
+
+    /** {@code shareName} is null for a subscription that is not shared. */
+    Decision subscribe(@Nullable String shareName, TopicFilter filter) {
+        SubscribeRule rule = firstMatch(shareName, filter);
+        return rule == null ? NO_RULE : rule.decision();
+    }
+
+    int ruleForSubscribe(@Nullable String shareName, TopicFilter filter) {
+        SubscribeRule rule = firstMatch(shareName, filter);
+        return rule == null ? 0 : rule.number();
     }
 
     /**
      * Allowing {@code $share/name/#} overrides later denials of that group, but leaves the topics
      * to the other rules: permission to use a share name is not permission to read everything.
-     *
-     * @param shareName null for a subscription that is not shared
      */
-    Decision subscribe(@Nullable String shareName, TopicFilter filter) {
+    private @Nullable SubscribeRule firstMatch(@Nullable String shareName, TopicFilter filter) {
         TopicPattern asked = TopicPattern.of(filter.toString());
         boolean nameAllowed = false;
         for (SubscribeRule rule : subscribeRules) {
@@ -134,10 +152,10 @@ final class ClientRules {
             if (rule.allows() && rule.isNameOnly()) {
                 nameAllowed = true;
             } else if (rule.allows() || rule.share() == null || !nameAllowed) {
-                return rule.decision();
+                return rule;
             }
         }
-        return NO_RULE;
+        return null;
     }
 
     private static boolean isFor(AclRule rule, @Nullable String user) {

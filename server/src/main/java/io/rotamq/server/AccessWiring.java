@@ -1,0 +1,81 @@
+package io.rotamq.server;
+
+import io.rotamq.core.Node;
+import io.rotamq.core.port.StoreException;
+import io.rotamq.server.clock.SteadyClock;
+import io.rotamq.server.config.settings.Configuration;
+import io.rotamq.server.metrics.MetricsSource;
+import io.rotamq.server.security.ReloadableSecurity;
+import io.rotamq.server.security.api.AccessChanges;
+import io.rotamq.server.security.api.AccessMetrics;
+import io.rotamq.server.security.api.AclRoutes;
+import io.rotamq.server.security.api.CertificateRoutes;
+import io.rotamq.server.security.api.UserRoutes;
+import io.rotamq.server.security.ban.BanRoutes;
+import io.rotamq.server.security.ban.Bans;
+import io.rotamq.server.security.record.AccessRecord;
+import io.rotamq.server.security.record.AccessStore;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Wires the users, rules, certificates and bans: their files, their records and their routes. */
+record AccessWiring(
+        Configuration configuration, AccessStore store, Bans bans, ReloadableSecurity security)
+        implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(AccessWiring.class);
+
+    /** Reads the files. */
+    static AccessWiring open(Configuration configuration) throws StartException {
+        AccessStore store = new AccessStore(SteadyClock.SYSTEM);
+        Bans bans = new Bans(store);
+        try {
+            return new AccessWiring(
+                    configuration,
+                    store,
+                    bans,
+                    ReloadableSecurity.open(configuration.security(), store, bans::refusal));
+        } catch (IOException e) {
+            throw new StartException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** Reads the records: before the recovery checks sessions, and before the node joins. */
+    void restore(Node node, @Nullable DataStore data) throws IOException {
+        try {
+            store.open(data == null ? null : data.store(), node.cluster());
+        } catch (StoreException e) {
+            throw new IOException(
+                    "storage: " + configuration.storeDirectory() + ": " + e.getMessage(), e);
+        }
+        if (data != null) {
+            bans.importFile(configuration.node().data().resolve("bans.json"));
+        }
+    }
+
+    /** Call once the node has joined its cluster. */
+    void warnIfNobodyCanLogIn() {
+        if (configuration.security().runtimeUsers() && !store.records().isUsed(AccessRecord.USER)) {
+            LOG.warn("Nobody can log in yet: add a user with rotamq users add NAME --generate");
+        }
+    }
+
+    void addRoutes(AdminWiring admin, Node node) {
+        AccessChanges changes = new AccessChanges(store, node::sessions);
+        admin.add(nodes -> new UserRoutes(changes.on(nodes), security));
+        admin.add(_ -> new AclRoutes(changes, security));
+        admin.add(_ -> new CertificateRoutes(changes, security, configuration));
+        admin.add(nodes -> new BanRoutes(bans, store, nodes, node.cluster() != null));
+    }
+
+    MetricsSource metrics() {
+        return new AccessMetrics(store, security, bans);
+    }
+
+    @Override
+    public void close() {
+        security.close();
+        store.close();
+    }
+}

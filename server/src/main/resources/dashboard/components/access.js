@@ -1,0 +1,41 @@
+// What the views of users, rules and certificates share.
+/** @import { Child } from "../lib/dom.js" */
+import { h } from "../lib/dom.js";
+import { dateTime } from "../lib/format.js";
+import { currentRoute, viewUrl } from "../lib/url.js";
+import { openDialog } from "./dialogs.js";
+import { badge, notice } from "./widgets.js";
+
+const TABS = { users: "Users", rules: "Rules", certificates: "Certificates" };
+
+export function accessTabs() {
+  const { view } = currentRoute();
+  return h(
+    "div.tabs",
+    { role: "navigation", "aria-label": "Access" },
+    Object.entries(TABS).map(([target, label]) =>
+      h("a", { href: viewUrl(target), "aria-current": target === view && "page" }, label),
+    ),
+  );
+}
+
+/** @param {Api.AccessOrigin} entry */
+export function origin(entry) {
+  if (entry.source === "file") return badge("In a file, read-only");
+  return [dateTime(entry["changed-at"]), entry["changed-by"] && h("small", `by ${entry["changed-by"]}`)];
+}
+
+/** @param {string[]} warnings */
+export function warningNotices(warnings) {
+  return warnings.map((warning) => notice("warn", warning));
+}
+
+/**
+ * Shows what the broker tells only once.
+ * @param {string} title @param {string} advice @param {Child} content
+ */
+export function showSecret(title, advice, content) {
+  openDialog(title, (close) =>
+    h("div.stack.padded", notice("warn", advice), content, h("div.actions", h("button", { onclick: close }, "Close"))),
+  );
+}
