@@ -79,6 +79,7 @@
     <hivemq-client.version>1.3.7</hivemq-client.version>
     <junit.version>6.1.3</junit.version>
     <lincheck.version>3.7</lincheck.version>
+    <moquette.version>0.17</moquette.version>
     <paho.version>1.2.5</paho.version>
 
     <checkstyle.version>14.4.0</checkstyle.version>
@@ -368,6 +369,18 @@
         <groupId>org.jetbrains.lincheck</groupId>
         <artifactId>lincheck</artifactId>
         <version>${lincheck.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.moquette</groupId>
+        <artifactId>moquette-broker</artifactId>
+        <version>${moquette.version}</version>
+        <exclusions>
+          <!-- In memory it needs only Netty and SLF4J, of which it gets this project's versions. -->
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.hivemq</groupId>

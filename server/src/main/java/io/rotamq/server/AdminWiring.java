@@ -64,6 +64,7 @@ final class AdminWiring {
     private final @Nullable ClusterMembership membership;
     private final @Nullable Adoptions adoptions;
     private final List<Function<Nodes, ApiModule>> added = new ArrayList<>();
+    private final List<MetricsSource> measured = new ArrayList<>();
     private List<ApiModule> modules = List.of();
 
     AdminWiring(
@@ -130,6 +131,11 @@ final class AdminWiring {
         added.add(module);
     }
 
+    /** The same for metrics. */
+    void measure(MetricsSource source) {
+        measured.add(source);
+    }
+
     void stop() {
         modules.forEach(ApiModule::close);
     }
@@ -175,7 +181,7 @@ final class AdminWiring {
     }
 
     private List<MetricsSource> metrics(StreamService streams, GroupDirectory groups) {
-        List<MetricsSource> sources = new ArrayList<>();
+        List<MetricsSource> sources = new ArrayList<>(measured);
         sources.add(new NodeMetrics(node));
         sources.add(new LossMetrics(node));
         sources.add(new GroupMetrics(groups));

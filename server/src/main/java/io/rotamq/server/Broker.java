@@ -11,6 +11,10 @@ import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.server.admin.AdminServer;
 import io.rotamq.server.adoption.Adoptions;
 import io.rotamq.server.api.Route;
+import io.rotamq.server.bridge.BridgeMetrics;
+import io.rotamq.server.bridge.BridgeRoutes;
+import io.rotamq.server.bridge.Bridges;
+import io.rotamq.server.bridge.local.LocalNode;
 import io.rotamq.server.clock.ClockMonitor;
 import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.config.settings.Configuration;
@@ -66,6 +70,7 @@ public final class Broker implements RunningBroker {
     private @Nullable NodeServices services;
     private @Nullable Adoptions adoptions;
     private @Nullable AdminWiring adminWiring;
+    private @Nullable Bridges bridges;
     private List<Endpoint> listening = List.of();
 
     private Broker(
@@ -196,6 +201,7 @@ public final class Broker implements RunningBroker {
             if (presence != null) {
                 presence.start();
             }
+            broker.startBridges(configuration);
             broker.listen(configuration, sharing, streams);
         } catch (IOException | StreamException e) {
             broker.stop();
@@ -270,6 +276,9 @@ public final class Broker implements RunningBroker {
         if (admin != null) {
             changes.add(admin.prepareReload(next.node().adminAccess()));
         }
+        if (bridges != null) {
+            changes.add(bridges.prepareReload(next.bridges()));
+        }
         changes.forEach(Runnable::run);
         Objects.requireNonNull(sharing).reconfigure(next.sharing().rules());
     }
@@ -306,6 +315,9 @@ public final class Broker implements RunningBroker {
         Endpoints open = endpoints;
         if (open != null) {
             open.stopAccepting();
+        }
+        if (bridges != null) {
+            bridges.stop();
         }
         if (loops.areStarted()) {
             shards.onEach(Shard::finishInput);
@@ -367,6 +379,15 @@ public final class Broker implements RunningBroker {
         }
     }
 
+    /** Before any client is admitted, so that the bridges' queues miss nothing. */
+    private void startBridges(Configuration configuration) throws IOException {
+        bridges =
+                new Bridges(
+                        new LocalNode(node, loops::executor),
+                        configuration.limits().maxPacketSize());
+        bridges.start(configuration.bridges());
+    }
+
     private void listen(Configuration configuration, NodeSharing sharing, StreamService streams)
             throws IOException {
         List<Endpoint> bound = new ArrayList<>();
@@ -381,7 +402,11 @@ public final class Broker implements RunningBroker {
             access.addRoutes(adminWiring, node);
             access.warnIfNobodyCanLogIn();
         }
+        Bridges running = Objects.requireNonNull(bridges);
+        adminWiring.add(nodes -> new BridgeRoutes(running, nodes, streams.deadLetters()));
+        adminWiring.measure(new BridgeMetrics(running));
         adminWiring.start(admin, () -> phase, sharing, streams, events);
+        running.watchRemoved();
         if (admin != null) {
             bound.add(new Endpoint("admin", configuration.admin().host(), admin.port()));
         }

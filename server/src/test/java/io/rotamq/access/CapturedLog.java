@@ -15,11 +15,11 @@ import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /** Collects the event log of the brokers in this process. */
-final class CapturedLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+public final class CapturedLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.rotamq.events");
     private final List<String> lines = new CopyOnWriteArrayList<>();
 
-    CapturedLog() {
+    public CapturedLog() {
         start();
         logger.setLevel(Level.INFO);
         logger.addAppender(this);
@@ -30,11 +30,11 @@ final class CapturedLog extends AppenderBase<ILoggingEvent> implements AutoClose
         lines.add(event.getFormattedMessage());
     }
 
-    List<String> lines() {
+    public List<String> lines() {
         return lines;
     }
 
-    void awaitLine(String... parts) {
+    public void awaitLine(String... parts) {
         await().atMost(RawClient.PATIENCE)
                 .pollInterval(Duration.ofMillis(10))
                 .untilAsserted(

@@ -16,13 +16,13 @@ import java.util.Map;
 import javax.net.ssl.SSLContext;
 
 /** A certificate authority made with OpenSSL: ca.pem, crl.pem, and NAME.pem with NAME.key. */
-final class TestCa {
+public final class TestCa {
     private static final String KEY = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes";
 
     private final Path directory;
     private final Map<String, SSLContext> contexts = new HashMap<>();
 
-    TestCa(Path directory) throws Exception {
+    public TestCa(Path directory) throws Exception {
         this(directory, "/CN=ca");
     }
 
@@ -45,7 +45,7 @@ final class TestCa {
                 "/CN=" + name + " -CA ../ca.pem -CAkey ../ca.key");
     }
 
-    SSLContext serverContext() throws IOException {
+    public SSLContext serverContext() throws IOException {
         SslContextBuilder tls =
                 SslContextBuilder.forServer(
                         directory.resolve("server.pem").toFile(),
@@ -54,7 +54,7 @@ final class TestCa {
     }
 
     /** Its alternative names are NAME.example, urn:device:NAME and 127.0.0.1. */
-    void issue(String name, String subject) throws Exception {
+    public void issue(String name, String subject) throws Exception {
         openssl(
                 ("req -x509 -CA ca.pem -CAkey ca.key %s -keyout %2$s.key -out %2$s.pem -subj %3$s"
                                 + " -addext basicConstraints=CA:FALSE"

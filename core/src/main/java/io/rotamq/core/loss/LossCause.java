@@ -65,6 +65,9 @@ public enum LossCause {
     RETENTION(
             "The stream's retention removed them before they were acknowledged or redriven.",
             "Raise the stream's retention limits, add workers, or handle dead letters sooner."),
+    BRIDGE_HOPS(
+            "They had crossed as many bridges as max-hops allows.",
+            "Remove the cycle of bridges, or raise the bridge's max-hops."),
     UNREADABLE(
             "They could not be read back from disk.",
             "Check the disk, and look for page_unreadable in the node's log."),
@@ -114,6 +117,7 @@ public enum LossCause {
             case MAX_ATTEMPTS -> MAX_ATTEMPTS;
             case RETENTION -> RETENTION;
             case UNREADABLE -> UNREADABLE;
+            case BRIDGE_LOOP -> BRIDGE_HOPS;
             case NOT_DELAYED -> NOT_DELAYED;
         };
     }

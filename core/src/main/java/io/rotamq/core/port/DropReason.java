@@ -65,7 +65,9 @@ public enum DropReason {
     /** Refused because its stream holds as many waiting messages, or ids, as it may. */
     STREAM_LIMIT,
     /** A publish to {@code $delayed} was malformed, or could not be stored. */
-    NOT_DELAYED;
+    NOT_DELAYED,
+    /** It came to a bridge that it had crossed before, or had crossed too many. */
+    BRIDGE_LOOP;
 
     /** Label value of the metric, in snake case. */
     public String label() {

@@ -26,11 +26,14 @@ public record TraceEvent(long time, Step type, Map<Field, Object> fields) {
         DROP,
         REFUSE,
         DISCONNECT,
+
         DEAD_LETTER,
         GATE,
         DELAY,
         RELEASE,
-        CANCEL
+        CANCEL,
+        /** The broker on the other side of a bridge has the message. */
+        BRIDGE
     }
 
     /** The attributes of an event. */

@@ -1,5 +1,6 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.server.bridge.remote.Credentials;
 import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.config.ConfigurationReader;
@@ -71,6 +72,7 @@ final class ConfigCommand implements Callable<Integer> {
             try {
                 LoadedConfiguration loaded = ConfigurationReader.read(file, Map.of(), List.of());
                 Security.check(loaded.configuration().security()).forEach(context::warn);
+                Credentials.check(loaded.configuration().bridges());
                 loaded.warnings().forEach(context::warn);
                 long count = loaded.settingsSet();
                 String settings = count == 1 ? " setting" : " settings";

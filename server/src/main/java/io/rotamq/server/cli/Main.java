@@ -2,6 +2,7 @@ package io.rotamq.server.cli;
 
 import io.rotamq.formats.tls.TlsRuntime;
 import io.rotamq.server.Broker;
+import io.rotamq.server.cli.bridge.BridgesCommand;
 import io.rotamq.server.cli.delayed.DelayedCommand;
 import io.rotamq.server.cli.inspect.DoctorCommand;
 import io.rotamq.server.cli.inspect.SubscribeCommand;
@@ -133,6 +134,7 @@ public final class Main implements Callable<Integer> {
         commands.put("config", () -> ConfigCommand.commandLine(context));
         commands.put("passwd", () -> new PasswdCommand(context));
         commands.putAll(RemoteCommands.byName(context));
+        commands.put("bridges", () -> BridgesCommand.commandLine(context));
         commands.put("subscribe", () -> new SubscribeCommand(context));
         commands.put("doctor", () -> new DoctorCommand(context));
         commands.put("delayed", () -> DelayedCommand.commandLine(context));

@@ -77,6 +77,10 @@ final class EventView {
             case "choose" -> chosen();
             case "forward" -> "to node " + get("peer") + " for " + recipient();
             case "receive" -> "from node " + get("peer") + " for " + recipient();
+            case "bridge" ->
+                    get("operation").equals("out")
+                            ? "the remote broker of " + client + " has it as " + get("detail")
+                            : "came over " + client + " from the remote topic " + get("detail");
             case "send" -> sent();
             case "ack" -> acknowledged(client);
             case "return" ->

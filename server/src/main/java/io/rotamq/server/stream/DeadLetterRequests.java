@@ -21,7 +21,7 @@ public final class DeadLetterRequests {
     private final DeadLetterService letters;
 
     /** Null identifiers stand for all letters. */
-    private record Selection(@Nullable List<String> ids, int limit) {}
+    public record Selection(@Nullable List<String> ids, int limit) {}
 
     public DeadLetterRequests(DeadLetterService letters) {
         this.letters = letters;
@@ -54,7 +54,7 @@ public final class DeadLetterRequests {
         return view("discarded", letters.discard(group, selection.ids(), selection.limit()));
     }
 
-    private static Map<String, ?> view(String verb, DeadLetterService.Decided decided) {
+    public static Map<String, ?> view(String verb, DeadLetterService.Decided decided) {
         Map<String, Object> view = new LinkedHashMap<>();
         view.put(verb, decided.count());
         view.put("remaining", decided.remaining());
@@ -62,7 +62,7 @@ public final class DeadLetterRequests {
         return view;
     }
 
-    private static Selection selection(ApiRequest request) throws ApiException, IOException {
+    public static Selection selection(ApiRequest request) throws ApiException, IOException {
         JsonNode body = request.body(LARGEST_BODY);
         for (String key : body.propertyNames()) {
             if (!List.of("ids", "all", "limit").contains(key)) {

@@ -33,8 +33,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A broker in this process, and an HTTP client for its admin port. */
-final class ApiBroker implements AutoCloseable {
-    final Broker broker;
+public final class ApiBroker implements AutoCloseable {
+    public final Broker broker;
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final List<RawClient> clients = new ArrayList<>();
@@ -52,7 +52,7 @@ final class ApiBroker implements AutoCloseable {
         }
     }
 
-    ApiBroker(Configuration configuration) throws StartException {
+    public ApiBroker(Configuration configuration) throws StartException {
         broker = Broker.start(configuration);
     }
 
@@ -60,7 +60,7 @@ final class ApiBroker implements AutoCloseable {
         return configuration((Path) null, settings);
     }
 
-    private static Configuration configuration(@Nullable Path file, String... settings)
+    public static Configuration configuration(@Nullable Path file, String... settings)
             throws ConfigurationException {
         Stream<String> defaults =
                 Stream.of(
@@ -78,7 +78,7 @@ final class ApiBroker implements AutoCloseable {
                 .configuration();
     }
 
-    int port(String name) {
+    public int port(String name) {
         return broker.endpoints().stream()
                 .filter(each -> each.name().equals(name))
                 .findFirst()
@@ -86,17 +86,17 @@ final class ApiBroker implements AutoCloseable {
                 .port();
     }
 
-    String url() {
+    public String url() {
         return "http://127.0.0.1:" + port("admin");
     }
 
-    RawClient open() {
+    public RawClient open() {
         RawClient client = RawClient.connect(port("mqtt"));
         clients.add(client);
         return client;
     }
 
-    RawClient client(ConnectPacket connect) {
+    public RawClient client(ConnectPacket connect) {
         RawClient client = open();
         client.connect(connect);
         return client;
@@ -115,7 +115,7 @@ final class ApiBroker implements AutoCloseable {
     }
 
     /** Single quotes in the body stand for double ones; headers are names and values in turn. */
-    HttpResponse<String> send(String method, String path, String body, String... headers) {
+    public HttpResponse<String> send(String method, String path, String body, String... headers) {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(URI.create(url() + path))
                         .timeout(Duration.ofSeconds(30))
@@ -133,12 +133,12 @@ final class ApiBroker implements AutoCloseable {
         return send(method, Route.API + path, "").statusCode();
     }
 
-    JsonNode get(String path) {
+    public JsonNode get(String path) {
         return call("GET", path, "");
     }
 
     /** A call under /api/v1 that must succeed with the documented response. */
-    JsonNode call(String method, String path, String body) {
+    public JsonNode call(String method, String path, String body) {
         HttpResponse<String> response = send(method, Route.API + path, body);
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
         if (schemas == null) {
@@ -164,7 +164,7 @@ final class ApiBroker implements AutoCloseable {
         }
     }
 
-    void awaitValue(String path, String pointer, Object expected) {
+    public void awaitValue(String path, String pointer, Object expected) {
         eventually(
                 () ->
                         assertThat(get(path).at(pointer).asString(""))
@@ -181,7 +181,7 @@ final class ApiBroker implements AutoCloseable {
         }
     }
 
-    static void eventually(ThrowingRunnable assertion) {
+    public static void eventually(ThrowingRunnable assertion) {
         Awaitility.await()
                 .atMost(Duration.ofSeconds(30))
                 .pollInterval(Duration.ofMillis(20))

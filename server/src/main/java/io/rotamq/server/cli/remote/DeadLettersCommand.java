@@ -1,5 +1,6 @@
 package io.rotamq.server.cli.remote;
 
+import io.rotamq.mqtt.Internal;
 import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.cli.terminal.Table;
@@ -20,7 +21,8 @@ import tools.jackson.databind.node.ObjectNode;
         description =
                 "Lists the dead letters of a group that await a decision, and redrives or discards"
                         + " them.")
-final class DeadLettersCommand extends GroupsCommand.JsonApiCommand {
+@Internal
+public final class DeadLettersCommand extends GroupsCommand.JsonApiCommand {
     private static final String PATH = "/dead-letters";
     private static final int BATCH = 10_000;
 
@@ -67,9 +69,9 @@ final class DeadLettersCommand extends GroupsCommand.JsonApiCommand {
                     "give only one of --redrive, --discard, --store and --limit", ExitStatus.USAGE);
         }
         if (redrive != null) {
-            print(decide(broker, "/redrive", "redriven", redrive));
+            print(decide(context, broker, group.path(PATH + "/redrive"), "redriven", redrive));
         } else if (discard != null) {
-            print(decide(broker, "/discard", "discarded", discard));
+            print(decide(context, broker, group.path(PATH + "/discard"), "discarded", discard));
         } else if (store) {
             print(broker.post(group.path(PATH + "/store"), Map.of()));
         } else {
@@ -82,9 +84,9 @@ final class DeadLettersCommand extends GroupsCommand.JsonApiCommand {
     /**
      * For all, handles no more than there were at the start, since a redriven job may fail again.
      */
-    private JsonNode decide(AdminClient broker, String action, String field, List<String> ids)
+    public static JsonNode decide(
+            CommandContext context, AdminClient broker, String path, String field, List<String> ids)
             throws AdminClient.Failed {
-        String path = group.path(PATH + action);
         if (!List.of("all").equals(ids)) {
             JsonNode answer = broker.post(path, Map.of("ids", ids));
             answer.path("unknown")
@@ -111,10 +113,7 @@ final class DeadLettersCommand extends GroupsCommand.JsonApiCommand {
     @Override
     void table(JsonNode answer) {
         if (redrive != null || discard != null) {
-            String field = redrive != null ? "redriven" : "discarded";
-            printLine(
-                    "Dead letters %s: %s; %s left."
-                            .formatted(field, answer.path(field), answer.path("remaining")));
+            printLine(summary(answer, redrive != null ? "redriven" : "discarded"));
         } else if (store) {
             JsonNode letters = answer.path("dead-letters");
             printLine(
@@ -126,6 +125,12 @@ final class DeadLettersCommand extends GroupsCommand.JsonApiCommand {
         } else {
             list(answer);
         }
+    }
+
+    /** The line for the answer of {@link #decide}. */
+    public static String summary(JsonNode answer, String field) {
+        return "Dead letters %s: %s; %s left."
+                .formatted(field, answer.path(field), answer.path("remaining"));
     }
 
     private static String onReject(String action) {

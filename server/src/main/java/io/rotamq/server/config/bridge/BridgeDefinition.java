@@ -23,6 +23,9 @@ public record BridgeDefinition(
         @Nullable String localUsername,
         @Nullable Notification notification) {
 
+    /** The regular expression for names. */
+    public static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,63}";
+
     /** The MQTT version to speak. */
     public enum Protocol implements ValueTypes.Keyword {
         AUTO("auto"),

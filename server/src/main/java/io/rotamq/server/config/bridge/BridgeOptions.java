@@ -222,7 +222,7 @@ final class BridgeOptions {
             }
         }
         String name = values.get(NAME).strip();
-        if (!name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
+        if (!name.matches(BridgeDefinition.NAME)) {
             throw values.conflict(
                     NAME,
                     ValueTypes.quoted(name)

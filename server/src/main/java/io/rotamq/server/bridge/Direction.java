@@ -1,0 +1,234 @@
+package io.rotamq.server.bridge;
+
+import io.rotamq.core.Shard;
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.LogSubject;
+import io.rotamq.core.retry.DeadLetter;
+import io.rotamq.core.retry.DeadLetterSink;
+import io.rotamq.core.retry.Failure;
+import io.rotamq.core.retry.FailureReason;
+import io.rotamq.core.trace.TraceEvent;
+import io.rotamq.core.trace.Tracer;
+import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.topic.TopicName;
+import io.rotamq.server.bridge.local.LocalSession;
+import io.rotamq.server.bridge.relay.Hops;
+import io.rotamq.server.bridge.relay.Relay;
+import io.rotamq.server.bridge.relay.Transfer;
+import io.rotamq.server.config.bridge.TopicMapping;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One direction of a bridge: translates topics, counts hops, and accounts for each message that its
+ * {@link Relay} finishes. On the bridges' thread.
+ */
+final class Direction implements Relay.Outcomes {
+
+    /** As the consumer of a dead letter, these say which broker has refused it. */
+    static final String REMOTE = "remote";
+
+    static final String LOCAL = "local";
+
+    final Relay relay;
+
+    private final BridgeContext context;
+    private final LocalSession session;
+    private final BridgeLog log;
+    private final boolean outbound;
+    private final long bridgeId;
+    private final LogSubject subject;
+    private final Tracer tracer;
+    private List<TopicMapping> mappings = List.of();
+    private int maxHops;
+    private boolean closed;
+
+    Direction(
+            BridgeContext context,
+            LocalSession session,
+            BridgeLog log,
+            boolean outbound,
+            long bridgeId) {
+        this.context = context;
+        this.session = session;
+        this.log = log;
+        this.outbound = outbound;
+        this.bridgeId = bridgeId;
+        this.subject = LogSubject.of("client", session.clientId());
+        this.tracer = context.local().node().tracer();
+        this.relay = new Relay(context::now, this);
+    }
+
+    /** Earlier mappings stay behind the new ones, for the messages that are under way. */
+    void configure(List<TopicMapping> next, int hops) {
+        mappings = Stream.concat(next.stream(), mappings.stream()).distinct().toList();
+        maxHops = hops;
+    }
+
+    /** Takes a message from the sending side. */
+    void forward(Publish original, Runnable acknowledge) {
+        TopicMapping mapping = mappingOf(original.topic());
+        TopicName topic =
+                mapping == null ? null : from(mapping).translate(original.topic(), to(mapping));
+        if (mapping == null || topic == null) {
+            relay.reject(
+                    new Transfer(original, original, context.now(), acknowledge),
+                    mapping == null
+                            ? "no entry of topics matches it"
+                            : "the prefixes make no valid topic of it");
+            return;
+        }
+        Hops hops = Hops.of(original.properties());
+        String mark = Hops.mark(bridgeId, outbound, original.topic());
+        boolean repeated = hops.contains(mark);
+        if (repeated || hops.count() >= maxHops) {
+            drop(DropReason.BRIDGE_LOOP, original, !repeated);
+            acknowledge.run();
+            return;
+        }
+        Publish message =
+                new Publish(
+                        topic,
+                        original.payload(),
+                        Math.min(original.qos(), 1),
+                        original.retain(),
+                        false,
+                        0,
+                        original.messageExpiry(),
+                        hops.add(mark, original.properties()));
+        relay.add(new Transfer(original, message, context.now(), acknowledge));
+    }
+
+    boolean matches(TopicName topic) {
+        return mappingOf(topic) != null;
+    }
+
+    private @Nullable TopicMapping mappingOf(TopicName topic) {
+        for (TopicMapping each : mappings) {
+            if (from(each).filter().matches(topic)) {
+                return each;
+            }
+        }
+        return null;
+    }
+
+    private TopicMapping.Side from(TopicMapping mapping) {
+        return outbound ? mapping.local() : mapping.remote();
+    }
+
+    private TopicMapping.Side to(TopicMapping mapping) {
+        return outbound ? mapping.remote() : mapping.local();
+    }
+
+    /**
+     * @param loss whether to show it as a loss, if it was acknowledged
+     */
+    void drop(DropReason reason, Publish message, boolean loss) {
+        drop(reason, message.topic(), loss && message.qos() > 0);
+    }
+
+    void drop(DropReason reason, Object detail, boolean loss) {
+        session.onShard(
+                shard -> {
+                    if (loss) {
+                        shard.meter().drop(reason, 1, subject, detail);
+                    } else {
+                        shard.meter().dropWithoutLoss(reason, 1, subject, detail);
+                    }
+                });
+    }
+
+    @Override
+    public void delivered(Transfer transfer) {
+        Publish original = transfer.original();
+        if (original == null) {
+            return;
+        }
+        log.sent += outbound ? 1 : 0;
+        log.received += outbound ? 0 : 1;
+        if (tracer.isOn()) {
+            tracer.event(TraceEvent.Step.BRIDGE)
+                    .client(session.clientId())
+                    .topic((outbound ? original : transfer.message()).topic())
+                    .with(TraceEvent.Field.OPERATION, outbound ? "out" : "in")
+                    .with(
+                            TraceEvent.Field.DETAIL,
+                            (outbound ? transfer.message() : original).topic().toString())
+                    .record();
+        }
+    }
+
+    @Override
+    public void expired(Transfer transfer) {
+        drop(DropReason.EXPIRED, transfer.message(), false);
+    }
+
+    @Override
+    public void undeliverable(Transfer transfer, String why, Runnable done) {
+        Publish original = transfer.original();
+        log.error(
+                "a message on %.200s cannot go to %s broker: %s"
+                        .formatted(
+                                Objects.requireNonNullElse(original, transfer.message()).topic(),
+                                outbound ? "the remote" : "this",
+                                why));
+        if (original == null) {
+            done.run();
+            return;
+        }
+        Failure failure =
+                new Failure(
+                        transfer.attempts(),
+                        FailureReason.REJECTED,
+                        outbound ? REMOTE : LOCAL,
+                        true,
+                        why);
+        keep(new DeadLetter(original, session.clientId(), session.clientId(), failure), done);
+    }
+
+    private void keep(DeadLetter letter, Runnable done) {
+        if (!closed) {
+            session.onShard(
+                    shard ->
+                            sink(shard)
+                                    .publish(
+                                            letter,
+                                            null,
+                                            outcome ->
+                                                    context.execute(
+                                                            () -> kept(letter, outcome, done))));
+        }
+    }
+
+    private DeadLetterSink sink(Shard shard) {
+        return context.local().node().streams().host().deadLetters(shard.index());
+    }
+
+    private void kept(DeadLetter letter, DeadLetterSink.Outcome outcome, Runnable done) {
+        switch (outcome) {
+            case PUBLISHED -> {
+                log.deadLetters++;
+                if (tracer.isOn()) {
+                    letter.trace(tracer).involving(session.clientId()).record();
+                }
+                done.run();
+            }
+            case UNMATCHED -> {
+                drop(DropReason.NEGATIVE_ACK, letter.original(), true);
+                done.run();
+            }
+            case REFUSED -> context.loop().schedule(() -> keep(letter, done), 1, TimeUnit.SECONDS);
+        }
+    }
+
+    /** The sender has the unfinished QoS 1 messages, and sends them again. */
+    void close() {
+        closed = true;
+        relay.disconnected(Relay.Blame.NONE, "");
+        relay.remove(each -> each.message().qos() == 0)
+                .forEach(each -> drop(DropReason.OFFLINE, each.message(), false));
+    }
+}

@@ -1,0 +1,247 @@
+package io.rotamq.server.bridge;
+
+import io.rotamq.core.port.DropReason;
+import io.rotamq.mqtt.Publish;
+import io.rotamq.server.bridge.local.BridgeState;
+import io.rotamq.server.bridge.local.LocalNode;
+import io.rotamq.server.bridge.local.LocalSession;
+import io.rotamq.server.bridge.relay.Transfer;
+import io.rotamq.server.bridge.remote.Dialer;
+import io.rotamq.server.config.bridge.BridgeDefinition;
+import io.rotamq.server.config.bridge.TopicMapping;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A bridge while it has its session: joins that to the remote broker. On the bridges' thread. */
+final class Forwarder implements RemoteLink.Owner {
+
+    /** Above this, the remote broker is not read. */
+    private static final long MAX_INBOUND_BYTES = 8 << 20;
+
+    /** An ACL may take a subscription away at any time, or allow it again. */
+    private static final long REVIEW_MILLIS = 2_000;
+
+    final Direction outbound;
+    final Direction inbound;
+    final RemoteLink link;
+
+    private final BridgeContext context;
+    private final LocalSession session;
+    private BridgeDefinition bridge;
+    private BridgeState state;
+    private boolean stopping;
+    private boolean connectedBefore;
+    private long reviewAt;
+
+    Forwarder(
+            BridgeContext context,
+            BridgeLog log,
+            LocalSession session,
+            BridgeDefinition bridge,
+            BridgeState state) {
+        this.context = context;
+        this.session = session;
+        this.bridge = bridge;
+        this.state = state;
+        this.connectedBefore = state.connected();
+        this.outbound = new Direction(context, session, log, true, state.id());
+        this.inbound = new Direction(context, session, log, false, state.id());
+        this.link = new RemoteLink(context, log, outbound, inbound, this);
+        outbound.configure(List.copyOf(state.outbound()), 0);
+        inbound.configure(List.copyOf(state.inbound()), 0);
+    }
+
+    /** Completes once the session queues what the bridge is to send. */
+    CompletableFuture<?> start() {
+        inbound.relay.connected(session);
+        notifyLocally(false);
+        // Retained QoS 0 messages are not stored for the session, so they may not have crossed yet.
+        return configure(bridge, !connectedBefore);
+    }
+
+    CompletableFuture<?> configure(BridgeDefinition next, boolean replay) {
+        bridge = next;
+        outbound.configure(next.outbound(), next.flow().maxHops());
+        inbound.configure(next.inbound(), next.flow().maxHops());
+        CompletableFuture<?> saved =
+                save(
+                        state.withOutbound(
+                                Stream.concat(state.outbound().stream(), next.outbound().stream())
+                                        .toList()));
+        reviewAt = context.now() + REVIEW_MILLIS;
+        var _ = connect();
+        return CompletableFuture.allOf(saved, session.subscribe(next.outbound(), replay));
+    }
+
+    /** Completes with whether the change is stored, once a paused bridge has disconnected. */
+    CompletableFuture<Boolean> pause(boolean paused) {
+        return save(state.withIdentity(state.id(), paused))
+                .thenCombine(connect(), (saved, _) -> saved);
+    }
+
+    private CompletableFuture<Void> connect() {
+        String generated =
+                "rotamq-" + bridge.name() + "-" + HexFormat.of().toHexDigits(state.id(), 10);
+        String clientId = Objects.requireNonNullElse(bridge.client().id(), generated);
+        return link.want(
+                state.paused() || stopping
+                        ? null
+                        : new Dialer.Login(bridge, clientId, context.maxPacketBytes()));
+    }
+
+    /** Completes once the remote connection has drained and ended. */
+    CompletableFuture<Void> stop() {
+        stopping = true;
+        return connect();
+    }
+
+    void close() {
+        link.abort();
+        outbound.close();
+        inbound.close();
+    }
+
+    private CompletableFuture<Boolean> save(BridgeState next) {
+        state = next;
+        return session.save(next);
+    }
+
+    BridgeState state() {
+        return state;
+    }
+
+    void tick() {
+        session.tick();
+        link.tick();
+        outbound.relay.send();
+        writable();
+        if (context.now() >= reviewAt && !stopping) {
+            reviewAt = context.now() + REVIEW_MILLIS;
+            var _ = session.subscribe(bridge.outbound(), false).thenAccept(this::forgetMappings);
+        }
+    }
+
+    private void forgetMappings(LocalNode.Queue queue) {
+        if (queue.messages() == 0 && !state.outbound().equals(Set.copyOf(bridge.outbound()))) {
+            var _ = save(state.withOutbound(bridge.outbound()));
+        }
+    }
+
+    /** Whether neither side has anything left of a bridge without topics. */
+    boolean isFinished() {
+        return state.outbound().isEmpty()
+                && state.inbound().isEmpty()
+                && inbound.relay.bytes() == 0;
+    }
+
+    void fromLocal(Publish message, Runnable acknowledge) {
+        if (message.qos() == 0 && !message.retain() && !link.isExpectedUp()) {
+            outbound.drop(DropReason.OFFLINE, message, false);
+            acknowledge.run();
+        } else {
+            outbound.forward(message, acknowledge);
+        }
+    }
+
+    @Override
+    public void received(Publish message, Runnable acknowledge) {
+        if (message.qos() == 0 && !inbound.matches(message.topic())) {
+            inbound.drop(DropReason.NOT_AUTHORIZED, message, false);
+        } else if (message.qos() == 0
+                && inbound.relay.refusal() != null
+                && inbound.relay.bytes() > MAX_INBOUND_BYTES / 2) {
+            // Reading must go on: the outbound queue's acknowledgements may be what makes room.
+            inbound.drop(DropReason.SLOW_READER, message, false);
+        } else {
+            inbound.forward(superseded(message) ? withoutRetain(message) : message, acknowledge);
+        }
+        limitReading();
+    }
+
+    /** If each side took the other's retained message, they would only have swapped them. */
+    private boolean superseded(Publish message) {
+        return message.retain() && outbound.relay.willRetain(message.topic());
+    }
+
+    private static Publish withoutRetain(Publish message) {
+        return new Publish(
+                message.topic(),
+                message.payload(),
+                message.qos(),
+                false,
+                false,
+                0,
+                message.messageExpiry(),
+                message.properties());
+    }
+
+    void writable() {
+        inbound.relay.send();
+        limitReading();
+    }
+
+    void limitReading() {
+        link.setReading(inbound.relay.bytes() + session.unhandledBytes() < MAX_INBOUND_BYTES);
+    }
+
+    @Override
+    public Set<TopicMapping> subscribed() {
+        return state.inbound();
+    }
+
+    @Override
+    public void subscribed(Set<TopicMapping> mappings) {
+        if (!state.connected() || !mappings.equals(state.inbound())) {
+            var _ = save(state.withInbound(mappings));
+        }
+    }
+
+    /** A broker that has lost the session may have lost its retained messages too. */
+    @Override
+    public void up(boolean sessionPresent) {
+        if (connectedBefore && !sessionPresent) {
+            var _ = session.subscribe(bridge.outbound(), true);
+        }
+        connectedBefore = true;
+        notifyLocally(true);
+    }
+
+    @Override
+    public void down() {
+        notifyLocally(false);
+    }
+
+    private void notifyLocally(boolean connected) {
+        BridgeDefinition.Notification notification = bridge.notification();
+        if (notification != null) {
+            byte[] payload = {(byte) (connected ? '1' : '0')};
+            Publish message =
+                    new Publish(
+                            notification.topic(),
+                            payload,
+                            1,
+                            true,
+                            false,
+                            0,
+                            -1,
+                            Publish.NO_PROPERTIES);
+            inbound.relay.remove(each -> each.original() == null);
+            inbound.relay.add(new Transfer(null, message, context.now(), () -> {}));
+        }
+    }
+
+    @Nullable String problem() {
+        String refusal = inbound.relay.refusal();
+        if (link.problem() != null) {
+            return link.problem();
+        }
+        return refusal == null
+                ? session.refusal()
+                : "this broker refuses inbound messages for now: " + refusal;
+    }
+}

@@ -1,0 +1,352 @@
+package io.rotamq.server.bridge.local;
+
+import io.rotamq.core.Shard;
+import io.rotamq.core.client.BridgeSessions;
+import io.rotamq.mqtt.Connack;
+import io.rotamq.mqtt.ConnackProperties;
+import io.rotamq.mqtt.Connect;
+import io.rotamq.mqtt.ConnectProperties;
+import io.rotamq.mqtt.Details;
+import io.rotamq.mqtt.Disconnect;
+import io.rotamq.mqtt.Packet;
+import io.rotamq.mqtt.Pingreq;
+import io.rotamq.mqtt.ProtocolVersion;
+import io.rotamq.mqtt.Puback;
+import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.Suback;
+import io.rotamq.mqtt.Subscribe;
+import io.rotamq.mqtt.SubscribeRequest;
+import io.rotamq.mqtt.Unsubscribe;
+import io.rotamq.server.bridge.relay.Receiver;
+import io.rotamq.server.bridge.relay.Relay;
+import io.rotamq.server.bridge.relay.Transfer;
+import io.rotamq.server.config.bridge.BridgeDefinition;
+import io.rotamq.server.config.bridge.TopicMapping;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attachment of a bridge to its session: the source of the outbound messages, and the receiver
+ * of the inbound ones. On the bridges' thread.
+ */
+public final class LocalSession implements Receiver, LocalConnection.Listener {
+
+    private static final int REQUEST_ID = Relay.LAST_PACKET_ID + 1;
+    private static final long MAX_UNHANDLED_BYTES = 256 << 10;
+    private static final int STEP_BYTES = 64;
+
+    /** The bridge. */
+    public interface Owner {
+        /** Called before any message is. */
+        void attached(BridgeState stored);
+
+        void received(Publish message, Runnable acknowledge);
+
+        /** See {@link Relay#answered}. */
+        void answered(int packetId, int reasonCode, @Nullable String reason);
+
+        void writable();
+
+        /** Not called after {@link #close}. */
+        void detached(ReasonCode code, String cause);
+    }
+
+    private final LocalNode local;
+    private final BridgeDefinition bridge;
+    private final Executor thread;
+    private final Owner owner;
+    private final LocalConnection connection;
+    private final Runnable flush = this::flush;
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+    /** Those who wait for a SUBACK, in order. */
+    private final Deque<CompletableFuture<Void>> subscribing = new ArrayDeque<>();
+
+    /** Deliveries that wait for the stored state; null once that is read. */
+    private @Nullable List<Publish> early = new ArrayList<>();
+
+    private List<Consumer<LocalConnection>> steps = new ArrayList<>();
+    private long stepBytes;
+    private long unhandledBytes;
+    private @Nullable Limits limits;
+    private boolean needsPings;
+    private boolean closing;
+    private @Nullable String refusal;
+    private Disconnect end = Disconnect.of(ReasonCode.UNSPECIFIED_ERROR, Details.NONE);
+
+    public LocalSession(LocalNode local, BridgeDefinition bridge, Executor thread, Owner owner) {
+        this.local = local;
+        this.bridge = bridge;
+        this.thread = thread;
+        this.owner = owner;
+        this.connection = new LocalConnection(local, clientId(), thread, this);
+    }
+
+    public String clientId() {
+        return LocalNode.clientId(bridge.name());
+    }
+
+    public void open() {
+        ConnectProperties properties =
+                new ConnectProperties(
+                        ConnectProperties.NEVER,
+                        bridge.flow().maxInflight(),
+                        Long.MAX_VALUE,
+                        0,
+                        false,
+                        true,
+                        null,
+                        null,
+                        List.of());
+        connection.open(
+                new Connect(
+                        ProtocolVersion.MQTT_5,
+                        clientId(),
+                        false,
+                        0,
+                        properties,
+                        null,
+                        bridge.localUsername(),
+                        null));
+    }
+
+    /** Whether that definition needs no other CONNECT than this session's. */
+    public boolean suits(BridgeDefinition other) {
+        return Objects.equals(other.localUsername(), bridge.localUsername())
+                && other.flow().maxInflight() == bridge.flow().maxInflight();
+    }
+
+    @Override
+    public void received(Packet packet) {
+        switch (packet) {
+            case Publish message when early != null -> early.add(message);
+            case Publish message when !closing -> deliver(message);
+            case Puback(var id, var code, var details) ->
+                    owner.answered(id, code.code(), code.isError() ? text(code, details) : null);
+            case Connack connack -> answered(connack);
+            case Suback suback -> {
+                refusal =
+                        suback.reasonCodes().stream()
+                                .filter(ReasonCode::isError)
+                                .findFirst()
+                                .map(
+                                        code ->
+                                                "this broker refuses a subscription of the bridge: "
+                                                        + text(code, suback.details()))
+                                .orElse(null);
+                subscribing.remove().complete(null);
+            }
+            case Disconnect disconnect -> end = disconnect;
+            default -> {}
+        }
+    }
+
+    private static String text(ReasonCode code, Details details) {
+        return Objects.requireNonNullElse(details.reasonString(), code.name());
+    }
+
+    private void answered(Connack connack) {
+        ConnackProperties granted = connack.properties();
+        if (connack.reasonCode().isError()) {
+            end = Disconnect.of(connack.reasonCode(), granted.details());
+            return;
+        }
+        needsPings = granted.serverKeepAlive() != null;
+        limits =
+                new Limits(
+                        Math.min(
+                                Objects.requireNonNullElse(granted.receiveMaximum(), 65_535),
+                                bridge.flow().maxInflight()),
+                        Objects.requireNonNullElse(granted.maximumQos(), 1),
+                        !Boolean.FALSE.equals(granted.retainAvailable()));
+        if (closing) {
+            disconnect();
+        } else {
+            var _ =
+                    local.widen(bridge.name(), bridge.flow().maxInflight())
+                            .thenAcceptAsync(this::attached, thread);
+        }
+    }
+
+    private void attached(LocalNode.Queue queue) {
+        List<Publish> waiting = Objects.requireNonNull(early);
+        if (!closing && queue.attached()) {
+            early = null;
+            owner.attached(BridgeState.of(bridge.name(), queue.filters().keySet()));
+            waiting.forEach(this::deliver);
+        }
+    }
+
+    private void deliver(Publish message) {
+        int id = message.packetId();
+        owner.received(
+                message,
+                message.qos() == 0
+                        ? () -> connection.release(message)
+                        : () -> add(0, to -> to.receivePuback(id)));
+    }
+
+    /**
+     * Gives the session the subscriptions of these mappings and no others. Completes with the queue
+     * as it was before.
+     *
+     * @param replay whether those that it has already get the retained messages again
+     */
+    public CompletableFuture<LocalNode.Queue> subscribe(
+            List<TopicMapping> mappings, boolean replay) {
+        Map<String, Integer> wanted = new HashMap<>();
+        int highest = limits().maximumQos();
+        mappings.forEach(
+                each ->
+                        wanted.merge(
+                                each.local().filter().toString(),
+                                Math.min(each.qos(), highest),
+                                Math::max));
+        return local.queue(bridge.name())
+                .thenComposeAsync(
+                        queue -> subscribe(wanted, queue.filters(), replay).thenApply(_ -> queue),
+                        thread);
+    }
+
+    private CompletableFuture<Void> subscribe(
+            Map<String, Integer> wanted, Map<String, Integer> present, boolean replay) {
+        List<SubscribeRequest> missing =
+                wanted.entrySet().stream()
+                        .filter(
+                                each ->
+                                        replay
+                                                || !each.getValue()
+                                                        .equals(present.get(each.getKey())))
+                        .map(
+                                each ->
+                                        new SubscribeRequest(
+                                                each.getKey(),
+                                                each.getValue(),
+                                                true,
+                                                true,
+                                                replay ? 0 : 1))
+                        .toList();
+        List<String> extra =
+                present.keySet().stream()
+                        .filter(
+                                each ->
+                                        !wanted.containsKey(each)
+                                                && !each.startsWith(BridgeSessions.STATE_PREFIX))
+                        .toList();
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        if (missing.isEmpty() || closing) {
+            refusal = null;
+            done.complete(null);
+        } else {
+            subscribing.add(done);
+            send(new Subscribe(REQUEST_ID, 0, missing, List.of()));
+        }
+        if (!extra.isEmpty()) {
+            send(new Unsubscribe(REQUEST_ID + 1, extra, List.of()));
+        }
+        return done;
+    }
+
+    /** Why the session lacks a subscription; null if it does not. */
+    public @Nullable String refusal() {
+        return refusal;
+    }
+
+    /** Completes on a shard with whether the state is committed. */
+    public CompletableFuture<Boolean> save(BridgeState state) {
+        return local.save(bridge.name(), state);
+    }
+
+    /** Call several times a second. */
+    public void tick() {
+        if (needsPings) {
+            send(Pingreq.INSTANCE);
+        }
+    }
+
+    /** Runs an action on the session's shard, in order with the packets. */
+    public void onShard(Consumer<Shard> action) {
+        add(0, to -> action.accept(to.shard()));
+    }
+
+    /** Of what has been passed to the shard, and is not handled yet. */
+    public long unhandledBytes() {
+        return unhandledBytes;
+    }
+
+    @Override
+    public Limits limits() {
+        return Objects.requireNonNull(limits);
+    }
+
+    @Override
+    public boolean isWritable() {
+        return unhandledBytes < MAX_UNHANDLED_BYTES;
+    }
+
+    @Override
+    public void publish(Publish message) {
+        add(Transfer.bytes(message), to -> to.receive(message));
+    }
+
+    private void send(Packet packet) {
+        add(0, to -> to.receive(packet));
+    }
+
+    /** The steps of one turn of this thread wake the shard once. */
+    private void add(long bytes, Consumer<LocalConnection> step) {
+        if (steps.isEmpty()) {
+            thread.execute(flush);
+        }
+        steps.add(step);
+        stepBytes += bytes + STEP_BYTES;
+        unhandledBytes += bytes + STEP_BYTES;
+    }
+
+    private void flush() {
+        connection.post(new LocalConnection.Batch(steps, stepBytes));
+        steps = new ArrayList<>();
+        stepBytes = 0;
+    }
+
+    @Override
+    public void handled(long bytes) {
+        unhandledBytes -= bytes;
+        if (!closing) {
+            owner.writable();
+        }
+    }
+
+    /** Completes once the session is offline. */
+    public CompletableFuture<Void> close() {
+        if (!closing && limits != null) {
+            disconnect();
+        }
+        closing = true;
+        return closed;
+    }
+
+    private void disconnect() {
+        send(Disconnect.of(ReasonCode.SUCCESS, Details.NONE));
+    }
+
+    @Override
+    public void closed() {
+        boolean expected = closing;
+        closing = true;
+        closed.complete(null);
+        if (!expected) {
+            owner.detached(end.reasonCode(), text(end.reasonCode(), end.details()));
+        }
+    }
+}

@@ -1,0 +1,150 @@
+package io.rotamq.server.bridge.remote;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.mqtt.MqttFixedHeader;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttProperties.BinaryProperty;
+import io.netty.handler.codec.mqtt.MqttProperties.IntegerProperty;
+import io.netty.handler.codec.mqtt.MqttProperties.StringPair;
+import io.netty.handler.codec.mqtt.MqttProperties.StringProperty;
+import io.netty.handler.codec.mqtt.MqttPublishMessage;
+import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
+import io.netty.handler.codec.mqtt.MqttQoS;
+import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.codec.ForwardedProperties;
+import io.rotamq.mqtt.topic.TopicName;
+import io.rotamq.tools.client.Packets;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Converts between the broker's PUBLISH and the client library's. */
+final class PublishPackets {
+
+    private static final int EXPIRY_BYTES = 5;
+
+    private PublishPackets() {}
+
+    static MqttPublishMessage encode(Publish message, boolean mqtt5) {
+        return new MqttPublishMessage(
+                new MqttFixedHeader(
+                        MqttMessageType.PUBLISH,
+                        message.dup(),
+                        MqttQoS.valueOf(message.qos()),
+                        message.retain(),
+                        0),
+                new MqttPublishVariableHeader(
+                        message.topic().toString(),
+                        message.packetId(),
+                        mqtt5 ? properties(message) : MqttProperties.NO_PROPERTIES),
+                Unpooled.wrappedBuffer(message.payload()));
+    }
+
+    private static MqttProperties properties(Publish message) {
+        MqttProperties all = new MqttProperties();
+        if (message.messageExpiry() >= 0) {
+            all.add(
+                    new IntegerProperty(
+                            MqttProperties.PUBLICATION_EXPIRY_INTERVAL,
+                            (int) message.messageExpiry()));
+        }
+        for (ByteBuffer in = ByteBuffer.wrap(message.properties()); in.hasRemaining(); ) {
+            int id = in.get();
+            all.add(
+                    switch (id) {
+                        case MqttProperties.PAYLOAD_FORMAT_INDICATOR ->
+                                new IntegerProperty(id, (int) in.get());
+                        case MqttProperties.CORRELATION_DATA -> new BinaryProperty(id, bytes(in));
+                        case MqttProperties.USER_PROPERTY ->
+                                new MqttProperties.UserProperty(text(in), text(in));
+                        default -> new StringProperty(id, text(in));
+                    });
+        }
+        return all;
+    }
+
+    private static byte[] bytes(ByteBuffer in) {
+        byte[] bytes = new byte[in.getChar()];
+        in.get(bytes);
+        return bytes;
+    }
+
+    private static String text(ByteBuffer in) {
+        return new String(bytes(in), UTF_8);
+    }
+
+    /** The size of its MQTT 5 packet. */
+    static long size(Publish message) {
+        long properties =
+                message.properties().length + (message.messageExpiry() < 0 ? 0L : EXPIRY_BYTES);
+        long remaining =
+                Short.BYTES * (message.qos() == 0 ? 1L : 2L)
+                        + message.topic().length()
+                        + withLength(properties)
+                        + message.payload().length;
+        return 1 + withLength(remaining);
+    }
+
+    private static long withLength(long bytes) {
+        return bytes + (Long.SIZE - Long.numberOfLeadingZeros(bytes | 1) + 6) / 7;
+    }
+
+    /** Null if its topic is not a topic name. */
+    static @Nullable Publish decode(MqttPublishMessage packet) {
+        TopicName topic = topic(packet.variableHeader().topicName());
+        if (topic == null) {
+            return null;
+        }
+        MqttProperties properties = packet.variableHeader().properties();
+        ByteBuf payload = packet.payload();
+        return new Publish(
+                topic,
+                ByteBufUtil.getBytes(
+                        payload, payload.readerIndex(), payload.readableBytes(), false),
+                packet.fixedHeader().qosLevel().value(),
+                packet.fixedHeader().isRetain(),
+                false,
+                Packets.packetId(packet),
+                properties.getProperty(MqttProperties.PUBLICATION_EXPIRY_INTERVAL)
+                                instanceof IntegerProperty expiry
+                        ? Integer.toUnsignedLong(expiry.value())
+                        : -1,
+                properties.isEmpty() ? Publish.NO_PROPERTIES : forwarded(properties));
+    }
+
+    /** Leaves out what local subscribers would have to treat as a protocol error. */
+    private static byte[] forwarded(MqttProperties properties) {
+        ForwardedProperties out = new ForwardedProperties();
+        if (properties.getProperty(MqttProperties.PAYLOAD_FORMAT_INDICATOR)
+                instanceof IntegerProperty format) {
+            out.payloadIsText(format.value() == 1);
+        }
+        if (properties.getProperty(MqttProperties.CONTENT_TYPE) instanceof StringProperty type) {
+            out.contentType(type.value());
+        }
+        if (properties.getProperty(MqttProperties.RESPONSE_TOPIC)
+                instanceof StringProperty response) {
+            Optional.ofNullable(topic(response.value())).ifPresent(out::responseTopic);
+        }
+        if (properties.getProperty(MqttProperties.CORRELATION_DATA)
+                instanceof BinaryProperty data) {
+            out.correlationData(data.value());
+        }
+        for (MqttProperties.MqttProperty<?> property :
+                properties.getProperties(MqttProperties.USER_PROPERTY)) {
+            StringPair pair = (StringPair) property.value();
+            out.user(pair.key, pair.value);
+        }
+        return out.encoded();
+    }
+
+    private static @Nullable TopicName topic(String text) {
+        byte[] bytes = text.getBytes(UTF_8);
+        return bytes.length > 0xFFFF ? null : TopicName.parse(bytes);
+    }
+}

@@ -1,0 +1,344 @@
+package io.rotamq.server.bridge.remote;
+
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.mqtt.MqttConnAckMessage;
+import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.handler.codec.mqtt.MqttMessageBuilders;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttProperties.IntegerProperty;
+import io.netty.handler.codec.mqtt.MqttQoS;
+import io.netty.handler.codec.mqtt.MqttVersion;
+import io.rotamq.server.bridge.relay.Relay;
+import io.rotamq.server.bridge.relay.Relay.Blame;
+import io.rotamq.server.bridge.remote.Dialects.Dialect;
+import io.rotamq.server.config.bridge.BridgeDefinition;
+import io.rotamq.server.config.bridge.RemoteAddress;
+import io.rotamq.tools.client.Connection;
+import io.rotamq.tools.client.Packets;
+import java.util.Objects;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One connection to the remote broker: CONNECT, Keep Alive and DISCONNECT. The packets in between
+ * go to its {@link Listener}. On the bridges' thread.
+ */
+public final class RemoteConnection implements Connection.Listener {
+
+    private static final long HANDSHAKE_MILLIS = 20_000;
+    private static final long CLOSE_MILLIS = 1_000;
+
+    /** Beyond one packet. Only answers to a broker that sends without reading can reach it. */
+    private static final long MAX_BACKLOG_BYTES = 8 << 20;
+
+    private static final byte DISCONNECT_WITH_WILL = 0x04;
+
+    /** How far a failed handshake had come. */
+    enum Stage {
+        UNREACHABLE,
+        /** The connection was closed after CONNECT. */
+        UNANSWERED,
+        VERSION_REFUSED,
+        FAILED
+    }
+
+    /** Told once how the handshake has ended. */
+    interface Handshake {
+        void accepted();
+
+        void failed(Stage stage, String cause);
+    }
+
+    /** Takes over after CONNACK. */
+    interface Listener {
+        void received(MqttMessage packet);
+
+        void skipped(Connection.Oversized message);
+
+        void writable();
+
+        /** Not called after {@link #disconnect}. */
+        void lost(Blame blame, String cause);
+    }
+
+    private final EventLoop loop;
+    private final Dialer.Login login;
+    private final Dialer.Target target;
+    private final Dialect dialect;
+    private final Runnable flush = this::flush;
+    private @Nullable Connection connection;
+    private @Nullable Handshake handshake;
+    private @Nullable Listener listener;
+    private @Nullable MqttConnAckMessage connAck;
+    private @Nullable Future<?> timer;
+    private Stage stage = Stage.UNREACHABLE;
+    private boolean ended;
+    private boolean flushScheduled;
+    private boolean reading = true;
+    private int silentPings;
+
+    RemoteConnection(EventLoop loop, Dialer.Login login, Dialer.Target target, Dialect dialect) {
+        this.loop = loop;
+        this.login = login;
+        this.target = target;
+        this.dialect = dialect;
+    }
+
+    void open(Handshake outcome) {
+        handshake = outcome;
+        long limit =
+                Math.min(HANDSHAKE_MILLIS, login.bridge().flow().ackTimeout().toMillis() + 5_000);
+        timer =
+                loop.schedule(
+                        () -> {
+                            stage = Stage.FAILED;
+                            fail(Blame.NONE, "no answer within " + limit / 1_000 + " s");
+                        },
+                        limit,
+                        TimeUnit.MILLISECONDS);
+        connection =
+                Connection.connect(
+                        loop,
+                        target.endpoint(),
+                        target.host(),
+                        new Connection.Options(
+                                login.maxPacketBytes(),
+                                target.address().webSocketPath(),
+                                isMqtt5(),
+                                dialect == Dialect.MOSQUITTO_BRIDGE),
+                        this);
+    }
+
+    void listen(Listener next) {
+        listener = next;
+    }
+
+    public RemoteAddress address() {
+        return target.address();
+    }
+
+    public boolean isMqtt5() {
+        return dialect == Dialect.MQTT_5;
+    }
+
+    /** Whether the broker keeps the bridge's own messages from it. */
+    boolean hasNoLocal() {
+        return dialect != Dialect.MQTT_3_1_1;
+    }
+
+    public boolean isSessionPresent() {
+        return Objects.requireNonNull(connAck).variableHeader().isSessionPresent();
+    }
+
+    /** A numeric property of CONNACK. */
+    int granted(int property, int absent) {
+        return Packets.property(Objects.requireNonNull(connAck), property, absent);
+    }
+
+    @Override
+    public void opened() {
+        stage = Stage.UNANSWERED;
+        loop.execute(() -> send(connect())); // on loopback, it is called within open
+    }
+
+    private MqttMessage connect() {
+        BridgeDefinition bridge = login.bridge();
+        BridgeDefinition.Client client = bridge.client();
+        MqttProperties properties = new MqttProperties();
+        properties.add(
+                new IntegerProperty(MqttProperties.RECEIVE_MAXIMUM, bridge.flow().maxInflight()));
+        if (!client.cleanStart()) {
+            properties.add(
+                    new IntegerProperty(
+                            MqttProperties.SESSION_EXPIRY_INTERVAL,
+                            (int) client.sessionExpiry().toSeconds()));
+        }
+        // A broker discards larger messages unseen, but a group can give them to another member.
+        if (bridge.topics().stream().anyMatch(each -> each.share() != null)) {
+            properties.add(
+                    new IntegerProperty(
+                            MqttProperties.MAXIMUM_PACKET_SIZE, login.maxPacketBytes()));
+        }
+        MqttMessageBuilders.ConnectBuilder connect =
+                MqttMessageBuilders.connect()
+                        .protocolVersion(isMqtt5() ? MqttVersion.MQTT_5 : MqttVersion.MQTT_3_1_1)
+                        .clientId(login.clientId())
+                        .cleanSession(client.cleanStart())
+                        .keepAlive(client.keepAliveSeconds())
+                        .properties(properties)
+                        .username(target.endpoint().username())
+                        .password(target.endpoint().password());
+        BridgeDefinition.Notification will = will();
+        if (will != null) {
+            connect.willFlag(true)
+                    .willTopic(will.topic().toString())
+                    .willMessage(new byte[] {'0'})
+                    .willQoS(MqttQoS.AT_LEAST_ONCE)
+                    .willRetain(bridge.flow().outgoingRetain());
+        }
+        return connect.build();
+    }
+
+    /** Null unless the remote broker is told the bridge's state. */
+    BridgeDefinition.@Nullable Notification will() {
+        BridgeDefinition.Notification notification = login.bridge().notification();
+        return notification == null || notification.localOnly() ? null : notification;
+    }
+
+    @Override
+    public void received(MqttMessage packet) {
+        silentPings = 0;
+        if (ended) {
+            return;
+        }
+        if (listener == null) {
+            answered((MqttConnAckMessage) packet);
+        } else if (packet.fixedHeader().messageType() == MqttMessageType.DISCONNECT) {
+            fail(blame(Packets.reasonCode(packet)), Explanations.ofDisconnect(packet));
+        } else {
+            listener.received(packet);
+        }
+    }
+
+    /** A malformed packet or a protocol error may have been a message. */
+    private static Blame blame(int reasonCode) {
+        if (Relay.isPermanent(reasonCode)) {
+            return Blame.CERTAIN;
+        }
+        return reasonCode == 0x81 || reasonCode == 0x82 ? Blame.POSSIBLE : Blame.NONE;
+    }
+
+    private void answered(MqttConnAckMessage answer) {
+        int code = Packets.reasonCode(answer);
+        if (code != 0) {
+            stage = code == 0x01 || code == 0x84 ? Stage.VERSION_REFUSED : Stage.FAILED;
+            fail(Blame.NONE, Explanations.ofRefusal(answer));
+            return;
+        }
+        connAck = answer;
+        cancelTimer();
+        int asked = login.bridge().client().keepAliveSeconds();
+        int required = granted(MqttProperties.SERVER_KEEP_ALIVE, 0);
+        long period = 500L * (required > 0 ? Math.min(required, asked) : asked);
+        timer = loop.scheduleWithFixedDelay(this::keepAlive, period, period, TimeUnit.MILLISECONDS);
+        Objects.requireNonNull(handshake).accepted();
+    }
+
+    private void keepAlive() {
+        if (reading && silentPings++ == 2) {
+            fail(Blame.NONE, "the broker has been silent for longer than keep-alive");
+        } else {
+            send(MqttMessage.PINGREQ);
+        }
+    }
+
+    @Override
+    public void skipped(Connection.Oversized message) {
+        silentPings = 0;
+        if (listener != null && !ended) {
+            listener.skipped(message);
+        }
+    }
+
+    @Override
+    public void writable() {
+        if (listener != null && !ended) {
+            listener.writable();
+        }
+    }
+
+    @Override
+    public void closed(String cause) {
+        if (cause.startsWith("TLS failed")
+                || (stage == Stage.UNREACHABLE && cause.contains("handshake"))) {
+            stage = Stage.FAILED;
+        }
+        fail(
+                cause.contains("not valid MQTT") ? Blame.NONE : Blame.POSSIBLE,
+                Explanations.ofNetwork(cause));
+    }
+
+    boolean isWritable() {
+        return !ended && Objects.requireNonNull(connection).isWritable();
+    }
+
+    boolean isOpen() {
+        return !ended;
+    }
+
+    boolean isReading() {
+        return reading;
+    }
+
+    void setReading(boolean wanted) {
+        if (wanted != reading) {
+            reading = wanted;
+            Objects.requireNonNull(connection).setReading(wanted);
+        }
+    }
+
+    /** The packets of one turn of the event loop share a system call. */
+    void send(MqttMessage packet) {
+        if (!ended) {
+            Objects.requireNonNull(connection).write(packet);
+            if (!flushScheduled) {
+                flushScheduled = true;
+                loop.execute(flush);
+            }
+        }
+    }
+
+    private void flush() {
+        flushScheduled = false;
+        Connection open = Objects.requireNonNull(connection);
+        open.flush();
+        if (open.backlog() > MAX_BACKLOG_BYTES + 2L * login.maxPacketBytes()) {
+            fail(Blame.NONE, "the broker sends without reading");
+        }
+    }
+
+    /** Leaves so that the will, which is the bridge's notification, is published. */
+    public void disconnect() {
+        if (ended || connection == null) {
+            return;
+        }
+        boolean polite = connAck != null && (isMqtt5() || will() == null);
+        if (polite) {
+            send(
+                    MqttMessageBuilders.disconnect()
+                            .reasonCode(will() == null ? 0 : DISCONNECT_WITH_WILL)
+                            .build());
+        }
+        ended = true;
+        cancelTimer();
+        connection.flush();
+        // Closing a socket with unread messages resets it, which can lose the last packets.
+        connection.setReading(true);
+        var _ = loop.schedule(connection::close, polite ? CLOSE_MILLIS : 0, TimeUnit.MILLISECONDS);
+    }
+
+    /** Closes at once, and reports why. */
+    void fail(Blame blame, String cause) {
+        if (ended) {
+            return;
+        }
+        ended = true;
+        cancelTimer();
+        if (connection != null) {
+            connection.close();
+        }
+        if (listener != null) {
+            listener.lost(blame, cause);
+        } else {
+            Objects.requireNonNull(handshake).failed(stage, cause);
+        }
+    }
+
+    private void cancelTimer() {
+        if (timer != null) {
+            timer.cancel(false);
+        }
+    }
+}

@@ -1,0 +1,317 @@
+package io.rotamq.server.bridge.remote;
+
+import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttPublishMessage;
+import io.rotamq.mqtt.Publish;
+import io.rotamq.server.bridge.relay.EchoFilter;
+import io.rotamq.server.bridge.relay.Receiver;
+import io.rotamq.server.bridge.relay.Relay;
+import io.rotamq.server.bridge.relay.Relay.Blame;
+import io.rotamq.server.config.bridge.BridgeDefinition;
+import io.rotamq.server.config.bridge.TopicMapping;
+import io.rotamq.tools.client.Connection;
+import io.rotamq.tools.client.Packets;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An accepted connection to the remote broker: subscribes, receives the inbound messages and is the
+ * receiver of the outbound ones. On the bridges' thread.
+ */
+public final class RemoteSession implements Receiver, RemoteConnection.Listener {
+
+    private static final int NOTIFICATION_ID = Relay.LAST_PACKET_ID + 1;
+    private static final int MAX_UNACKNOWLEDGED = 65_535;
+
+    /** The bridge. */
+    public interface Owner {
+        /** Messages can be sent now. */
+        void ready();
+
+        void subscribed(Set<TopicMapping> mappings);
+
+        void received(Publish message, Runnable acknowledge);
+
+        /** A message was acknowledged unread. */
+        void tooLarge(Connection.Oversized message);
+
+        void lost(Blame blame, String cause);
+    }
+
+    private final RemoteConnection connection;
+    private final BridgeDefinition bridge;
+    private final Owner owner;
+    private final Relay outbound;
+    private final EchoFilter echoes;
+    private final LongSupplier clock;
+    private final RemoteSubscriptions subscriptions;
+    private final Limits limits;
+    private final long maxPacketBytes;
+
+    /** The mappings by which the broker sends back what it gets; empty if it has No Local. */
+    private final List<TopicMapping> echoing;
+
+    /** In the order of receipt, which is that of their answers [MQTT-4.6.0-2]. */
+    private final Deque<Receipt> receipts = new ArrayDeque<>();
+
+    private boolean pinged;
+    private boolean awaitsNotification;
+    private boolean ready;
+    private long subscribedAt;
+
+    /**
+     * @param known the mappings that earlier connections have subscribed to
+     * @param echoes outlives the connection, since the remote session does
+     */
+    public RemoteSession(
+            RemoteConnection connection,
+            BridgeDefinition bridge,
+            Set<TopicMapping> known,
+            Relay outbound,
+            EchoFilter echoes,
+            LongSupplier clock,
+            Owner owner) {
+        this.connection = connection;
+        this.bridge = bridge;
+        this.owner = owner;
+        this.outbound = outbound;
+        this.echoes = echoes;
+        this.clock = clock;
+        this.subscriptions =
+                new RemoteSubscriptions(connection, bridge.inbound(), known, owner::subscribed);
+        this.limits =
+                new Limits(
+                        Math.clamp(
+                                connection.granted(MqttProperties.RECEIVE_MAXIMUM, 65_535),
+                                1,
+                                bridge.flow().maxInflight()),
+                        Math.clamp(connection.granted(MqttProperties.MAXIMUM_QOS, 1), 0, 1),
+                        bridge.flow().outgoingRetain()
+                                && connection.granted(MqttProperties.RETAIN_AVAILABLE, 1) != 0);
+        this.maxPacketBytes =
+                Integer.toUnsignedLong(connection.granted(MqttProperties.MAXIMUM_PACKET_SIZE, -1));
+        this.echoing =
+                bridge.inbound().stream()
+                        .filter(each -> !connection.hasNoLocal() && each.share() == null)
+                        .toList();
+    }
+
+    /**
+     * Messages wait for the answers to these requests, so that a broker which closes the connection
+     * over one of them has no message blamed for it.
+     */
+    public void start() {
+        connection.listen(this);
+        if (!connection.isSessionPresent() || connection.hasNoLocal()) {
+            echoes.clear();
+        }
+        subscribedAt = clock.getAsLong();
+        subscriptions.start();
+        BridgeDefinition.Notification will = connection.will();
+        if (will != null) {
+            awaitsNotification = true;
+            publish(
+                    new Publish(
+                            will.topic(),
+                            new byte[] {'1'},
+                            1,
+                            limits.retain(),
+                            false,
+                            NOTIFICATION_ID,
+                            -1,
+                            Publish.NO_PROPERTIES));
+        }
+        connection.send(MqttMessage.PINGREQ);
+    }
+
+    public RemoteConnection connection() {
+        return connection;
+    }
+
+    public boolean isReady() {
+        return ready;
+    }
+
+    /** What keeps messages from crossing as configured; null if nothing does. */
+    public @Nullable String problem() {
+        if (limits.maximumQos() == 0
+                && bridge.outbound().stream().anyMatch(each -> each.qos() > 0)) {
+            return "it takes only QoS 0, so an outage loses messages";
+        }
+        return subscriptions.problem();
+    }
+
+    /** Applies the timeouts; call periodically. */
+    public void tick() {
+        if (!connection.isReading()) {
+            return; // the answers may be waiting in the socket
+        }
+        long now = clock.getAsLong();
+        long timeout = bridge.flow().ackTimeout().toMillis();
+        echoes.expire(now);
+        if (!ready && now - subscribedAt > Math.max(timeout, 5_000)) {
+            connection.fail(
+                    Blame.NONE, "the broker accepts the connection, but answers no request");
+        } else if (outbound.isOverdue(timeout)) {
+            outbound.timedOut();
+            connection.fail(
+                    Blame.NONE, "the broker has not acknowledged a message within ack-timeout");
+        } else if (ready && now - subscribedAt > bridge.flow().maxReconnectDelay().toMillis()) {
+            subscribedAt = now;
+            subscriptions.retry();
+        }
+    }
+
+    /** Stops or resumes reading, so that TCP slows the remote broker down. */
+    public void setReading(boolean reading) {
+        if (reading && !connection.isReading()) {
+            outbound.restartTimeout();
+        }
+        connection.setReading(reading);
+    }
+
+    @Override
+    public void received(MqttMessage packet) {
+        MqttMessageType type = packet.fixedHeader().messageType();
+        switch (type) {
+            case PUBLISH -> receive((MqttPublishMessage) packet);
+            case PUBACK -> acknowledged(packet);
+            case PUBREL ->
+                    connection.send(
+                            Packets.acknowledgement(
+                                    MqttMessageType.PUBCOMP, Packets.packetId(packet), 0));
+            case SUBACK, UNSUBACK -> subscriptions.answered(packet);
+            case PINGRESP -> pinged = true;
+            default -> connection.fail(Blame.NONE, "the broker sent an unexpected " + type);
+        }
+        if (!ready
+                && pinged
+                && !awaitsNotification
+                && subscriptions.isSettled()
+                && connection.isOpen()) {
+            ready = true;
+            owner.ready();
+        }
+    }
+
+    private void acknowledged(MqttMessage pubAck) {
+        int id = Packets.packetId(pubAck);
+        int code = Packets.reasonCode(pubAck);
+        echoes.acknowledged(id);
+        if (id == NOTIFICATION_ID) {
+            awaitsNotification = false;
+        } else {
+            outbound.answered(id, code, code < Packets.FAILURE ? null : Explanations.of(pubAck));
+        }
+    }
+
+    private void receive(MqttPublishMessage packet) {
+        Publish message = PublishPackets.decode(packet);
+        if (message == null) {
+            connection.fail(Blame.NONE, "the broker sent a message without a valid topic");
+            return;
+        }
+        Runnable acknowledge = receipt(message.qos(), message.packetId());
+        if (echoes.isEcho(message)) {
+            acknowledge.run();
+        } else if (connection.isOpen()) {
+            owner.received(message, acknowledge);
+        }
+    }
+
+    @Override
+    public void skipped(Connection.Oversized message) {
+        owner.tooLarge(
+                new Connection.Oversized(
+                        Explanations.shortened(message.topic()),
+                        message.qos(),
+                        message.packetId(),
+                        message.bytes()));
+        receipt(message.qos(), message.packetId()).run();
+    }
+
+    private Runnable receipt(int qos, int packetId) {
+        if (qos == 0) {
+            return () -> {};
+        }
+        if (receipts.size() == MAX_UNACKNOWLEDGED) {
+            connection.fail(
+                    Blame.NONE, "the broker sent more messages than there are packet identifiers");
+        }
+        // A session that another bridge has left may still hold QoS 2 messages.
+        Receipt receipt =
+                new Receipt(qos == 1 ? MqttMessageType.PUBACK : MqttMessageType.PUBREC, packetId);
+        receipts.add(receipt);
+        return receipt;
+    }
+
+    @Override
+    public void writable() {
+        outbound.send();
+    }
+
+    @Override
+    public void lost(Blame blame, String cause) {
+        owner.lost(blame, cause);
+    }
+
+    @Override
+    public Limits limits() {
+        return limits;
+    }
+
+    @Override
+    public boolean isWritable() {
+        return connection.isWritable();
+    }
+
+    @Override
+    public @Nullable String obstacle(Publish message) {
+        long size = PublishPackets.size(message);
+        return size <= maxPacketBytes
+                ? null
+                : "its " + size + " bytes exceed the Maximum Packet Size of " + maxPacketBytes;
+    }
+
+    @Override
+    public void publish(Publish message) {
+        if (!echoing.isEmpty()
+                && echoing.stream()
+                        .anyMatch(
+                                each ->
+                                        subscriptions.has(each)
+                                                && each.remote()
+                                                        .filter()
+                                                        .matches(message.topic()))) {
+            echoes.sent(message, clock.getAsLong());
+        }
+        connection.send(PublishPackets.encode(message, connection.isMqtt5()));
+    }
+
+    /** The answer to one inbound message. */
+    private final class Receipt implements Runnable {
+        private final MqttMessageType type;
+        private final int packetId;
+        private boolean due;
+
+        Receipt(MqttMessageType type, int packetId) {
+            this.type = type;
+            this.packetId = packetId;
+        }
+
+        @Override
+        public void run() {
+            due = true;
+            while (!receipts.isEmpty() && receipts.getFirst().due) {
+                Receipt next = receipts.remove();
+                connection.send(Packets.acknowledgement(next.type, next.packetId, 0));
+            }
+        }
+    }
+}

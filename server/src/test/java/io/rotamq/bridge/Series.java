@@ -1,0 +1,46 @@
+package io.rotamq.bridge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.testkit.PublishPacket;
+import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.Type;
+
+/** Numbered messages at QoS 1, for brokers that take no more than a few at once. */
+final class Series {
+    private static final int WINDOW = 2;
+
+    private final RawClient subscriber;
+    private int next;
+    private int repeats;
+
+    Series(RawClient subscriber) {
+        this.subscriber = subscriber;
+    }
+
+    static void publish(RawClient publisher, String topic, int first, int end) {
+        for (int i = first; i < end + WINDOW; i++) {
+            if (i >= first + WINDOW) {
+                assertThat(publisher.expect(Type.PUBACK).codes()).allMatch(code -> code < 0x80);
+            }
+            if (i < end) {
+                publisher.send(PublishPacket.of(topic, Integer.toString(i)).qos(1, 1 + i % 1_000));
+            }
+        }
+    }
+
+    /** Receives up to before this number. Earlier ones may come again; none may be skipped. */
+    Series receiveUntil(int end) {
+        while (next < end) {
+            int number = Integer.parseInt(subscriber.receive().text());
+            assertThat(number).as("the next new message").isLessThanOrEqualTo(next);
+            repeats += number < next ? 1 : 0;
+            next = Math.max(next, number + 1);
+        }
+        return this;
+    }
+
+    void assertNoRepeats() {
+        assertThat(repeats).as("repeated messages").isZero();
+    }
+}
