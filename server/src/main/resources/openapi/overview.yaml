@@ -107,6 +107,16 @@ components:
         revision: {type: integer}
         requests: {type: integer}
         leases-lost: {type: integer}
+        members:
+          type: array
+          description: Only if the peers run etcd themselves. An absent peer is listed, but has no vote
+          items:
+            type: object
+            required: [node, address, state]
+            properties:
+              node: {type: string}
+              address: {type: string}
+              state: {type: string, enum: [serving, waiting, down, absent]}
     Peer:
       type: object
       required: [node, address, software, registered, reachable, beyond-limit, breaker, members, queued-bytes, round-trip-ms, frames-sent, frames-received, last-failure]

@@ -2,7 +2,7 @@ paths:
   /api/v1/cluster/nodes/{node}:
     delete:
       operationId: removeNode
-      summary: Start moving a node's replicas to the other nodes; /api/v1/cluster shows the progress
+      summary: Start moving a node's replicas to the other nodes, and remove its etcd member; /api/v1/cluster shows the progress
       parameters:
         - name: force
           in: query

@@ -38,6 +38,18 @@ export function clusterView(page) {
   return [heading("Cluster", "Nodes, their resources, links and replication."), content];
 }
 
+/** @param {{ node: string, state: string }[]} members of the etcd that the peers run */
+function memberStat(members) {
+  const voters = members.filter(({ state }) => state !== "absent");
+  const failing = voters.filter(({ state }) => state !== "serving").map(({ node }) => node);
+  return stat(
+    "etcd members",
+    `${voters.length - failing.length} of ${voters.length}`,
+    failing.length ? `without ${failing.join(", ")}` : "serving",
+    failing.length ? "bad" : "neutral",
+  );
+}
+
 /** @param {Api.Cluster} cluster */
 function clusterStats(cluster) {
   const { nodes, etcd, replication } = cluster;
@@ -52,6 +64,7 @@ function clusterStats(cluster) {
     ),
     etcd &&
       stat("etcd", etcd.serving ? "Serving" : "Down", `revision ${etcd.revision}`, etcd.serving ? "neutral" : "bad"),
+    etcd?.members && memberStat(etcd.members),
     replication
       ? [
           stat("Replicas", replication.replicas, replication.settled ? "settled" : "not settled"),

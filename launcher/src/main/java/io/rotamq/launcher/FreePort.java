@@ -35,6 +35,17 @@ public final class FreePort {
         throw new IllegalStateException("no port is free from " + LOWEST + " on");
     }
 
+    /** The first of so many consecutive ports. */
+    public static int takeRange(int count) {
+        int first = take();
+        for (int last = first; last < first + count - 1; ) {
+            int next = take();
+            first = next == last + 1 ? first : next;
+            last = next;
+        }
+        return first;
+    }
+
     /** Holds the UDP port of the same number, as a lock against test JVMs that run concurrently. */
     private static boolean reserve(int port) {
         try {

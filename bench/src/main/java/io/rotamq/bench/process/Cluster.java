@@ -30,8 +30,12 @@ public record Cluster(String name, EtcdProcess etcd, List<Node> nodes) implement
         Wait.until("the cluster to settle", Wait.LIMIT, Duration.ofMillis(200), this::isSettled);
     }
 
-    /** Whether all nodes reach each other, and any replicas are complete and balanced. */
     public boolean isSettled() throws IOException {
+        return areSettled(nodes);
+    }
+
+    /** Whether all nodes reach each other, and any replicas are complete and balanced. */
+    public static boolean areSettled(List<Node> nodes) throws IOException {
         for (Node node : nodes) {
             if (!node.isReady()) {
                 return false;

@@ -89,6 +89,11 @@ public final class Node implements Target {
         spawn("restore", source).awaitExit();
     }
 
+    /** Runs {@code rotamq cluster recover}; false if it refuses. */
+    public boolean recover() throws IOException {
+        return spawn("cluster", "recover").awaitStatus(Wait.LIMIT) == 0;
+    }
+
     private Child spawn(Object... arguments) throws IOException {
         List<String> changed =
                 overrides.entrySet().stream()

@@ -3,6 +3,7 @@ package io.rotamq.bench.table;
 import io.rotamq.bench.measure.Plan;
 import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.table.cluster.AdoptionTable;
+import io.rotamq.bench.table.cluster.ClusterStartTable;
 import io.rotamq.bench.table.cluster.ClusterTable;
 import io.rotamq.bench.table.cluster.NodeFailureTable;
 import io.rotamq.bench.table.cluster.ReplicatedSessionsTable;
@@ -71,6 +72,7 @@ final class Tables implements Iterable<String> {
         add("dashboard", DashboardTables::cost, USUAL);
         add("dashboard-views", DashboardTables::views, USUAL);
         add("adoption", new AdoptionTable(), USUAL);
+        add("cluster-start", new ClusterStartTable(), USUAL);
         add("store", ComponentTables::store, USUAL);
         add("link", ComponentTables::link, USUAL);
     }

@@ -72,6 +72,10 @@ final class LocalMember {
         }
         if (!etcd.isRunning()) {
             setHealth(false);
+            if (files.read() == null) { // deleted while the node ran
+                discard();
+                return;
+            }
         }
         etcd.keepRunning(stored);
         List<Member> members;

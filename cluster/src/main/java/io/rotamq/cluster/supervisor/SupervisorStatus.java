@@ -26,6 +26,14 @@ public record SupervisorStatus(
         ABSENT
     }
 
+    public boolean hasVoter(String node) {
+        return members.stream()
+                .anyMatch(
+                        member ->
+                                member.peer().name().equals(node)
+                                        && member.state() != State.ABSENT);
+    }
+
     public long count(State state) {
         return members.stream().filter(member -> member.state() == state).count();
     }

@@ -44,7 +44,7 @@ import org.bouncycastle.util.IPAddress;
 /** A CA that issues certificates for new P-256 keys. Immutable. */
 public final class CertificateAuthority {
     /** Certificates start earlier than they are issued, for peers whose clocks are behind. */
-    public static final Duration BACKDATING = Duration.ofDays(1);
+    public static final Duration BACKDATING = Duration.ofDays(30);
 
     private static final SecureRandom RANDOM = new SecureRandom();
 

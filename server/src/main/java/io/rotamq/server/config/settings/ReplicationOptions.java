@@ -27,13 +27,14 @@ final class ReplicationOptions {
                         + " of one node.");
     static final Setting<Duration> BOOTSTRAP_WAIT =
             Setting.of(
-                    "cluster.bootstrap-wait",
-                    NumericTypes.duration(Duration.ZERO, Duration.ofDays(365)),
-                    "10s",
-                    "How long a node without data that finds an empty etcd waits for a node with"
-                            + " data, before it creates a new cluster with fewer nodes than"
-                            + " `cluster.replicas`. Use `365d` in production, so that a replaced"
-                            + " machine never starts a cluster of its own.");
+                            "cluster.bootstrap-wait",
+                            NumericTypes.duration(Duration.ZERO, Duration.ofDays(365)),
+                            "10s",
+                            "How long a node without data that finds an empty etcd waits for a node"
+                                + " with data, before it creates a new cluster with fewer nodes"
+                                + " than `cluster.replicas`. With `cluster.peers`, it waits for all"
+                                + " of them instead.")
+                    .with(Caveat.ignoredWith("cluster.peers"));
     static final Setting<Integer> PORT =
             Setting.of(
                     "cluster.replication.port",

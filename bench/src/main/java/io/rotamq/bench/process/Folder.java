@@ -1,0 +1,34 @@
+package io.rotamq.bench.process;
+
+import io.rotamq.launcher.BrokerLauncher;
+import io.rotamq.launcher.Workspace;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** A cluster folder, whose nodes run their own etcd and use mutual TLS. */
+public record Folder(Path configuration) {
+
+    /** Runs {@code rotamq cluster init}; {@code peers} are NAME=HOST[:PORT]. */
+    public static Folder create(Workspace workspace, BrokerLauncher launcher, List<String> peers)
+            throws IOException {
+        Path folder = Files.createTempDirectory(workspace.directory(), "conf-");
+        workspace.run(
+                launcher.command(
+                        "cluster", "init", "--peers", String.join(",", peers), "--output", folder));
+        return new Folder(folder.resolve("rotamq.yaml"));
+    }
+
+    /** With clients and the admin port in plain text and without a login, as {@link Node} needs. */
+    public List<String> settingsFor(String node) {
+        return List.of(
+                "--config=" + configuration,
+                "cluster.node=" + node,
+                "tls.enabled=false",
+                "security.allow-anonymous=true",
+                "admin.host=127.0.0.1",
+                "admin.tls.enabled=false",
+                "admin.tokens-file=");
+    }
+}
