@@ -3,6 +3,7 @@ package io.rotamq.core;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ClusterShard;
 import io.rotamq.core.cluster.forward.LocalShard;
+import io.rotamq.core.durable.BacklogRecord;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.durable.Receipts;
@@ -16,6 +17,7 @@ import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.publish.MessageSequence;
 import io.rotamq.core.retry.DeadLetterSink;
+import io.rotamq.core.retry.RetryDelays;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.share.BacklogEntry;
 import io.rotamq.core.share.Backpressure;
@@ -67,6 +69,32 @@ final class ShardPort implements LocalShard, GroupPort {
     @Override
     public void schedule(long at, Runnable action) {
         shard.loop().schedule(at, action);
+    }
+
+    @Override
+    public long wallMillis() {
+        return shard.loop().clock().wallMillis();
+    }
+
+    @Override
+    public RetryDelays retryDelays() {
+        return shared.routes().failures().delays();
+    }
+
+    @Override
+    public boolean allNodesKeepDelays() {
+        Cluster cluster = node.cluster();
+        return cluster == null || cluster.nodesBelow(2).isEmpty();
+    }
+
+    @Override
+    public void storeDelay(MessageRef ref, Message message, long due) {
+        MessageStore store = messageStore();
+        if (store != null && allNodesKeepDelays()) {
+            int failures = shared.routes().failures().failures(ref.group(), message);
+            new BacklogRecord(ref.group(), ref.stored().id(), false, due, failures)
+                    .put(store.journal().record());
+        }
     }
 
     @Override

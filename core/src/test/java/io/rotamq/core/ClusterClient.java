@@ -275,6 +275,14 @@ public final class ClusterClient implements Connection {
         answer(unacknowledged.remove(), ReasonCode.UNSPECIFIED_ERROR);
     }
 
+    /** Ends the oldest job with a result such as {@code retry 4h}. */
+    public void rejectOne(String result) {
+        Details details = new Details(null, List.of(new UserProperty("rotamq-settle", result)));
+        client.receive(
+                new Puback(
+                        unacknowledged.remove().packetId(), ReasonCode.UNSPECIFIED_ERROR, details));
+    }
+
     private void answer(Received delivery, ReasonCode code) {
         client.receive(
                 delivery.qos() == 1

@@ -10,13 +10,30 @@ import io.rotamq.core.port.Store.Kind;
  * @param message the message's id
  * @param maybeSent whether it may have been sent at QoS 2 to a member whose session is not stored;
  *     no other member may then get it
+ * @param due when its delay ends, by the wall clock; 0 if it has none
+ * @param failures its failed attempts; stored only with a delay
  */
-public record BacklogRecord(String group, long message, boolean maybeSent) {
+public record BacklogRecord(String group, long message, boolean maybeSent, long due, int failures) {
     private static final int VERSION = 1;
 
+    /** Adds the delay. Earlier releases read every record that has none. */
+    private static final int DELAYED = 2;
+
+    public BacklogRecord(String group, long message, boolean maybeSent) {
+        this(group, message, maybeSent, 0, 0);
+    }
+
     public void put(Batch batch) {
-        batch.put(Kind.BACKLOG).utf8(group).u8(0).u64(message).value().u8(VERSION);
+        batch.put(Kind.BACKLOG)
+                .utf8(group)
+                .u8(0)
+                .u64(message)
+                .value()
+                .u8(due == 0 ? VERSION : DELAYED);
         RecordFields.flag(batch, maybeSent);
+        if (due != 0) {
+            batch.varint(due).varint(failures);
+        }
         batch.end();
     }
 
@@ -29,9 +46,11 @@ public record BacklogRecord(String group, long message, boolean maybeSent) {
         String group = name.textBefore(1 + Long.BYTES);
         name.u8();
         long message = name.u64();
-        RecordReader in = RecordReader.value(Kind.BACKLOG, value, VERSION);
+        RecordReader in = RecordReader.value(Kind.BACKLOG, value, DELAYED);
         boolean begun = in.flag();
+        long due = in.version() == DELAYED ? in.varint() : 0;
+        int failures = in.version() == DELAYED ? (int) in.varint() : 0;
         in.end();
-        return new BacklogRecord(group, message, begun);
+        return new BacklogRecord(group, message, begun, due, failures);
     }
 }

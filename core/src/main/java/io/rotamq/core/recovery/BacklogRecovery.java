@@ -14,6 +14,8 @@ import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.MemoryBudget;
+import io.rotamq.core.retry.FailureCounts.Attempts;
+import io.rotamq.core.retry.RetryDelays;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.BacklogEntry;
 import io.rotamq.core.share.Group;
@@ -82,6 +84,10 @@ public final class BacklogRecovery {
         if (forward != null && cluster != null) {
             restoreForward(cluster.replicated(), forward, replay(record, message));
             return;
+        }
+        if (record.due() != RetryDelays.NONE) {
+            Attempts attempts = Attempts.of(record.group(), message, record.failures());
+            routes.failures().delays().merge(attempts, record.due());
         }
         SubscriptionFilter filter = SubscriptionFilter.parse(record.group());
         Group group = filter == null ? null : group(filter);

@@ -20,7 +20,7 @@ public final class FailureCounts {
      * @param subscription hash of its name
      * @param publisher hash of its client identifier: arrivals are unique only within one shard
      */
-    private record Key(int subscription, long message, int publisher) {
+    record Key(int subscription, long message, int publisher) {
         /**
          * The entry that counts the message's changes of suspicion, so it is odd for a suspect. As
          * a count that only rises it reaches the other nodes like that of the failures.
@@ -32,7 +32,12 @@ public final class FailureCounts {
 
     /** A message's failed attempts in one group, in terms that every node shares. */
     @Internal
-    public record Attempts(int subscription, long identity, int publisher, int failures) {}
+    public record Attempts(int subscription, long identity, int publisher, int failures) {
+        public static Attempts of(String subscription, Message message, int failures) {
+            Key key = key(subscription, message);
+            return new Attempts(key.subscription(), key.message(), key.publisher(), failures);
+        }
+    }
 
     private static final class Counts {
         int unacknowledged;
@@ -41,8 +46,14 @@ public final class FailureCounts {
 
     private final Map<Key, Counts> counts = new ConcurrentHashMap<>();
     private final SequencedSet<Key> byRecency = new LinkedHashSet<>();
+    private final RetryDelays delays = new RetryDelays(this);
     private volatile boolean stopped;
     private volatile Consumer<Attempts> listener = _ -> {};
+
+    @Internal
+    public RetryDelays delays() {
+        return delays;
+    }
 
     /** The message was in flight when a connection ended; returns how often that happened. */
     public synchronized int countUnacknowledged(String subscription, Message message) {
@@ -115,7 +126,7 @@ public final class FailureCounts {
         return stopped;
     }
 
-    private static Key key(String subscription, Message message) {
+    static Key key(String subscription, Message message) {
         long id = message.identity() == 0 ? message.arrival() : message.identity();
         return new Key(subscription.hashCode(), id, message.publisher().clientId().hashCode());
     }

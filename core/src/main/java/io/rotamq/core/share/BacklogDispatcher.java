@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class BacklogDispatcher {
     /** The outcome of an attempt to dispatch one message. */
     enum Outcome {
-        /** It has left the backlog: dispatched, dropped, or resumed by the offering member. */
+        /**
+         * It has left the backlog: dispatched, delayed, dropped, or resumed by the offering member.
+         */
         REMOVED,
         /** It must go to one particular member, which is connected but full. */
         AWAITS_MEMBER,
@@ -28,6 +30,7 @@ final class BacklogDispatcher {
     private final Dispatcher dispatcher;
     private final BacklogAccounting accounting;
     private final BacklogLimiter limiter;
+    private final RetryScheduler retries;
 
     private @Nullable BacklogQueue dispatching;
 
@@ -35,7 +38,9 @@ final class BacklogDispatcher {
             GroupPort port,
             Dispatcher dispatcher,
             BacklogAccounting accounting,
-            BacklogLimiter limiter) {
+            BacklogLimiter limiter,
+            RetryScheduler retries) {
+        this.retries = retries;
         this.port = port;
         this.dispatcher = dispatcher;
         this.accounting = accounting;
@@ -117,6 +122,10 @@ final class BacklogDispatcher {
         }
         if (group.isPaused()) {
             return Outcome.AWAITS_ANY_MEMBER;
+        }
+        Outcome delayed = retries.resumeDelay(group, next);
+        if (delayed != null) {
+            return delayed;
         }
         BacklogSink sink = group.sink();
         if (sink != null && group.backlog.policy().keyOwner() == null) {

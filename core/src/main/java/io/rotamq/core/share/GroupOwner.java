@@ -53,8 +53,8 @@ public final class GroupOwner {
         this.port = port;
         this.accounting = new BacklogAccounting(port, meter, memory);
         this.limiter = new BacklogLimiter(port, accounting, memory);
-        this.dispatcher = new BacklogDispatcher(port, fastPath, accounting, limiter);
-        this.retries = new RetryScheduler(port, accounting, meter, this::drain);
+        this.retries = new RetryScheduler(port, accounting, meter, this::drain, this::list);
+        this.dispatcher = new BacklogDispatcher(port, fastPath, accounting, limiter, retries);
         this.meter = meter;
     }
 
@@ -211,7 +211,6 @@ public final class GroupOwner {
             Failure failure = entry.failure();
             if (failure != null) {
                 retries.schedule(group, entry, failure);
-                list(group);
                 continue;
             }
 
@@ -366,6 +365,7 @@ public final class GroupOwner {
      * time limit.
      */
     public void tick() {
+        retries.forgetEndedDelays();
         for (Group group : new ArrayList<>(groupsWithBacklog)) {
             retries.tick(group);
             limiter.purge(group);
@@ -412,6 +412,7 @@ public final class GroupOwner {
         if (backlog.policy() != policy) {
             limiter.releaseAllKeys(group);
             if (backlog.switchPolicy(policy)) {
+                retries.passToOwner(group);
                 dispatcher.dispatch(group, backlog.ready());
             }
         }

@@ -1,7 +1,9 @@
 package io.rotamq.core.share;
 
 import io.rotamq.core.durable.MessageRef;
+import io.rotamq.core.port.Clock;
 import io.rotamq.core.retry.DeadLetterSink;
+import io.rotamq.core.retry.RetryDelays;
 import io.rotamq.core.strategy.DispatchAttempt;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
@@ -43,6 +45,28 @@ public interface GroupPort {
      * Tells the node that owns the group's key queues that a local delivery has released its key.
      */
     default void reportUnlocked(Group group, long identity) {}
+
+    /** As {@link Clock#wallMillis}. */
+    @Internal
+    default long wallMillis() {
+        return now();
+    }
+
+    /** The node's delays outside the lists of retries; null if delays end with the process. */
+    @Internal
+    default @Nullable RetryDelays retryDelays() {
+        return null;
+    }
+
+    /** False while a node of an earlier release could get a message or adopt this store. */
+    @Internal
+    default boolean allNodesKeepDelays() {
+        return false;
+    }
+
+    /** Stores the end of a delay, by the wall clock, with the message's backlog record. */
+    @Internal
+    default void storeDelay(MessageRef ref, Message message, long due) {}
 
     /** Where the shard publishes dead letters; by default they have no subscribers. */
     default DeadLetterSink deadLetters() {

@@ -1,5 +1,6 @@
 package io.rotamq.core.share;
 
+import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupOption;
@@ -10,15 +11,19 @@ import io.rotamq.core.retry.DeadLetter;
 import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.retry.Failure;
 import io.rotamq.core.retry.FailureReason;
+import io.rotamq.core.retry.RetryDelays;
+import io.rotamq.core.share.BacklogDispatcher.Outcome;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.topic.TopicName;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Delays the messages that keep failing, and dead-letters or drops them when their attempts are
  * exhausted. Until then a message keeps its store record and its key lock, so a crash can duplicate
- * a dead letter but not lose it. Runs on the groups' owner shard.
+ * a dead letter but not lose it. A long delay is written to that record, and follows the message
+ * through {@link RetryDelays}. Runs on the groups' owner shard.
  */
 final class RetryScheduler {
     /** A failed message, until its next attempt or until its dead letter is committed. */
@@ -47,13 +52,20 @@ final class RetryScheduler {
     private final BacklogAccounting accounting;
     private final Meter meter;
     private final Consumer<Group> drain;
+    private final Consumer<Group> listed;
     private boolean stopping;
 
     /**
      * @param drain dispatches a group's backlog after one of its retries has ended
+     * @param listed makes sure that a group is ticked
      */
     RetryScheduler(
-            GroupPort port, BacklogAccounting accounting, Meter meter, Consumer<Group> drain) {
+            GroupPort port,
+            BacklogAccounting accounting,
+            Meter meter,
+            Consumer<Group> drain,
+            Consumer<Group> listed) {
+        this.listed = listed;
         this.port = port;
         this.accounting = accounting;
         this.meter = meter;
@@ -61,11 +73,94 @@ final class RetryScheduler {
     }
 
     void schedule(Group group, BacklogEntry entry, Failure failure) {
-        Retry retry = new Retry(entry.withFailure(null), failure, port.now());
-        group.backlog.addRetry(retry);
         long delay = isGivenUp(group.settings(), failure) ? 0 : delay(group.settings(), failure);
         if (delay > 0) {
             meter.count(Counter.SHARED_RETRIES_DELAYED);
+        }
+        Retry retry = add(group, entry, failure, delay);
+        passToOwner(group, retry);
+        if (retry.ended) {
+            port.schedule(port.now(), () -> drain.accept(group));
+        }
+    }
+
+    /** The key queues have moved to another node. The caller must then dispatch the backlog. */
+    void passToOwner(Group group) {
+        group.backlog.retries().forEach(retry -> passToOwner(group, retry));
+    }
+
+    /**
+     * A long delay is served where the key's queue is. Here it would hold its key only while this
+     * node lives.
+     */
+    private void passToOwner(Group group, Retry retry) {
+        if (group.backlog.policy().keyOwner() != null
+                && !retry.publishing
+                && !isGivenUp(group.settings(), retry.failure)
+                && port.allNodesKeepDelays()
+                && keepRest(group, retry)) {
+            requeue(group, retry);
+        }
+    }
+
+    /** Notes what remains of a long delay, for a message that returns to the backlog early. */
+    private boolean keepRest(Group group, Retry retry) {
+        long rest = rest(group, retry);
+        RetryDelays delays = port.retryDelays();
+        if (delays == null || rest < RetryDelays.STORED_FROM_MILLIS) {
+            return false;
+        }
+        delays.put(group.toString(), retry.entry.message(), port.wallMillis() + rest);
+        return true;
+    }
+
+    private long rest(Group group, Retry retry) {
+        return retry.failedAt + delay(group.settings(), retry.failure) - port.now();
+    }
+
+    /**
+     * Decides about a message at the head of its queue that may have a delay from before a restart,
+     * or from another node.
+     *
+     * @return null if it may be dispatched
+     */
+    @Nullable Outcome resumeDelay(Group group, BacklogEntry entry) {
+        RetryDelays delays = port.retryDelays();
+        if (delays == null || delays.isEmpty() || entry.offer() != null) {
+            return null;
+        }
+        Message message = entry.message();
+        long due = delays.take(group.toString(), message);
+        long delay = due - port.wallMillis();
+        if (due == RetryDelays.NONE || delay <= 0) {
+            return null;
+        }
+        Member keyOwner = group.backlog.policy().keyOwner();
+        if (keyOwner == null && !stopping) {
+            Failure.Request rest = new Failure.Request.Retry(delay);
+            add(group, entry, new Failure(0, FailureReason.REJECTED, "", false, "", rest), delay);
+            return Outcome.REMOVED;
+        }
+        // It stays known here, since the other node may refuse the message.
+        delays.put(group.toString(), message, due);
+        if (keyOwner == null) {
+            return Outcome.AWAITS_ANY_MEMBER; // until the backlog is handed over
+        }
+        delays.announce(
+                Objects.requireNonNull(keyOwner.recipient().node()),
+                group.toString(),
+                message,
+                due);
+        return null;
+    }
+
+    private Retry add(Group group, BacklogEntry entry, Failure failure, long delay) {
+        Retry retry = new Retry(entry.withFailure(null), failure, port.now());
+        group.backlog.addRetry(retry);
+        listed.accept(group);
+        MessageRef ref = entry.ref();
+        if (delay >= RetryDelays.STORED_FROM_MILLIS && ref != null && ref.isBacklog()) {
+            port.storeDelay(ref, entry.message(), port.wallMillis() + delay);
         }
         if (delay < TIMER_LIMIT) {
             port.schedule(
@@ -76,6 +171,7 @@ final class RetryScheduler {
                         }
                     });
         }
+        return retry;
     }
 
     private static boolean isGivenUp(GroupSettings settings, Failure failure) {
@@ -109,9 +205,17 @@ final class RetryScheduler {
         }
     }
 
-    /** Makes every retry due from now on. */
+    /** From now on every retry returns to its backlog at once, with the rest of its delay. */
     void stop() {
         stopping = true;
+    }
+
+    /** Forgets the delays of messages that have not come here, or not in time. */
+    void forgetEndedDelays() {
+        RetryDelays delays = port.retryDelays();
+        if (delays != null && !delays.isEmpty()) {
+            delays.removeDue(port.wallMillis());
+        }
     }
 
     /** Does what is due by the group's current policy, so that a changed rule applies at once. */
@@ -135,10 +239,10 @@ final class RetryScheduler {
             giveUp(group, retry, settings.retry().deadLetterTopic());
             return false;
         }
-        boolean due =
-                stopping
-                        || group.hasEnded()
-                        || port.now() - retry.failedAt >= delay(settings, retry.failure);
+        if (stopping) {
+            keepRest(group, retry);
+        }
+        boolean due = stopping || group.hasEnded() || rest(group, retry) <= 0;
         if (due) {
             requeue(group, retry);
         }

@@ -61,6 +61,8 @@ class PoisonSimulationTest {
         world.stop("n1");
         ClusterClient repaired = world.box("n2").client(0, "w");
         world.pass(5_000);
+        assertThat(repaired.news()).as("in its back-off").isEmpty();
+        world.pass(RetryPolicy.DEFAULTS.maximumDelay());
 
         assertThat(repaired.news()).containsExactly("poison");
     }

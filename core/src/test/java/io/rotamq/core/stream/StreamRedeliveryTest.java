@@ -142,6 +142,7 @@ class StreamRedeliveryTest {
             StreamClient a =
                     world.consumer("a", 20)
                             .work(seen -> seen.sequence() < 13 ? Answer.ACK : Answer.NONE);
+            world.pass(1_000); // the back-off survives too
             assertThat(a.unanswered.getFirst().attempt()).isEqualTo(attempt);
             a.kill();
             world.pass(300);

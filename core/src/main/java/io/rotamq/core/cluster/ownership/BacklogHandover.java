@@ -25,6 +25,12 @@ public final class BacklogHandover {
     /** A successor that accepts nothing for this long is considered full, and the next is tried. */
     private static final long STALL_MILLIS = 1_000;
 
+    /**
+     * What each further hand-over adds to a message's seniority: a year of arrival numbers. At the
+     * highest seniority all messages would tie, so the first step must not be repeated.
+     */
+    private static final long FURTHER_HANDOVER = 1L << 55;
+
     private final LocalShard shard;
     private final Membership membership;
     private final RemoteDeliveries deliveries;
@@ -90,7 +96,8 @@ public final class BacklogHandover {
     }
 
     private static long seniority(Message message) {
-        return Math.min(Frame.Lane.RETURNED / 2 - message.arrival(), Frame.Lane.RETURNED - 1);
+        long step = message.arrival() < 0 ? FURTHER_HANDOVER : Frame.Lane.RETURNED / 2;
+        return Math.min(step - message.arrival(), Frame.Lane.RETURNED - 1);
     }
 
     private void redirect(Group group, Peer successor) {

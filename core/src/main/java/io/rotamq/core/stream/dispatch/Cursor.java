@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The durable progress of a subscription in one partition: how far it has read, which offsets
@@ -13,6 +14,9 @@ import java.util.TreeMap;
 final class Cursor {
     private static final byte VERSION = 1;
 
+    /** Beyond so many, only the row of a delayed job has its attempts. */
+    private static final int MAX_DELAYED_ATTEMPTS = 1_024;
+
     private final OffsetSet unacknowledged = new OffsetSet();
     private final TreeMap<Long, Attempts> attempts = new TreeMap<>();
 
@@ -20,6 +24,12 @@ final class Cursor {
      * The offsets that were running when a connection was lost. Not stored: they are found again.
      */
     private final Set<Long> suspects = new HashSet<>();
+
+    /**
+     * The offsets that {@link DelayedJobs} holds back, which stores them. After a crash, some may
+     * be beyond {@link #next}.
+     */
+    private @Nullable OffsetSet delayed;
 
     /** The first offset that was never read. */
     private long next;
@@ -60,8 +70,7 @@ final class Cursor {
     /** Moves past the peeked offset, which needs no delivery. */
     void skip() {
         if (scan == next) {
-            next++;
-            revision++;
+            forget(next++);
         } else {
             acknowledge(scan);
         }
@@ -75,6 +84,13 @@ final class Cursor {
 
     void acknowledge(long offset) {
         unacknowledged.remove(offset);
+        forget(offset);
+    }
+
+    private void forget(long offset) {
+        if (delayed != null) {
+            delayed.remove(offset);
+        }
         if (!attempts.isEmpty()) {
             attempts.remove(offset);
         }
@@ -84,6 +100,49 @@ final class Cursor {
 
     Attempts attempts(long offset) {
         return attempts.isEmpty() ? Attempts.NONE : attempts.getOrDefault(offset, Attempts.NONE);
+    }
+
+    /** Holds an offset back, unless it is acknowledged. */
+    void delay(long offset) {
+        if (isDelayed(offset) || (offset < next && !isUnacknowledged(offset))) {
+            return;
+        }
+        delayed = delayed == null ? new OffsetSet() : delayed;
+        delayed.add(offset);
+        if (attempts.size() > MAX_DELAYED_ATTEMPTS) {
+            attempts.remove(offset);
+        }
+    }
+
+    /** False if the offset is not delayed. */
+    boolean endDelay(long offset, Attempts stored) {
+        if (delayed == null || !delayed.contains(offset)) {
+            return false;
+        }
+        delayed.remove(offset);
+        if (stored.deliveries() > attempts(offset).deliveries()) {
+            attempts.put(offset, stored);
+            revision++;
+        }
+        return true;
+    }
+
+    boolean isDelayed(long offset) {
+        return delayed != null && delayed.contains(offset);
+    }
+
+    long delayed() {
+        return delayed == null ? 0 : delayed.size();
+    }
+
+    /** The lowest offset that is neither acknowledged nor delayed. */
+    long firstUndelayed() {
+        return delayed == null ? position() : unacknowledged.firstNotIn(delayed, next);
+    }
+
+    /** Whether the dispatcher has moved past the offset. */
+    boolean isRead(long offset) {
+        return offset < scan;
     }
 
     boolean isSuspect(long offset) {
@@ -112,6 +171,9 @@ final class Cursor {
         for (long first = position(); first < Math.min(start, next); first = position()) {
             acknowledge(first);
             removed++;
+        }
+        while (delayed != null && delayed.ceiling(0, start) < start) {
+            forget(delayed.ceiling(0, start));
         }
         if (next < start) {
             removed += start - next;

@@ -20,6 +20,9 @@ final class Delivery implements JobListener {
 
     boolean ended;
 
+    /** Set if the delay that followed it is stored. */
+    DelayedJobs.@Nullable Job delay;
+
     /** Neighbours in the order of sending. */
     @Nullable Delivery previous;
 

@@ -2,6 +2,7 @@ package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.job.JobRules;
 import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.Log;
 import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
@@ -17,6 +18,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -73,17 +75,13 @@ public final class DurableSubscription {
     public void open(Partition partition, Position start, Callback<Long> then) {
         group.onChange(context.wake);
         Runnable retry = () -> open(partition, start, Callback.of(_ -> {}, context::storageFailed));
-        loadCursor(
-                partition,
-                start,
+        Callback<PartitionReader> loaded =
                 Callback.of(
-                        cursor -> {
+                        reader -> {
                             if (closed || partition.isClosed() || find(partition) != null) {
-                                then.done(cursor.position());
+                                then.done(reader.cursor.position());
                             } else {
-                                install(new PartitionReader(context, partition, cursor))
-                                        .reader
-                                        .save(then);
+                                install(reader).reader.save(then);
                             }
                         },
                         problem -> {
@@ -91,6 +89,15 @@ public final class DurableSubscription {
                                 context.after(PartitionReader.RETRY_MILLIS, retry);
                             }
                             then.failed(problem);
+                        });
+        loadCursor(
+                partition,
+                start,
+                loaded.after(
+                        cursor -> {
+                            PartitionReader reader =
+                                    new PartitionReader(context, partition, cursor);
+                            reader.delays.load(loaded.after(_ -> loaded.done(reader)));
                         }));
     }
 
@@ -143,6 +150,7 @@ public final class DurableSubscription {
         byPartition[reader.partition.index()] = dispatcher;
         dispatchers.add(dispatcher);
         dispatchers.sort(Comparator.comparingInt(each -> each.reader.partition.index()));
+        reader.delays.deliverTo(dispatcher);
         reader.followTrim();
         dispatcher.rebalance();
         wake();
@@ -184,6 +192,8 @@ public final class DurableSubscription {
                                 PartitionReader reader =
                                         new PartitionReader(
                                                 context, partition, new Cursor(offsets.get(i)));
+                                reader.delays.replace(
+                                        Objects.requireNonNull(find(partition)).reader.delays);
                                 install(reader);
                             }
                             save(then);
@@ -239,11 +249,11 @@ public final class DurableSubscription {
         }
     }
 
-    /** Saves changed cursors. */
+    /** Saves changed cursors, and ends the delays that are due. */
     public void tick() {
         context.readClocks();
         dispatchers.forEach(each -> each.retries.sweep());
-        dispatchers.forEach(each -> each.reader.saveIfChanged());
+        dispatchers.forEach(each -> each.reader.tick());
         if (awaitsBacklog) {
             wake();
         }
@@ -285,7 +295,7 @@ public final class DurableSubscription {
                         || context.consumers.all().isEmpty()
                         || context.definition().paused()
                 ? partition.end()
-                : dispatcher.reader.cursor.position();
+                : dispatcher.reader.neededFrom();
     }
 
     /** Changes nothing; empty unless this node serves the partition. */
@@ -317,9 +327,18 @@ public final class DurableSubscription {
     public void delete(List<Partition> partitions, Callback<List<Long>> then) {
         close();
         String name = context.definition().cursorName();
-        Callback.all(
+        List<Log.RowChange> delays =
+                List.of(
+                        new Log.RowChange.DeleteRange(
+                                DelayedJobs.rowsOf(context.definition().id())));
+        Callback.<Partition, Long>all(
                 partitions,
-                (partition, deleted) -> partition.log().deleteCursor(name, deleted),
+                (partition, deleted) -> {
+                    partition
+                            .log()
+                            .changeRows(delays, Callback.of(_ -> {}, context::storageFailed));
+                    partition.log().deleteCursor(name, deleted);
+                },
                 then);
     }
 

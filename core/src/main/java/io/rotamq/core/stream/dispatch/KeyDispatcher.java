@@ -42,7 +42,18 @@ final class KeyDispatcher extends PartitionDispatcher {
     /** Unread records that are searched for more keys, to advise on scale. */
     private static final int SAMPLED_RECORDS = 2_048;
 
+    /** So many delayed keys of a subscription hold up no other key: some 25 MB of heap. */
+    private static final int MAX_EXEMPT_KEYS = 100_000;
+
+    /** What a key and the gap of its deferred records count for. */
+    private static final int DELAYED_KEY_WEIGHT = 2 * ENTRY_WEIGHT;
+
     private final Map<String, KeyQueue> keys = new HashMap<>();
+
+    /** The keys whose head is delayed, by its offset. */
+    private final Map<Long, KeyQueue> delayed = new HashMap<>();
+
+    private int exemptKeys;
 
     /** The available keys of each consumer, by its index. */
     private final List<PriorityQueue<KeyQueue>> available = new ArrayList<>();
@@ -170,7 +181,10 @@ final class KeyDispatcher extends PartitionDispatcher {
             return false;
         }
         boolean low = context.readAhead >= SubscriptionContext.MAX_READ_AHEAD / 4 * 3;
-        boolean hot = queue != null && queue.queued() >= (low ? LOW_KEY_QUOTA : KEY_QUOTA);
+        boolean hot =
+                queue != null
+                        && (queue.state == KeyQueue.State.DELAYED
+                                || queue.queued() >= (low ? LOW_KEY_QUOTA : KEY_QUOTA));
         boolean ownGap = deferred.ofKey(key) != null;
         if (hot || (ownGap && queue != null && isFull())) {
             deferred.deferKey(key, offset, inScan);
@@ -215,6 +229,7 @@ final class KeyDispatcher extends PartitionDispatcher {
         int owner = context.consumers.ownerOf(queue.key);
         if (owner >= 0
                 && !isHeld(queue)
+                && !reader.cursor.isDelayed(queue.head())
                 && available.get(owner).isEmpty()
                 && context.consumers.all().get(owner).claim()) {
             sendHead(queue, record, context.consumers.all().get(owner));
@@ -233,7 +248,9 @@ final class KeyDispatcher extends PartitionDispatcher {
     }
 
     private void assign(KeyQueue queue, int owner) {
-        if (isHeld(queue)) {
+        if (reader.cursor.isDelayed(queue.head())) {
+            holdBack(queue);
+        } else if (isHeld(queue)) {
             queue.state = KeyQueue.State.HELD;
         } else if (owner >= 0) {
             queue.state = KeyQueue.State.AVAILABLE;
@@ -287,7 +304,11 @@ final class KeyDispatcher extends PartitionDispatcher {
                 .all()
                 .forEach(_ -> available.add(new PriorityQueue<>(KeyQueue.OLDEST_FIRST)));
         for (KeyQueue queue : List.copyOf(keys.values())) {
-            if (queue.state != KeyQueue.State.IN_FLIGHT
+            if (queue.state == KeyQueue.State.DELAYED) {
+                if (!isRetained(queue.head())) {
+                    delayEnded(queue.head());
+                }
+            } else if (queue.state != KeyQueue.State.IN_FLIGHT
                     && queue.state != KeyQueue.State.SUSPENDED) {
                 offer(queue);
             }
@@ -303,6 +324,40 @@ final class KeyDispatcher extends PartitionDispatcher {
     @Override
     void requeue(Delivery delivery) {
         offer(Objects.requireNonNull(delivery.key));
+    }
+
+    @Override
+    void delayBegan(Delivery delivery) {
+        holdBack(Objects.requireNonNull(delivery.key));
+    }
+
+    private void holdBack(KeyQueue queue) {
+        queue.state = KeyQueue.State.DELAYED;
+        delayed.put(queue.head(), queue);
+        if (context.exemptKeys < MAX_EXEMPT_KEYS) {
+            exempt(1);
+        }
+    }
+
+    @Override
+    void delayEnded(long offset) {
+        KeyQueue queue = delayed.remove(offset);
+        if (queue != null) {
+            exempt(Math.min(0, delayed.size() - exemptKeys));
+            offer(queue);
+        }
+    }
+
+    private void exempt(int change) {
+        exemptKeys += change;
+        context.exemptKeys += change;
+        charge(-change * DELAYED_KEY_WEIGHT);
+    }
+
+    @Override
+    void close() {
+        exempt(-exemptKeys);
+        super.close();
     }
 
     @Override
@@ -371,7 +426,7 @@ final class KeyDispatcher extends PartitionDispatcher {
             }
         }
         sampledKeys = found.size();
-        return (long) keys.size() - suspended() + sampledKeys;
+        return Math.max(0, keys.size() - suspended() + sampledKeys);
     }
 
     private static String obstacle(KeyQueue queue) {
@@ -379,7 +434,7 @@ final class KeyDispatcher extends PartitionDispatcher {
             case AVAILABLE -> "";
             case IN_FLIGHT -> queue.queued() > 0 ? "unacknowledged" : "";
             case HELD -> "unacknowledged";
-            case SUSPENDED -> "retry";
+            case SUSPENDED, DELAYED -> "retry";
             case UNOWNED -> "no_consumer";
         };
     }

@@ -25,6 +25,7 @@ final class KeyQueue {
         AVAILABLE,
         IN_FLIGHT,
         SUSPENDED,
+        DELAYED,
         /** A consumer still has a delivery of the key from an earlier leader. */
         HELD,
         /** No connected consumer takes the key. */

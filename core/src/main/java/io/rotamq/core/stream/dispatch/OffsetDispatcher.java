@@ -4,6 +4,7 @@ import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.Comparator;
 import java.util.PriorityQueue;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,8 +12,19 @@ import org.jspecify.annotations.Nullable;
  * failover}.
  */
 final class OffsetDispatcher extends PartitionDispatcher {
-    private final PriorityQueue<Delivery> failed =
-            new PriorityQueue<>(Comparator.comparingLong(each -> each.offset));
+    /** Beyond so many delayed records, a retry may go to the consumer that failed it. */
+    private static final int MAX_REMEMBERED = 1_024;
+
+    /** With so many retries available, due jobs stay on disk. */
+    private static final int MAX_DUE = 4_096;
+
+    /** An available record, and who had its last attempt, if that is known. */
+    private record Retry(long offset, @Nullable ConsumerState consumer) {}
+
+    private final PriorityQueue<Retry> failed =
+            new PriorityQueue<>(Comparator.comparingLong(Retry::offset));
+
+    private final TreeMap<Long, ConsumerState> delayedBy = new TreeMap<>();
 
     /** Who has the records in flight, for the types with one active consumer. */
     private @Nullable ConsumerState holder;
@@ -46,9 +58,14 @@ final class OffsetDispatcher extends PartitionDispatcher {
     }
 
     private boolean sendNext() {
+        Cursor cursor = reader.cursor;
+        // After a restart. The records need not be read for that.
+        while (cursor.isDelayed(cursor.peek())) {
+            cursor.take();
+        }
         StreamRecord record = peek();
-        if (record == null) {
-            return false;
+        if (record == null || cursor.isDelayed(record.offset())) {
+            return record != null;
         }
         ConsumerState consumer = claim(null);
         if (consumer == null) {
@@ -61,7 +78,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
         return true;
     }
 
-    private boolean resend(Delivery last) {
+    private boolean resend(Retry last) {
         StreamRecord record = load(last.offset);
         if (record == null) {
             return false;
@@ -152,17 +169,43 @@ final class OffsetDispatcher extends PartitionDispatcher {
         while (!failed.isEmpty() && !isRetained(failed.element().offset)) {
             removeRetry();
         }
+        delayedBy.headMap(reader.partition.start()).clear();
     }
 
     @Override
     void requeue(Delivery delivery) {
-        failed.add(delivery);
+        requeue(delivery.offset, delivery.consumer);
+    }
+
+    private void requeue(long offset, @Nullable ConsumerState previous) {
+        failed.add(new Retry(offset, previous));
         charge(ENTRY_WEIGHT);
     }
 
     @Override
+    void delayBegan(Delivery delivery) {
+        if (delayedBy.size() < MAX_REMEMBERED) {
+            delayedBy.put(delivery.offset, delivery.consumer);
+        }
+    }
+
+    @Override
+    void delayEnded(long offset) {
+        ConsumerState previous = delayedBy.remove(offset);
+        if (reader.cursor.isRead(offset)) {
+            requeue(offset, previous);
+        }
+    }
+
+    /** Where order is kept, nothing leaves before the last delay has ended. */
+    @Override
+    boolean takesDueJobs() {
+        return failed.size() < MAX_DUE || context.definition().type() != SubscriptionType.SHARED;
+    }
+
+    @Override
     boolean withdraw(Delivery delivery) {
-        boolean found = failed.remove(delivery);
+        boolean found = failed.removeIf(each -> each.offset == delivery.offset);
         charge(found ? -ENTRY_WEIGHT : 0);
         return found;
     }

@@ -65,6 +65,23 @@ final class OffsetSet {
                 : next.getKey() + Long.numberOfTrailingZeros(next.getValue().bits);
     }
 
+    boolean contains(long offset) {
+        Word word = size == 0 ? null : find(offset);
+        return word != null && (word.bits & 1L << offset) != 0;
+    }
+
+    /** The least offset that the other set lacks, or {@code none}. */
+    long firstNotIn(OffsetSet other, long none) {
+        for (Word word : words.values()) {
+            Word excluded = other.words.get(word.base);
+            long bits = excluded == null ? word.bits : word.bits & ~excluded.bits;
+            if (bits != 0) {
+                return word.base + Long.numberOfTrailingZeros(bits);
+            }
+        }
+        return none;
+    }
+
     int encodedSize() {
         return Integer.BYTES + 2 * Long.BYTES * words.size();
     }

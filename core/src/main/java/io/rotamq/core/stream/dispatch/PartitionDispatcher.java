@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Hands the records of one partition to the consumers of one subscription. A record is available,
- * in flight, suspended (in back-off or on its way to the dead letters) or finished. Subclasses
- * decide which available record goes to whom.
+ * in flight, suspended (in a short back-off or on its way to the dead letters), delayed or
+ * finished. Subclasses decide which available record goes to whom.
  */
 abstract class PartitionDispatcher {
     /** Steps in one call of {@link #dispatch}, after which other partitions get a turn. */
@@ -67,6 +67,17 @@ abstract class PartitionDispatcher {
 
     /** Undoes {@link #requeue}; false if the record is no longer available. */
     abstract boolean withdraw(Delivery delivery);
+
+    /** The record of an ended attempt waits among the {@link DelayedJobs}. */
+    abstract void delayBegan(Delivery delivery);
+
+    /** The record is available again. It may not have been read since a restart. */
+    abstract void delayEnded(long offset);
+
+    /** Whether there is room for more records whose delay has ended. */
+    boolean takesDueJobs() {
+        return true;
+    }
 
     /** How many workers this partition could keep busy now. */
     abstract long runnable();
@@ -154,10 +165,23 @@ abstract class PartitionDispatcher {
         }
     }
 
+    /** Like {@link #release} after that time, which is stored. */
+    final void delay(Delivery delivery, long millis) {
+        if (!isRetained(delivery.offset)) {
+            finish(delivery);
+        } else if (resume()) {
+            delivery.delay = reader.delays.add(delivery.offset, millis);
+            delayBegan(delivery);
+        }
+    }
+
     /** Suspends the record of a timed-out attempt again; false if it has been finished. */
     final boolean reclaim(Delivery delivery) {
         if (retries.cancelBackOff(delivery)) {
             return true;
+        }
+        if (delivery.delay != null && reader.delays.cancel(delivery.delay)) {
+            delayEnded(delivery.offset);
         }
         if (!withdraw(delivery)) {
             return false;
@@ -189,12 +213,13 @@ abstract class PartitionDispatcher {
         return inFlight;
     }
 
-    final int suspended() {
-        return suspended;
+    /** Includes the delayed records. */
+    final long suspended() {
+        return suspended + reader.cursor.delayed();
     }
 
     /** From now on the outcomes of its deliveries are ignored. */
-    final void close() {
+    void close() {
         charge(-readAhead);
         closed = true;
         retries.sweep();

@@ -22,6 +22,7 @@ final class PartitionReader {
 
     final Partition partition;
     final Cursor cursor;
+    final DelayedJobs delays;
     private final SubscriptionContext context;
 
     private boolean fetching;
@@ -29,6 +30,7 @@ final class PartitionReader {
     private long savedRevision = -1;
     private long savedPosition;
     private long nextSave = Long.MIN_VALUE;
+    private long firstUndelayed;
     private boolean dating;
     private long datedOffset = -1;
     private long datedTime = Long.MAX_VALUE;
@@ -37,6 +39,7 @@ final class PartitionReader {
         this.context = context;
         this.partition = partition;
         this.cursor = cursor;
+        this.delays = new DelayedJobs(context, partition, cursor);
     }
 
     /**
@@ -124,7 +127,14 @@ final class PartitionReader {
         return removed > 0;
     }
 
-    void saveIfChanged() {
+    /** The first offset that may be read soon. */
+    long neededFrom() {
+        return Math.max(cursor.position(), firstUndelayed);
+    }
+
+    void tick() {
+        delays.tick();
+        firstUndelayed = cursor.delayed() == 0 ? 0 : cursor.firstUndelayed();
         if (!saving && savedRevision != cursor.revision() && context.now >= nextSave) {
             nextSave = context.now + cursor.offsetBytes() / SAVED_BYTES_PER_MILLI;
             save(Callback.of(_ -> {}, context::storageFailed));
@@ -132,6 +142,7 @@ final class PartitionReader {
     }
 
     void save(Callback<Long> then) {
+        delays.flush();
         long revision = cursor.revision();
         saving = true;
         partition

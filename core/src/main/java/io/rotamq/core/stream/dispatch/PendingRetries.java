@@ -1,11 +1,15 @@
 package io.rotamq.core.stream.dispatch;
 
+import io.rotamq.core.retry.RetryDelays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The failed deliveries of one partition that are in back-off, or may yet get a late answer. */
+/**
+ * The failed deliveries of one partition that are in a short back-off, or may yet get a late
+ * answer.
+ */
 final class PendingRetries {
 
     private final PartitionDispatcher dispatcher;
@@ -29,6 +33,10 @@ final class PendingRetries {
                                 delivery.sentAt + delivery.expiry * 1_000 - context.loop.now());
         if (millis <= 0) {
             dispatcher.release(delivery);
+            return;
+        }
+        if (millis >= RetryDelays.STORED_FROM_MILLIS) {
+            dispatcher.delay(delivery, millis);
             return;
         }
         backingOff.put(delivery.offset, delivery);

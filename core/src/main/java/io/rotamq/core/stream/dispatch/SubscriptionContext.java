@@ -37,6 +37,9 @@ final class SubscriptionContext implements LogSubject {
     /** In queued offsets, over all partitions. */
     int readAhead;
 
+    /** The keys that wait for a delay without counting as read-ahead, over all partitions. */
+    int exemptKeys;
+
     /** Both clocks as of this round, to spare a reading per message. */
     long now;
 
