@@ -2,9 +2,10 @@ package io.rotamq.server;
 
 import io.rotamq.core.Node;
 import io.rotamq.core.port.StoreException;
+import io.rotamq.server.api.ApiModule;
+import io.rotamq.server.api.Nodes;
 import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.config.settings.Configuration;
-import io.rotamq.server.metrics.MetricsSource;
 import io.rotamq.server.security.ReloadableSecurity;
 import io.rotamq.server.security.api.AccessChanges;
 import io.rotamq.server.security.api.AccessMetrics;
@@ -16,6 +17,7 @@ import io.rotamq.server.security.ban.Bans;
 import io.rotamq.server.security.record.AccessRecord;
 import io.rotamq.server.security.record.AccessStore;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,15 +64,17 @@ record AccessWiring(
     }
 
     void addRoutes(AdminWiring admin, Node node) {
-        AccessChanges changes = new AccessChanges(store, node::sessions);
-        admin.add(nodes -> new UserRoutes(changes.on(nodes), security));
-        admin.add(_ -> new AclRoutes(changes, security));
-        admin.add(_ -> new CertificateRoutes(changes, security, configuration));
-        admin.add(nodes -> new BanRoutes(bans, store, nodes, node.cluster() != null));
+        admin.addAll(nodes -> modules(node, nodes));
+        admin.measure(new AccessMetrics(store, security, bans));
     }
 
-    MetricsSource metrics() {
-        return new AccessMetrics(store, security, bans);
+    private List<ApiModule> modules(Node node, Nodes nodes) {
+        AccessChanges changes = new AccessChanges(store, nodes, node::sessions);
+        return List.of(
+                new UserRoutes(changes, security),
+                new AclRoutes(changes, security),
+                new CertificateRoutes(changes, security, configuration),
+                new BanRoutes(bans, store, nodes, node.cluster() != null));
     }
 
     @Override

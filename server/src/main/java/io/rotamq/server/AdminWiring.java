@@ -63,7 +63,7 @@ final class AdminWiring {
     private final @Nullable DataStore data;
     private final @Nullable ClusterMembership membership;
     private final @Nullable Adoptions adoptions;
-    private final List<Function<Nodes, ApiModule>> added = new ArrayList<>();
+    private final List<Function<Nodes, List<ApiModule>>> added = new ArrayList<>();
     private final List<MetricsSource> measured = new ArrayList<>();
     private List<ApiModule> modules = List.of();
 
@@ -128,7 +128,11 @@ final class AdminWiring {
 
     /** Adds a module that the broker wires itself; before {@link #start}. */
     void add(Function<Nodes, ApiModule> module) {
-        added.add(module);
+        addAll(module.andThen(List::of));
+    }
+
+    void addAll(Function<Nodes, List<ApiModule>> factory) {
+        added.add(factory);
     }
 
     /** The same for metrics. */
@@ -176,7 +180,7 @@ final class AdminWiring {
         all.add(new DelayedRoutes(node.streams().delayed()));
         all.add(new SharingRoutes(groups));
         all.add(new ReplicationRoutes(membership == null ? null : membership.replication()));
-        added.forEach(module -> all.add(module.apply(nodes)));
+        added.forEach(factory -> all.addAll(factory.apply(nodes)));
         return all;
     }
 

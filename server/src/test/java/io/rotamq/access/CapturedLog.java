@@ -12,14 +12,23 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /** Collects the event log of the brokers in this process. */
 public final class CapturedLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
-    private final Logger logger = (Logger) LoggerFactory.getLogger("io.rotamq.events");
+    private final Logger logger;
+    private final @Nullable Level previousLevel;
     private final List<String> lines = new CopyOnWriteArrayList<>();
 
     public CapturedLog() {
+        this("io.rotamq.events");
+    }
+
+    /** Collects that logger's lines instead. */
+    CapturedLog(String name) {
+        logger = (Logger) LoggerFactory.getLogger(name);
+        previousLevel = logger.getLevel();
         start();
         logger.setLevel(Level.INFO);
         logger.addAppender(this);
@@ -47,5 +56,6 @@ public final class CapturedLog extends AppenderBase<ILoggingEvent> implements Au
     @Override
     public void close() {
         logger.detachAppender(this);
+        logger.setLevel(previousLevel);
     }
 }

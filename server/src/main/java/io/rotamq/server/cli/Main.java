@@ -2,6 +2,9 @@ package io.rotamq.server.cli;
 
 import io.rotamq.formats.tls.TlsRuntime;
 import io.rotamq.server.Broker;
+import io.rotamq.server.cli.access.AclCommand;
+import io.rotamq.server.cli.access.CertCommand;
+import io.rotamq.server.cli.access.UsersCommand;
 import io.rotamq.server.cli.bridge.BridgesCommand;
 import io.rotamq.server.cli.delayed.DelayedCommand;
 import io.rotamq.server.cli.inspect.DoctorCommand;
@@ -132,6 +135,9 @@ public final class Main implements Callable<Integer> {
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
         commands.put("start", () -> new StartCommand(starter, stopSignal, context));
         commands.put("config", () -> ConfigCommand.commandLine(context));
+        commands.put("users", () -> UsersCommand.commandLine(context));
+        commands.put("acl", () -> AclCommand.commandLine(context));
+        commands.put("cert", () -> CertCommand.commandLine(context));
         commands.put("passwd", () -> new PasswdCommand(context));
         commands.putAll(RemoteCommands.byName(context));
         commands.put("bridges", () -> BridgesCommand.commandLine(context));

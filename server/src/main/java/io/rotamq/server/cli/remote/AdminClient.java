@@ -63,21 +63,27 @@ public final class AdminClient implements AutoCloseable {
         private static final long serialVersionUID = 1L;
         private final int status;
 
-        private final boolean forbidden;
+        /** 0 without a response. */
+        private final int httpStatus;
 
         public Failed(String message, int status) {
-            this(message, status, false);
+            this(message, status, 0);
         }
 
-        private Failed(String message, int status, boolean forbidden) {
+        private Failed(String message, int status, int httpStatus) {
             super(message, null, false, false);
             this.status = status;
-            this.forbidden = forbidden;
+            this.httpStatus = httpStatus;
         }
 
         /** Whether the broker does not serve the route to this caller. */
         boolean isForbidden() {
-            return forbidden;
+            return httpStatus == 403;
+        }
+
+        /** Whether the broker has said that it changed nothing. */
+        public boolean isRefusal() {
+            return httpStatus / 100 == 4;
         }
 
         public int status() {
@@ -192,7 +198,7 @@ public final class AdminClient implements AutoCloseable {
             throw failed("the broker requires a token: set ROTAMQ_TOKEN or pass --token-file");
         }
         boolean wrongUsage = status == 400;
-        throw new Failed(problem, wrongUsage ? ExitStatus.USAGE : ExitStatus.FAILED, status == 403);
+        throw new Failed(problem, wrongUsage ? ExitStatus.USAGE : ExitStatus.FAILED, status);
     }
 
     private static boolean isUnknownHost(Throwable failure) {

@@ -12,7 +12,6 @@ import io.rotamq.server.text.Tokens;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
@@ -20,8 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Makes this node's changes of users, rules and certificates, one at a time. Thread-safe. */
 public final class AccessChanges {
     private final AccessStore store;
-    private final IntSupplier localSessions;
-    private @Nullable NodeQuery<String, Integer> sessions;
+    private final NodeQuery<String, Integer> sessions;
 
     /** Decides on a change from the present records, and fills in the answer. */
     @FunctionalInterface
@@ -30,20 +28,14 @@ public final class AccessChanges {
     }
 
     /** {@code localSessions} counts this node's sessions, also those that are offline. */
-    public AccessChanges(AccessStore store, IntSupplier localSessions) {
+    public AccessChanges(AccessStore store, Nodes nodes, IntSupplier localSessions) {
         this.store = store;
-        this.localSessions = localSessions;
-    }
-
-    /** Counts the sessions of these nodes; before any change. */
-    public AccessChanges on(Nodes nodes) {
-        sessions =
+        this.sessions =
                 nodes.register(
                         "session-count",
                         String.class,
                         Integer.class,
                         _ -> localSessions.getAsInt());
-        return this;
     }
 
     AccessRecords records() {
@@ -135,7 +127,7 @@ public final class AccessChanges {
             int count =
                     force
                             ? 0
-                            : Objects.requireNonNull(sessions).askAll("").byNode().values().stream()
+                            : sessions.askAll("").byNode().values().stream()
                                     .reduce(0, Integer::sum);
             if (count > 0) {
                 throw new ApiException(
