@@ -6,6 +6,7 @@ import "./suites/operations.js";
 import "./suites/clients.js";
 import "./suites/test-client.js";
 import "./suites/streams.js";
+import "./suites/delayed.js";
 import "./suites/incident.js";
 import "./suites/markup.js";
 import "./suites/live-updates.js";

@@ -4,6 +4,7 @@ import { bansView } from "./views/bans.js";
 import { certificatesView } from "./views/certificates.js";
 import { clientView, clientsView } from "./views/clients.js";
 import { clusterView } from "./views/cluster.js";
+import { delayedView } from "./views/delayed.js";
 import { explainView } from "./views/explain.js";
 import { groupView } from "./views/group.js";
 import { groupsView } from "./views/groups.js";
@@ -46,6 +47,7 @@ export const SECTIONS = [
     views: { users: usersView, rules: rulesView, certificates: certificatesView },
   },
   { label: "Bans", icon: "M4 12a8 8 0 1 0 16 0 8 8 0 1 0-16 0M6.5 6.5l11 11", views: { bans: bansView } },
+  { label: "Delayed", icon: "M4 12a8 8 0 1 0 16 0 8 8 0 1 0-16 0M12 8v4l3 2", views: { delayed: delayedView } },
   { label: "Cluster", icon: "M4 4h16v6H4zM4 14h16v6H4zM8 7h.1M8 17h.1", views: { cluster: clusterView } },
   { label: "Explain", icon: "M4 10a6 6 0 1 0 12 0 6 6 0 1 0-12 0M15 15l5 5", views: { explain: explainView } },
   { label: "Trace", icon: "M4 6h8M8 12h9M13 18h7", views: { traces: tracesView, trace: traceView } },

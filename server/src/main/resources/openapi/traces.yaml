@@ -86,7 +86,7 @@ components:
         node: {type: string}
         sequence: {type: integer, description: Position among the node's events.}
         type: {type: string, enum: [connect, publish, match, exclude, queue, choose, forward, receive, send, ack, return, drop, refuse, disconnect,
-                                    dead_letter, gate, bridge]}
+                                    dead_letter, delay, release, cancel, gate, bridge]}
         text: {type: string}
         message: {type: string, description: The same for all copies; STREAM/PARTITION/OFFSET for a record of a stream.}
         topic: {type: string}

@@ -320,7 +320,7 @@ public final class Broker implements RunningBroker {
             bridges.stop();
         }
         if (loops.areStarted()) {
-            shards.onEach(Shard::finishInput);
+            streamLifecycle.stopReleasing(() -> shards.onEach(Shard::finishInput));
             shards.onEach(shard -> {}); // lets other shards store those publishes
             if (data != null) {
                 data.resign();

@@ -91,6 +91,13 @@ final class EventView {
                             + get("reason")
                             + part(", packet ", "packet-id")
                             + ")";
+            case "delay" ->
+                    "stored for "
+                            + get("topic")
+                            + part(" from ", "publisher")
+                            + part(", ", "detail");
+            case "release" -> "released to " + get("topic") + part(", ", "detail");
+            case "cancel" -> "the delayed message to " + get("topic") + " was cancelled";
             case "drop" -> dropped();
             case "dead_letter" -> deadLettered();
             case "gate" ->

@@ -92,6 +92,10 @@ final class StreamNodes implements AutoCloseable {
         return nodes.get(node % nodes.size()).port();
     }
 
+    String adminUrl(int node) {
+        return nodes.get(node).admin().url();
+    }
+
     StreamOperator operator(int node) {
         return new StreamOperator(nodes.get(node).admin().url());
     }

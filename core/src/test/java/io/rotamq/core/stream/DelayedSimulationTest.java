@@ -1,0 +1,184 @@
+package io.rotamq.core.stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.core.stream.delay.DelayedReply;
+import io.rotamq.core.stream.delay.DelayedRequest;
+import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.core.stream.model.SubscriptionType;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Delayed messages for a stream on three simulated nodes, through broken links, elections, crashes
+ * and partitions. {@code -Ddelay.seeds} sets the number of runs, {@code -Ddelay.seed} repeats one.
+ */
+class DelayedSimulationTest {
+    private static final int SEEDS =
+            Integer.getInteger("delay.seeds", Boolean.getBoolean("rotamq.full") ? 400 : 16);
+
+    /** Each includes the ones before it; the number is of the kinds of fault. */
+    private static final int[] FAULTS = {1, 4, 5, 8};
+
+    @Test
+    void losesNothingReleasesNothingEarlyAndKeepsOrder() {
+        Integer only = Integer.getInteger("delay.seed");
+        for (int seed : only == null ? IntStream.range(0, SEEDS).toArray() : new int[] {only}) {
+            try {
+                new Run(seed).play();
+            } catch (AssertionError | RuntimeException e) {
+                throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
+            }
+        }
+    }
+
+    @Test
+    void aNewLeaderWhoseClockIsAheadReleasesNothingEarly() {
+        StreamCluster world = new Cluster(new Random(1));
+        world.declare(SubscriptionType.SHARED, 1);
+        world.electEverywhere("n1");
+        StreamClient subscriber = world.at("n2").connect("subscriber", 10, 0);
+        subscriber.subscribe("a", 1);
+        long published = world.now;
+        world.connect("publisher", 1, 0).publish("$delayed/20/a", "job", 1, -1);
+        world.pass(3_000);
+
+        world.kill("n1");
+        world.wallError = 15_000;
+        world.electEverywhere("n2");
+        world.await(() -> !subscriber.seen.isEmpty());
+
+        assertThat(subscriber.seen.getFirst().time() - published).isBetween(20_000L, 20_500L);
+    }
+
+    private static final class Cluster extends StreamCluster {
+        Cluster(Random random) {
+            super(random);
+        }
+
+        @Override
+        void tick(long millis) {
+            instances.values().forEach(each -> each.core.streams().delayed().releasing(each.ready));
+            super.tick(millis);
+        }
+    }
+
+    private static final class Run {
+        private final int faults;
+        private final Random random;
+        private final StreamCluster world;
+        private final List<StreamClient> publishers = new ArrayList<>();
+        private final Map<String, Long> due = new HashMap<>();
+
+        Run(int seed) {
+            faults = FAULTS[seed % FAULTS.length];
+            random = new Random(seed * 0x9E3779B97F4A7C15L);
+            world = new Cluster(random);
+        }
+
+        void play() {
+            world.declare(SubscriptionType.SHARED, 1);
+            for (int i = 0; i < 12_000; i++) {
+                act(random.nextInt(1_000));
+            }
+            world.heal();
+            world.slots.tellDeposed();
+            world.await(() -> open().stream().allMatch(each -> each.unconfirmed.isEmpty()));
+            world.pass(4_000);
+            world.await(() -> totals().messages() == 0);
+            verify(world.read(StreamWorld.STREAM, 0));
+        }
+
+        private DelayedReply.Totals totals() {
+            return world.<DelayedReply>call(
+                            then ->
+                                    world.node
+                                            .streams()
+                                            .delayed()
+                                            .request(DelayedRequest.TOTALS, then))
+                    .totals();
+        }
+
+        private void act(int lot) {
+            if (lot < 930) {
+                world.step(random, "");
+            } else if (lot < 970) {
+                publish();
+            } else if (lot < 997) {
+                world.tick(random.nextInt(100));
+            } else {
+                fail(StreamCluster.NAMES.get(random.nextInt(3)));
+            }
+        }
+
+        private void fail(String node) {
+            switch (random.nextInt(faults)) {
+                case 0 ->
+                        world.network.breakStream(node, StreamCluster.NAMES.get(random.nextInt(3)));
+                case 1 -> world.slots.tellDeposed();
+                case 2, 3 -> {
+                    if (world.slots.hasStarted(node)) {
+                        world.slots.elect(random.nextInt(3), node);
+                    }
+                }
+                case 4 -> {
+                    world.kill(node);
+                    world.start(node);
+                }
+                case 5 -> world.isolate(node);
+                default -> world.heal();
+            }
+        }
+
+        /** The key names the publisher and the delay. */
+        private void publish() {
+            if (open().size() < 3) {
+                publishers.add(world.open("p" + publishers.size(), 1, 0));
+                return;
+            }
+            StreamClient publisher = open().get(random.nextInt(3));
+            int seconds = random.nextInt(4);
+            if (publisher.connected && publisher.unconfirmed.size() < 30) {
+                String payload = world.next(publisher.id + "d" + seconds);
+                due.put(payload, world.wall() + 1_000L * seconds);
+                publisher.publish("$delayed/" + seconds + "/orders/k", payload, 1, -1);
+            }
+        }
+
+        private List<StreamClient> open() {
+            return publishers.stream().filter(each -> !each.closed).toList();
+        }
+
+        private void verify(List<StreamRecord> records) {
+            List<String> released = records.stream().map(StreamWorld::payload).toList();
+            List<String> confirmed =
+                    publishers.stream().flatMap(each -> each.confirmed.stream()).toList();
+            assertThat(released).containsAll(confirmed);
+            assertThat(totals().bytes()).isZero();
+            for (StreamRecord record : records) {
+                String payload = StreamWorld.payload(record);
+                assertThat(record.time()).as(payload).isGreaterThanOrEqualTo(due.get(payload));
+            }
+            released.stream()
+                    .distinct()
+                    .filter(confirmed::contains)
+                    .map(payload -> payload.split(":", 2))
+                    .collect(
+                            Collectors.groupingBy(
+                                    parts -> parts[0],
+                                    Collectors.mapping(
+                                            parts -> Integer.valueOf(parts[1]),
+                                            Collectors.toList())))
+                    .forEach((key, numbers) -> assertThat(numbers).as(key).isSorted());
+            if (faults == FAULTS[0]) {
+                assertThat(released).doesNotHaveDuplicates().hasSizeGreaterThan(100);
+            }
+        }
+    }
+}
