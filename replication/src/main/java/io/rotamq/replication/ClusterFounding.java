@@ -79,6 +79,7 @@ final class ClusterFounding {
             proposal =
                     RecordSet.initial(
                             ClusterIdentity.create(settings.node(), backup.cluster()),
+                            backup.slotCount(),
                             backup.slots(),
                             groupsToRestore());
         }
@@ -89,7 +90,9 @@ final class ClusterFounding {
     private List<GroupRecord> groupsToRestore() {
         List<GroupRecord> groups = new ArrayList<>();
         for (int slot = 0; slot < backup.slots(); slot++) {
-            groups.add(GroupRecord.inBackup(new GroupName.Slot(slot), settings.node()));
+            if (backup.hadSlot(slot)) {
+                groups.add(GroupRecord.inBackup(new GroupName.Slot(slot), settings.node()));
+            }
         }
         for (GroupRecord group : backup.records().topology().groups().values()) {
             if (group.name() instanceof GroupName.NodeStore(String owner)

@@ -94,7 +94,7 @@ final class Coordinator implements ControlLoop.Step {
             expirePeers();
             local.topology().slotNames().forEach(this::replaceIsolatedLeader);
             hosting.setAsideSuperseded();
-            steps.add(() -> bootstrap.run(slots.isServing()));
+            steps.add(() -> bootstrap.run(slots.needed()));
             local.topology().groups().values().stream()
                     .filter(GroupRecord::isEstablished)
                     .forEach(group -> steps.add(() -> hosting.reconcile(group)));

@@ -68,17 +68,17 @@ final class GroupBootstrap {
         return local.files().backup().exists() && Files.exists(local.files().ownSeed());
     }
 
-    void run(boolean slotsWanted) throws IOException {
+    void run(int neededSlots) throws IOException {
         Topology topology = local.topology();
         if (!live.equals(topology.live())) {
             live = topology.live();
             quiet.restart();
         }
-        int restoredSlots = local.files().backup().slots();
-        if (slotsWanted || restoredSlots > 0) {
-            local.records()
-                    .createSlots(restoredSlots > 0 ? restoredSlots : local.settings().slots());
-        }
+        ReplicaBackup backup = local.files().backup();
+        local.records()
+                .requireSlots(
+                        backup.slots() > 0 ? backup.slotCount() : local.settings().slots(),
+                        Math.max(neededSlots, backup.slots()));
         ownStore(topology);
         for (GroupName.Slot slot : topology.slotNames()) {
             create(
@@ -219,7 +219,7 @@ final class GroupBootstrap {
     private boolean hasSeed(GroupName name) {
         return seeds.containsKey(name)
                 && (name instanceof GroupName.NodeStore
-                        || local.files().backup().slots() == local.topology().slots());
+                        || local.files().backup().slotCount() == local.records().slotCount());
     }
 
     /** A group that is running may have been written to since the backup. */

@@ -86,6 +86,18 @@ record ReplicaBackup(
                 copies, slots, records, origin.text("node", ""), origin.number("time", 1));
     }
 
+    /** See {@link RecordSet#slotCount}; backups of earlier releases have no records. */
+    int slotCount() {
+        return records.slotCount() > 0 ? records.slotCount() : slots;
+    }
+
+    /** False for a slot that was still being created. */
+    boolean hadSlot(int slot) {
+        GroupRecord group = records.topology().groups().get(new GroupName.Slot(slot));
+        return records.slotCount() == 0
+                || (group != null && (group.isEstablished() || group.recoverable()));
+    }
+
     boolean exists() {
         return time > 0;
     }

@@ -41,7 +41,7 @@ public final class Replication implements AutoCloseable {
     private Replication(LocalPeer local, ControlLoop loop) throws IOException {
         this.local = local;
         this.loop = loop;
-        slots = new SlotLeadership(local);
+        slots = new SlotLeadership(local, loop::wake);
         stores = new ReplicatedNodeStores(local);
         coordinator = new Coordinator(local, slots, stores);
         loop.start("rotamq-replication", coordinator);

@@ -25,6 +25,7 @@ final class SlotLeadership implements Slots, AutoCloseable {
     private static final Duration RESIGN_WAIT = Duration.ofSeconds(2);
 
     private final LocalPeer local;
+    private final Runnable demandChanged;
 
     /** Never slower, because nothing wakes it after an election. */
     private final ControlLoop loop = new ControlLoop(ControlLoop.PERIOD);
@@ -33,6 +34,7 @@ final class SlotLeadership implements Slots, AutoCloseable {
     private final Set<GroupName> moving = ConcurrentHashMap.newKeySet();
     private final Map<Integer, String> leaders = new ConcurrentHashMap<>();
     private volatile boolean serving;
+    private volatile Demand demand = Demand.UNMAPPED;
 
     private static final class Term {
         final GroupWriter writer;
@@ -46,13 +48,15 @@ final class SlotLeadership implements Slots, AutoCloseable {
         }
     }
 
-    SlotLeadership(LocalPeer local) {
+    SlotLeadership(LocalPeer local, Runnable demandChanged) {
         this.local = local;
+        this.demandChanged = demandChanged;
     }
 
     @Override
     public void start(Listener listener) {
         serving = true;
+        demandChanged.run();
         loop.start(
                 "rotamq-slots",
                 () -> local.topology().slotNames().forEach(slot -> update(slot, listener)));
@@ -60,7 +64,25 @@ final class SlotLeadership implements Slots, AutoCloseable {
 
     @Override
     public int count() {
-        return local.topology().slots();
+        return local.records().slotCount();
+    }
+
+    @Override
+    public int limit() {
+        return Math.max(local.settings().slots(), Math.max(count(), local.topology().slots()));
+    }
+
+    @Override
+    public void require(Demand next) {
+        demand = next;
+        demandChanged.run();
+    }
+
+    /** How many slots the cluster needs; 0 if this node serves none. */
+    int needed() {
+        Demand now = demand;
+        int unmapped = count() > 0 ? count() : local.settings().slots();
+        return serving ? Math.max(Math.max(1, now.first()), now.unmapped() ? unmapped : 0) : 0;
     }
 
     @Override

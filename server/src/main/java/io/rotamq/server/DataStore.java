@@ -6,6 +6,7 @@ import io.rotamq.core.port.Logs;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.core.replica.Slots;
+import io.rotamq.core.stream.catalog.CatalogVersion;
 import io.rotamq.replication.DataDirectory;
 import io.rotamq.server.config.settings.ColdTierSettings;
 import io.rotamq.server.config.settings.Configuration;
@@ -229,7 +230,8 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
     public Optional<String> backup(Path target) {
         long start = System.nanoTime();
         try {
-            store.backup(target, () -> backUpSlots(target));
+            CatalogVersion streams = CatalogVersion.stored(store);
+            store.backup(target, () -> backUpSlots(target, streams));
         } catch (StoreException e) {
             return Optional.of(FileErrors.describe(e));
         }
@@ -237,9 +239,16 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
         return Optional.empty();
     }
 
-    private void backUpSlots(Path target) {
+    /** Slots are copied one by one, so a partition that moves meanwhile may be in no copy. */
+    private void backUpSlots(Path target, CatalogVersion before) {
         if (replication != null) {
             replication.running().ifPresent(running -> running.backupSlots(target));
+            List<String> moved = CatalogVersion.stored(store).releasedSince(before);
+            if (!moved.isEmpty()) {
+                throw new StoreException(
+                        "partitions of %s moved to another slot during the backup: delete %s, and repeat it"
+                                .formatted(moved, target));
+            }
         }
     }
 

@@ -207,7 +207,7 @@ public final class RocksDbLog implements Log {
                             first = offset;
                             next = offset;
                         }
-                        return putMeta(batch);
+                        return putMeta(batch.essential());
                     }
                 });
     }

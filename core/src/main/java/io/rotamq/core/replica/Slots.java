@@ -2,11 +2,12 @@ package io.rotamq.core.replica;
 
 import io.rotamq.core.port.Logs;
 import io.rotamq.core.port.Store;
+import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fixed number of replicated stores that hold the partitions of all streams. Only a slot's leader
- * reads and writes it. Thread-safe; no method blocks.
+ * The replicated stores that hold the partitions of all streams. Only a slot's leader reads and
+ * writes it. Thread-safe; no method blocks.
  */
 public interface Slots {
     /**
@@ -40,8 +41,33 @@ public interface Slots {
     /** Makes this node take part, creating the slots if the cluster has none. Called once. */
     void start(Listener listener);
 
-    /** The number of slots, which never changes; 0 until known, at the listener's first call. */
+    /**
+     * The number of slots over which a stream without a slot map is spread. It never changes; 0
+     * until known, at the listener's first call.
+     */
     int count();
+
+    /** How many slots the cluster may have, which an operator can raise. */
+    @Internal
+    default int limit() {
+        return count();
+    }
+
+    /**
+     * The slots that streams use. Others are not created, since even an idle one costs heartbeats.
+     *
+     * @param first how many, counted from slot 0
+     * @param unmapped some stream has no slot map, so it needs the first {@link #count} too
+     */
+    @Internal
+    record Demand(int first, boolean unmapped) {
+        /** What applies until {@link #require} is called. */
+        public static final Demand UNMAPPED = new Demand(0, true);
+    }
+
+    /** Creates the missing slots in the background. None is ever removed. */
+    @Internal
+    default void require(Demand demand) {}
 
     /** A hint at the node that leads a slot: it may be outdated, or not yet elected there. */
     @Nullable String leader(int slot);

@@ -24,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -37,6 +38,10 @@ import org.jspecify.annotations.Nullable;
 public record CatalogRecord(StreamDefinition stream, boolean deleted) {
     private static final String PREFIX = "streams/";
     private static final int VERSION = 1;
+
+    /** With a slot map, which an earlier release would skip, and then look in the wrong slots. */
+    private static final int MAPPED_VERSION = 2;
+
     private static final String BACKLOG = "plain-backlog";
 
     /** The options that have their own places in the format. */
@@ -59,7 +64,7 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
         out.put(Store.Kind.META)
                 .utf8(PREFIX + stream.id())
                 .value()
-                .u8(VERSION)
+                .u8(stream.slots().places().isEmpty() ? VERSION : MAPPED_VERSION)
                 .u8(deleted ? 1 : 0)
                 .u64(stream.id());
         text(out, stream.name()).u32(stream.topics().size());
@@ -78,9 +83,10 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
                 .u32(stream.subscriptions().size());
         stream.subscriptions().forEach(each -> put(out, each));
         stream.subscriptions().forEach(each -> putExtensions(out, each));
-        stream.gate()
-                .encode()
-                .forEach((name, value) -> text(text(out.u64(stream.id()), name), value));
+        for (Map<String, String> fields :
+                List.of(stream.gate().encode(), stream.slots().encode())) {
+            fields.forEach((name, value) -> text(text(out.u64(stream.id()), name), value));
+        }
         out.end();
     }
 
@@ -132,6 +138,7 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
             }
             if (id == stream.id()) {
                 stream = stream.with(stream.gate().decode(name, value));
+                stream = stream.with(stream.slots().decode(name, value));
             }
         }
         return stream;
@@ -222,7 +229,8 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
         }
         ByteBuffer in = ByteBuffer.wrap(value);
         try {
-            if (in.get() != VERSION) {
+            byte version = in.get();
+            if (version != VERSION && version != MAPPED_VERSION) {
                 throw new StoreException(
                         "the entry "
                                 + name

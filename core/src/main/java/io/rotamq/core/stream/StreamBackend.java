@@ -9,11 +9,13 @@ import io.rotamq.core.stream.gate.WaitingKey;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.Position;
+import io.rotamq.core.stream.model.SlotStatus;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.mqtt.Internal;
 import java.util.List;
 
 /**
@@ -74,6 +76,12 @@ public interface StreamBackend {
 
     /** This node's partitions of a stream of the current catalog. */
     OwnedPartitions owned(StreamDefinition stream);
+
+    /** Any thread. */
+    @Internal
+    default SlotStatus slotStatus(StreamDefinition stream) {
+        return SlotStatus.NONE;
+    }
 
     void stop();
 

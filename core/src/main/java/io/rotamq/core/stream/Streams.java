@@ -14,6 +14,7 @@ import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.Position;
+import io.rotamq.core.stream.model.SlotStatus;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
@@ -231,6 +232,18 @@ public final class Streams {
         } else {
             then.accept(List.of());
         }
+    }
+
+    /** False on a standalone broker. */
+    @Internal
+    public boolean hasSlots() {
+        return !(backend instanceof StandaloneStreams);
+    }
+
+    /** Where a stream's partitions are in a cluster; asks no other node. */
+    @Internal
+    public synchronized SlotStatus slotStatus(String name) {
+        return catalog.find(name).map(each -> backend().slotStatus(each)).orElse(SlotStatus.NONE);
     }
 
     /** The status of every stream, by name. */

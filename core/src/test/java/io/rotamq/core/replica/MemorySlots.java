@@ -27,6 +27,7 @@ public final class MemorySlots {
     private final List<Term> deposed = new ArrayList<>();
     private long epochs;
     private boolean quorum = true;
+    private boolean shortReads;
 
     public MemorySlots(int count, RandomGenerator random) {
         this.terms = new Term[count];
@@ -64,6 +65,30 @@ public final class MemorySlots {
     /** Without a quorum, requests wait. */
     public void quorum(boolean present) {
         quorum = present;
+    }
+
+    public void shortenReads(boolean shortened) {
+        shortReads = shortened;
+    }
+
+    /** The log as it is committed in a slot; empty if it was never opened there. */
+    public MemoryLog log(int slot, String name) {
+        return logs.getOrDefault(slot + ":" + name, new MemoryLog());
+    }
+
+    /** Copies a slot as a backup does; the result puts that copy back. */
+    public Runnable backUp(int slot) {
+        Map<String, MemoryLog> copy = new TreeMap<>();
+        logs.forEach(
+                (name, log) -> {
+                    if (name.startsWith(slot + ":")) {
+                        copy.put(name, log.crash());
+                    }
+                });
+        return () -> {
+            logs.keySet().removeIf(name -> name.startsWith(slot + ":"));
+            logs.putAll(copy);
+        };
     }
 
     /** Records and cursors in all logs. */
@@ -130,12 +155,26 @@ public final class MemorySlots {
         }
     }
 
+    /** A read with a bound on bytes may end early; a move's pages then end anywhere. */
+    private Object[] shortened(Method method, Object[] arguments) {
+        boolean bounded =
+                method.getName().equals("scanRows")
+                        || (method.getName().equals("read") && arguments.length == 4);
+        if (shortReads && bounded) {
+            arguments[1] = Math.min((int) arguments[1], 1 + random.nextInt(20));
+        }
+        return arguments;
+    }
+
     private static <T> T proxy(Class<T> type, BiConsumer<Method, Object[]> handler) {
         return type.cast(
                 Proxy.newProxyInstance(
                         type.getClassLoader(),
                         new Class<?>[] {type},
-                        (_, method, arguments) -> {
+                        (self, method, arguments) -> {
+                            if (method.getName().equals("untiered")) {
+                                return self;
+                            }
                             handler.accept(method, arguments);
                             return null;
                         }));
@@ -178,11 +217,12 @@ public final class MemorySlots {
         }
 
         private Log open(String name) {
-            MemoryLog log = logs.computeIfAbsent(name, _ -> new MemoryLog());
+            MemoryLog log =
+                    logs.computeIfAbsent(leadership.slot() + ":" + name, _ -> new MemoryLog());
             return proxy(
                     Log.class,
                     (method, arguments) -> {
-                        Call call = new Call(log, method, List.of(arguments));
+                        Call call = new Call(log, method, List.of(shortened(method, arguments)));
                         if (revoked) {
                             call.fail();
                         } else {

@@ -8,6 +8,7 @@ import io.rotamq.core.stream.catalog.CatalogVersion;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionType;
@@ -164,13 +165,14 @@ class ClusterCatalogTest {
 
     private static StreamDefinition stream(String name, String topics) {
         return new StreamDefinition(
-                0,
-                name,
-                List.of(StreamWorld.filter(topics)),
-                3,
-                RoutingKey.BY_TOPIC,
-                Retention.FOREVER,
-                true,
-                List.of());
+                        0,
+                        name,
+                        List.of(StreamWorld.filter(topics)),
+                        3,
+                        RoutingKey.BY_TOPIC,
+                        Retention.FOREVER,
+                        true,
+                        List.of())
+                .with(new SlotMap(3, List.of()));
     }
 }

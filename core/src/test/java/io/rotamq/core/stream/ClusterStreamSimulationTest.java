@@ -3,6 +3,8 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.stream.StreamClient.Seen;
+import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.model.SubscriptionType;
@@ -35,10 +37,20 @@ class ClusterStreamSimulationTest {
     @ParameterizedTest
     @EnumSource
     void appendsOnceLosesNothingAndKeepsOrder(SubscriptionType type) {
+        play(type, false);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SHARED", "KEY_SHARED"})
+    void doesSoWhilePartitionsMoveBetweenSlots(SubscriptionType type) {
+        play(type, true);
+    }
+
+    private static void play(SubscriptionType type, boolean moves) {
         Integer only = Integer.getInteger("stream.seed");
         for (int seed : only == null ? IntStream.range(0, SEEDS).toArray() : new int[] {only}) {
             try {
-                new Run(type, seed).play();
+                new Run(type, seed, moves).play();
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError(type + ", seed " + seed + ": " + e.getMessage(), e);
             }
@@ -49,9 +61,11 @@ class ClusterStreamSimulationTest {
         private final SubscriptionType type;
         private final Faults faults;
         private final Random random;
-        private final StreamCluster world;
+        private final MovingCluster world;
         private final int partitions;
         private final boolean timeouts;
+        private final boolean moves;
+        private final RowWriter rows;
         private final List<StreamClient> publishers = new ArrayList<>();
         private final List<StreamClient> consumers = new ArrayList<>();
         private final Map<String, String> places = new HashMap<>();
@@ -62,27 +76,60 @@ class ClusterStreamSimulationTest {
         private final Map<String, Integer> acknowledged = new HashMap<>();
         private int step;
 
-        Run(SubscriptionType type, int seed) {
+        Run(SubscriptionType type, int seed, boolean moves) {
+            this.moves = moves;
             this.type = type;
             faults = List.of(Faults.values()).get(seed % Faults.values().length);
             random = new Random(seed * 0x9E3779B97F4A7C15L);
-            partitions = 1 + random.nextInt(6);
+            partitions = moves ? 2 + random.nextInt(5) : 1 + random.nextInt(6);
             timeouts = seed / Faults.values().length % 3 == 2;
-            world = new StreamCluster(random);
+            world = new MovingCluster(random);
+            rows = new RowWriter(world);
         }
 
         void play() {
             world.declare(type, partitions, StreamWorld.policy(timeouts ? 1_500 : 0, 0));
-            for (int i = 0; i < 12_000; i++) {
+            world.slots.shortenReads(moves);
+            for (int i = 0; i < (moves ? 8_000 : 12_000); i++) {
                 act(random.nextInt(1_000));
+                if (moves) {
+                    move(random.nextInt(1_000));
+                }
             }
             world.heal();
             world.slots.tellDeposed();
             world.await(
                     () -> open(publishers).stream().allMatch(each -> each.unconfirmed.isEmpty()));
             world.pass(4_000);
+            world.await(world::isInPlace);
             world.await(this::drain);
+            world.slots.shortenReads(false);
             verify();
+            rows.verify();
+        }
+
+        /** A move takes many steps, so the nodes also run further than {@link #act} lets them. */
+        private void move(int lot) {
+
+            if (lot < 2) {
+                Streams.Change change =
+                        MovingCluster.spread(
+                                StreamWorld.STREAM, 1 + random.nextInt(Math.min(partitions, 3)));
+                try {
+                    world.instances
+                            .get(pick(StreamCluster.NAMES))
+                            .core
+                            .streams()
+                            .change(change, Callback.of(_ -> {}, _ -> {}));
+                } catch (StreamException e) {
+                    throw new AssertionError(e);
+                }
+            } else if (lot < 30) {
+                rows.write(random.nextInt(partitions));
+            } else if (lot < 500) {
+                world.step(random, "");
+                world.slots.step();
+            }
         }
 
         private boolean drain() {
@@ -218,7 +265,9 @@ class ClusterStreamSimulationTest {
                 return;
             }
             require(
-                    faults != Faults.BROKEN_LINKS || !acknowledged.containsKey(seen.payload()),
+                    faults != Faults.BROKEN_LINKS
+                            || moves
+                            || !acknowledged.containsKey(seen.payload()),
                     "delivered again after its acknowledgement",
                     seen);
             for (StreamClient other : open(consumers)) {
@@ -237,7 +286,9 @@ class ClusterStreamSimulationTest {
         private boolean conflicts(Seen held, Seen next, boolean sameConsumer) {
             return switch (type) {
                 case SHARED ->
-                        faults == Faults.BROKEN_LINKS && held.payload().equals(next.payload());
+                        faults == Faults.BROKEN_LINKS
+                                && !moves
+                                && held.payload().equals(next.payload());
                 case KEY_SHARED -> held.key().equals(next.key());
                 case EXCLUSIVE, FAILOVER -> !sameConsumer && held.partition() == next.partition();
             };

@@ -22,6 +22,7 @@ import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
@@ -184,17 +185,19 @@ class StreamWorld {
                 0, share, filter("orders/#"), type, Position.EARLIEST, policy, false);
     }
 
+    /** In a cluster it is spread over three slots, so that a test has leaders on each node. */
     static StreamDefinition stream(
             int partitions, Retention retention, SubscriptionDefinition... subscriptions) {
         return new StreamDefinition(
-                0,
-                STREAM,
-                List.of(filter("orders/#")),
-                partitions,
-                new RoutingKey.TopicLevel(2),
-                retention,
-                true,
-                List.of(subscriptions));
+                        0,
+                        STREAM,
+                        List.of(filter("orders/#")),
+                        partitions,
+                        new RoutingKey.TopicLevel(2),
+                        retention,
+                        true,
+                        List.of(subscriptions))
+                .with(new SlotMap(Math.min(partitions, 3), List.of()));
     }
 
     void declare(SubscriptionType type, int partitions) {

@@ -28,6 +28,7 @@ public final class ClusterRecords {
     private volatile Placement placement;
     private volatile ClusterIdentity identity;
     private volatile boolean replacedDisk;
+    private volatile int slotCount;
 
     /** Starts from the local copy in {@code file}; {@code wake} runs when a refresh is due. */
     public ClusterRecords(Registry registry, Path file, RecordSet backup, Runnable wake)
@@ -58,6 +59,7 @@ public final class ClusterRecords {
     }
 
     private Topology read() {
+        slotCount = mirror.local().slotCount();
         return mirror.local().topology(peer -> peer.id().equals(leaseHolder(peer.node())));
     }
 
@@ -162,10 +164,15 @@ public final class ClusterRecords {
         return mirror.version(GROUP + group.name());
     }
 
-    /** Fixes the number of slots, unless the cluster has one. */
-    public void createSlots(int count) {
-        if (topology().slots() == 0) {
-            mirror.update(SLOTS, new RecordFields().with("count", count));
+    /** See {@link RecordSet#slotCount}. Any thread. */
+    public int slotCount() {
+        return slotCount;
+    }
+
+    /** Raises the number of slots to {@code total}. The first call fixes {@link #slotCount}. */
+    public void requireSlots(int count, int total) {
+        if (topology().slots() < total) {
+            mirror.update(SLOTS, RecordSet.slotFields(slotCount > 0 ? slotCount : count, total));
         }
     }
 

@@ -82,9 +82,14 @@ public final class Placement {
                 .toList();
     }
 
-    /** Whether every running node that should hold a group is one of its voters. */
+    /**
+     * Whether every running node that should hold a group is one of its voters. A slot may be
+     * created at any time, so it also needs a majority of the nodes that should hold it.
+     */
     public boolean isFormed(GroupRecord group) {
         return group.isEstablished()
+                && (group.name() instanceof GroupName.NodeStore
+                        || 2 * group.voters().size() > of(group.name()).size())
                 && of(group.name()).stream()
                         .filter(topology.live()::contains)
                         .allMatch(group.voters()::contains);

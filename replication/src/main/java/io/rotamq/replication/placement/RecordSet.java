@@ -44,17 +44,27 @@ public record RecordSet(Map<String, String> values) {
 
     /** The first records of a new cluster; {@code slots} is 0 until it has had a stream. */
     public static RecordSet initial(
-            ClusterIdentity identity, int slots, Iterable<GroupRecord> groups) {
+            ClusterIdentity identity, int slotCount, int slots, Iterable<GroupRecord> groups) {
         Map<String, String> values = new TreeMap<>();
         values.put(ClusterIdentity.KEY, identity.fields().with(VERSION, 1).toString());
         if (slots > 0) {
-            values.put(SLOTS, new RecordFields().with("count", slots).with(VERSION, 1).toString());
+            values.put(SLOTS, slotFields(slotCount, slots).with(VERSION, 1).toString());
         }
         groups.forEach(
                 group ->
                         values.put(
                                 GROUP + group.name(), group.fields().with(VERSION, 1).toString()));
         return new RecordSet(values);
+    }
+
+    /** Earlier releases read only the count, and create that many slots. */
+    static RecordFields slotFields(int count, int total) {
+        return new RecordFields().with("count", count).with("total", total);
+    }
+
+    /** The number of slots over which streams without a slot map are spread; 0 without slots. */
+    public int slotCount() {
+        return (int) RecordFields.parse(values.getOrDefault(SLOTS, "")).number("count", 0);
     }
 
     /** 0 for a value that is not copied to disks. */
@@ -108,7 +118,10 @@ public record RecordSet(Map<String, String> values) {
                                 groups.put(name, GroupRecord.of(name, fields));
                             }
                         });
-        int slots = (int) under(SLOTS).getOrDefault("", new RecordFields()).number("count", 0);
+        int slots =
+                (int)
+                        RecordFields.parse(values.getOrDefault(SLOTS, ""))
+                                .number("total", slotCount());
         Map<String, RecordFields> removed = under(REMOVED);
         Set<String> abandoned =
                 removed.entrySet().stream()

@@ -51,6 +51,7 @@ public final class ClusterReplication implements AutoCloseable {
     private boolean stopping;
     private volatile @Nullable Replication running;
     private volatile String startFailure = "";
+    private volatile Slots.Demand demand = Slots.Demand.UNMAPPED;
 
     /**
      * Starts nothing yet.
@@ -277,7 +278,9 @@ public final class ClusterReplication implements AutoCloseable {
             return;
         }
         try {
-            start().slots().start(listener);
+            Slots started = start().slots();
+            started.require(demand);
+            started.start(listener);
             watchFencing();
         } catch (IOException | StoreException | IllegalArgumentException e) {
             startFailure = "replication cannot start: " + e.getMessage();
@@ -300,6 +303,19 @@ public final class ClusterReplication implements AutoCloseable {
         public int count() {
             Replication replication = running;
             return replication == null ? 0 : replication.slots().count();
+        }
+
+        @Override
+        public int limit() {
+            return running()
+                    .map(each -> each.slots().limit())
+                    .orElse(cluster.replication().slots());
+        }
+
+        @Override
+        public void require(Demand next) {
+            demand = next;
+            running().ifPresent(each -> each.slots().require(next));
         }
 
         @Override

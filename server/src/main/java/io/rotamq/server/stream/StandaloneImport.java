@@ -85,7 +85,7 @@ final class StandaloneImport {
         }
         try {
             if (!waiting.isEmpty()) {
-                copyAndDeclare(new Catalog(waiting));
+                copyAndDeclare(cluster.place(new Catalog(waiting)));
             }
             for (CatalogRecord record : stored) {
                 removeOriginal(record);

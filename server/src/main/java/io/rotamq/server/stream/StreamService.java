@@ -10,6 +10,7 @@ import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DelayedStream;
 import io.rotamq.core.stream.model.Position;
+import io.rotamq.core.stream.model.SlotStatus;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
@@ -28,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -143,6 +145,7 @@ public final class StreamService {
 
     public StreamStatus create(Map<?, ?> request) throws StreamException {
         StreamDefinition stream = StreamOptions.stream(Map.of(), request);
+        checkSlots(stream);
         change(
                 current -> {
                     if (current.find(stream.name()).isPresent()) {
@@ -160,7 +163,13 @@ public final class StreamService {
 
     /** Changes the options that the request names. */
     public StreamStatus update(String name, Map<?, ?> request) throws StreamException {
-        refuseIfInFile(isInFile(name), "stream " + name);
+        // The next start keeps the slots of a stream whose file does not name any.
+        boolean onlySlots = request.keySet().equals(Set.of("slots"));
+        refuseIfInFile(
+                file.find(name)
+                        .filter(declared -> !onlySlots || declared.slots().wanted() > 0)
+                        .isPresent(),
+                "stream " + name);
         Map<?, ?> own = new LinkedHashMap<>(request);
         Object listed = own.remove("subscriptions");
         change(
@@ -170,6 +179,9 @@ public final class StreamService {
                     if (!next.name().equals(name)) {
                         throw StreamException.invalid("name: a stream cannot be renamed");
                     }
+                    if (own.containsKey("slots")) {
+                        checkSlots(next);
+                    }
                     Catalog merged = current.merge(next);
                     return listed == null
                             ? merged
@@ -177,6 +189,19 @@ public final class StreamService {
                 });
         LOG.info("Updated stream {}", name);
         return status(name);
+    }
+
+    /** A file may name slots, so that it also serves the cluster that its broker becomes. */
+    private void checkSlots(StreamDefinition stream) throws StreamException {
+        if (stream.slots().wanted() > 1 && !streams.hasSlots()) {
+            throw StreamException.conflict(
+                    "slots: a standalone broker has no slots to spread a stream over");
+        }
+    }
+
+    @Internal
+    public SlotStatus slotStatus(String name) {
+        return streams.slotStatus(name);
     }
 
     /** Creates the listed subscriptions, or changes what the list names of them. */

@@ -39,6 +39,16 @@ public final class TieredSlots implements Slots {
     }
 
     @Override
+    public int limit() {
+        return slots.limit();
+    }
+
+    @Override
+    public void require(Demand demand) {
+        slots.require(demand);
+    }
+
+    @Override
     public @Nullable String leader(int slot) {
         return slots.leader(slot);
     }

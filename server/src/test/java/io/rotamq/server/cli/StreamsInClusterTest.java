@@ -60,7 +60,7 @@ class StreamsInClusterTest {
     private StreamWorkers workers = new StreamWorkers("", "");
 
     @BeforeAll
-    static void start(@TempDir Path directory) throws IOException {
+    static void start(@TempDir Path directory) throws Exception {
         nodes = new StreamNodes(directory);
         try (TestBroker broker = nodes.standalone("n0");
                 Admin admin = broker.admin()) {
@@ -79,6 +79,8 @@ class StreamsInClusterTest {
             }
         }
         nodes.start();
+        // Not every node has the series of a stream that has one slot.
+        nodes.operator(0).http("PATCH", "/archive", "{'slots':3}");
     }
 
     @AfterAll
@@ -341,10 +343,14 @@ class StreamsInClusterTest {
     }
 
     private void declare(String type, int partitions, String options) {
-        nodes.operator(0)
-                .streams(
-                        "create %s --topic %s/# --key topic-level:2 --partitions %d"
-                                .formatted(name, name, partitions));
+        String stream =
+                "{'name':'%s','topics':['%s/#'],'key':'topic-level:2','partitions':%d,'slots':%d}"
+                        .formatted(name, name, partitions, Math.min(partitions, 3));
+        try {
+            nodes.operator(0).http("POST", "", stream);
+        } catch (IOException | InterruptedException e) {
+            throw new AssertionError(e);
+        }
         nodes.operator(1).streams("subscribe " + name + " g --type " + type + options);
         workers = new StreamWorkers("$share/g/" + name + "/#", type);
     }

@@ -7,10 +7,12 @@ import io.rotamq.core.port.StoreException;
 import io.rotamq.core.stream.CatalogRecord;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
+import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -113,6 +115,26 @@ public record CatalogVersion(long origin, long number, long lastId, List<Catalog
         return left.size() == records.size()
                 ? this
                 : new CatalogVersion(origin, number + 1, lastId, left);
+    }
+
+    /** The streams of which a partition has left its slot since an earlier version. */
+    @Internal
+    public List<String> releasedSince(CatalogVersion earlier) {
+        return catalog().streams().stream()
+                .filter(
+                        now ->
+                                earlier.records.stream()
+                                        .map(CatalogRecord::stream)
+                                        .anyMatch(
+                                                then ->
+                                                        then.id() == now.id()
+                                                                && moves(then) != moves(now)))
+                .map(StreamDefinition::name)
+                .toList();
+    }
+
+    private static int moves(StreamDefinition stream) {
+        return stream.slots().places().stream().mapToInt(SlotMap.Place::moves).sum();
     }
 
     boolean succeeds(CatalogVersion other) {

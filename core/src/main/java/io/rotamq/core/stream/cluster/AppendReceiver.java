@@ -32,6 +32,8 @@ final class AppendReceiver {
     /** The appends, or the read, that the log has not answered. */
     private int pending;
 
+    private int uncommitted;
+
     private record Received(Append batch, Consumer<Appended> reply) {}
 
     AppendReceiver(Partition partition, String node) {
@@ -40,8 +42,14 @@ final class AppendReceiver {
     }
 
     void receive(Append batch, Consumer<Appended> reply) {
+        uncommitted += batch.records().size();
         waiting.add(new Received(batch, reply));
         drain();
+    }
+
+    /** The records that have arrived and are not answered. */
+    int uncommitted() {
+        return uncommitted;
     }
 
     private void drain() {
@@ -119,6 +127,7 @@ final class AppendReceiver {
     /** A filter takes one batch at a time, so its producers had better fill larger ones. */
     private void reply(Received received, AppendResult result, Log.Cursor saved) {
         Append batch = received.batch();
+        uncommitted -= batch.records().size();
         received.reply()
                 .accept(
                         new Appended(

@@ -57,6 +57,7 @@ final class ClusterStream {
     final PartitionLeaders leaders;
     final RemoteOperations operations;
     final Cutovers cutovers;
+    final SlotReports reports;
     private final NodeContext node;
     private final Waits waits;
     private final Requests requests;
@@ -66,6 +67,10 @@ final class ClusterStream {
     private final Set<Integer> purged = new HashSet<>();
     private volatile StreamDefinition definition;
     private long nextReport;
+
+    /** How many logs a deleted stream had. */
+    private long logs;
+
     private boolean deleted;
     private boolean closed;
 
@@ -84,6 +89,7 @@ final class ClusterStream {
             Map<Long, ClusterStream> streams,
             Supplier<Set<String>> registered,
             Supplier<List<String>> owners,
+            SlotAssignments slots,
             LongConsumer purged) {}
 
     ClusterStream(StreamDefinition definition, StreamShard home, NodeContext node) {
@@ -93,8 +99,9 @@ final class ClusterStream {
         waits = new Waits(loop);
         peers = new StreamPeers(definition, new Loopback());
         owned = new OwnedPartitions(definition, home);
-        leaders = new PartitionLeaders(definition, owned, peers, loop, node.blocking(), waits);
         requests = new Requests(peers, waits);
+        leaders = new PartitionLeaders(definition, owned, peers, loop, node, waits, requests);
+        reports = new SlotReports(peers, node.slots(), loop);
         operations = new RemoteOperations(peers, requests, waits, node.registered());
         cutovers = new Cutovers(peers, requests);
         handler =
@@ -103,7 +110,8 @@ final class ClusterStream {
                         this::definition,
                         node.streams(),
                         cutovers,
-                        home.streams().imports());
+                        home.streams().imports(),
+                        leaders);
         for (int i = 0; i < definition.partitions(); i++) {
             forwarders.add(new AppendForwarder(definition.name(), i, peers, node.producer(), loop));
         }
@@ -152,6 +160,8 @@ final class ClusterStream {
                             defined, true, Cutover.of(cutover, defined), each::start, ignored());
                 });
         owned.update(next, then);
+        reports.update(previous, next);
+        leaders.update(next);
     }
 
     void askImports(long subscription, Callback<List<ImportProgress>> then) {
@@ -180,9 +190,13 @@ final class ClusterStream {
         subscriptions.values().forEach(ClusterSubscription::stop);
     }
 
-    void delete() {
+    /** With the places that the stream had last, which this node may not have seen. */
+    void delete(StreamDefinition last) {
         deleted = true;
-        leaders.delete();
+        logs =
+                last.partitions()
+                        + last.slots().places().stream().filter(each -> !each.isSettled()).count();
+        leaders.delete(last);
         stopServing();
     }
 
@@ -237,7 +251,9 @@ final class ClusterStream {
                     handler.handle(new Decoder(request.body()), requests.replyTo(from, request));
             case Reply reply -> requests.receive(reply);
             case Refusal refusal -> requests.receive(refusal);
-            case CatalogUpdate _, CatalogApplied _, PeerMessage.Copied _ -> {}
+            case PeerMessage.Copied report -> reports.receive(definition, report);
+            case PeerMessage.Busy _ -> reports.leaderBusy(definition, from);
+            case CatalogUpdate _, CatalogApplied _ -> {}
         }
         waits.poll();
     }
@@ -251,6 +267,7 @@ final class ClusterStream {
         waits.poll();
         forwarders.forEach(each -> each.tick(now));
         capture.checkWriters();
+        reports.tick(now, leaders.uncommitted());
         subscriptions.values().forEach(each -> each.tick(now));
         if ((now >= nextReport || owned.retention().isReportDue()) && !closed) {
             nextReport = now + REPORT_MILLIS;
@@ -262,7 +279,7 @@ final class ClusterStream {
         List<RecordRange> ranges = owned.retention().report();
         if (deleted) {
             peers.broadcast(new Purged(leaders.purged()));
-            if (purged.size() == definition.partitions()) {
+            if (purged.size() == logs) {
                 node.purged().accept(definition.id());
             }
         } else if (definition.retention().limitsSize()) {

@@ -18,6 +18,7 @@ import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.Position;
+import io.rotamq.core.stream.model.SlotStatus;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
@@ -25,6 +26,7 @@ import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.peer.Peer;
+import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -87,6 +89,14 @@ public final class ClusterStreams implements StreamBackend {
         return node.slots;
     }
 
+    /** Gives a standalone broker's streams their places, and has those slots created. */
+    @Internal
+    public Catalog place(Catalog imported) throws StreamException {
+        Catalog placed = node.assignments.planner().plan(new Catalog(List.of()), imported);
+        node.assignments.require(placed.streams());
+        return placed;
+    }
+
     /**
      * Makes a standalone broker's streams, whose logs are in the slots, the first of the cluster.
      */
@@ -105,7 +115,12 @@ public final class ClusterStreams implements StreamBackend {
     @Override
     public void change(Streams.Change change, Callback<Catalog> then) throws StreamException {
         ClusterCatalog.Update update =
-                current -> current.apply(change, node.loop.clock().wallMillis());
+                current -> {
+                    Catalog declared =
+                            current.apply(change, node.loop.clock().wallMillis()).catalog();
+                    return current.with(
+                            node.assignments.planner().plan(current.catalog(), declared));
+                };
         Catalog before = streams.catalog();
         // A trial, to refuse at once what is invalid.
         List<Consumer<Callback<Boolean>>> checks = new ArrayList<>();
@@ -219,6 +234,11 @@ public final class ClusterStreams implements StreamBackend {
     @Override
     public void status(StreamDefinition stream, Callback<StreamStatus> then) {
         operate(stream, each -> each.status(stream, then));
+    }
+
+    @Override
+    public SlotStatus slotStatus(StreamDefinition stream) {
+        return node.running.get(stream).reports.status(stream);
     }
 
     @Override

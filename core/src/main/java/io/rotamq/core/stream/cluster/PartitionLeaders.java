@@ -1,106 +1,148 @@
 package io.rotamq.core.stream.cluster;
 
 import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.Log;
-import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.core.replica.Slots;
+import io.rotamq.core.stream.OperationQueue;
 import io.rotamq.core.stream.OwnedPartitions;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.SlotMap.Place;
 import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.move.SlotPlanner;
 import io.rotamq.core.stream.peer.CoalescedTask;
+import io.rotamq.core.stream.peer.Decoder;
+import io.rotamq.core.stream.peer.Encoder;
 import io.rotamq.core.stream.peer.Peer;
+import io.rotamq.core.stream.peer.PeerMessage;
 import io.rotamq.core.stream.peer.PeerMessage.Append;
 import io.rotamq.core.stream.peer.PeerMessage.AppendResult;
 import io.rotamq.core.stream.peer.PeerMessage.Appended;
 import io.rotamq.core.stream.peer.StreamPeers;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Opens and claims a stream's partitions when this node is elected for their slot, and gives them
- * up again. For a deleted stream it deletes their logs instead. Owned by the stream's shard.
+ * Keeps a {@link PartitionTerm} for each partition of a stream in each slot that this node leads,
+ * and connects the terms to the stream and to other nodes. Owned by the stream's shard.
  */
 final class PartitionLeaders {
-    private static final long RETRY_MILLIS = 1_000;
+    private static final long MOVE_REPLY_MILLIS = 10_000;
 
-    /** How long an orderly change of leader waits for consumers, to repeat no delivery. */
-    private static final long DRAIN_MILLIS = 1_000;
+    /** Lets one partition at a time copy itself here, which bounds memory and spares the links. */
+    final OperationQueue copies;
 
-    private static final EventType STORAGE_FAILED = EventType.warning("stream_storage_failed");
-
-    private final StreamDefinition definition;
     private final OwnedPartitions owned;
     private final StreamPeers peers;
     private final EventLoop loop;
-    private final Consumer<Runnable> blocking;
+    private final ClusterStream.NodeContext node;
     private final Waits waits;
+    private final Requests requests;
     private final CoalescedTask announce;
-    private final Map<Integer, Term> terms = new TreeMap<>();
+    private final Map<Integer, SlotTerms> led = new TreeMap<>();
+
+    /** The latest of each partition, which may have stopped. */
+    private final Map<Integer, ServedPartition> served = new TreeMap<>();
+
     private final Set<Integer> purged = new TreeSet<>();
+    private StreamDefinition definition;
+    private List<Place> places = List.of();
+    private int slotCount;
+    private long attempts;
     private boolean deleted;
+
+    private record SlotTerms(Slots.Leadership leadership, Map<Integer, PartitionTerm> terms) {}
 
     PartitionLeaders(
             StreamDefinition definition,
             OwnedPartitions owned,
             StreamPeers peers,
             EventLoop loop,
-            Consumer<Runnable> blocking,
-            Waits waits) {
+            ClusterStream.NodeContext node,
+            Waits waits,
+            Requests requests) {
         this.definition = definition;
         this.owned = owned;
         this.peers = peers;
         this.loop = loop;
-        this.blocking = blocking;
+        this.node = node;
         this.waits = waits;
+        this.requests = requests;
+        this.copies = new OperationQueue(loop);
         this.announce = new CoalescedTask(loop, () -> peers.broadcast(peers.ownClaims()));
     }
 
     void elected(Slots.Leadership leadership, int slots) {
-        for (int i = 0; i < definition.partitions(); i++) {
-            if (SlotLeaderships.slotOf(definition, i, slots) == leadership.slot()) {
-                Term term = new Term(i, leadership);
-                terms.put(i, term);
-                term.open();
+        slotCount = slots;
+        revoked(leadership.slot());
+        led.put(leadership.slot(), new SlotTerms(leadership, new TreeMap<>()));
+        update(definition);
+    }
+
+    void update(StreamDefinition next) {
+        definition = next;
+        places = SlotPlanner.places(next, slotCount);
+        for (SlotTerms slot : led.values()) {
+            for (int i = 0; i < places.size(); i++) {
+                if (places.get(i).slots().contains(slot.leadership().slot())) {
+                    slot.terms()
+                            .computeIfAbsent(
+                                    i,
+                                    index ->
+                                            new PartitionTerm(
+                                                    index, slot.leadership(), this, loop));
+                }
             }
+            slot.terms().values().forEach(PartitionTerm::advance);
         }
     }
 
     void resign(int slot, Callback<List<List<Long>>> then) {
-        Callback.all(termsOf(slot), Term::resign, then);
+        SlotTerms resigned = led.remove(slot);
+        Callback.all(
+                resigned == null ? List.of() : List.copyOf(resigned.terms().values()),
+                PartitionTerm::resign,
+                then);
     }
 
     void revoked(int slot) {
-        termsOf(slot).forEach(Term::end);
+        SlotTerms ended = led.remove(slot);
+        if (ended != null) {
+            ended.terms().values().forEach(PartitionTerm::end);
+        }
     }
 
     void close() {
-        List.copyOf(terms.values()).forEach(Term::end);
+        List.copyOf(led.keySet()).forEach(this::revoked);
     }
 
-    void delete() {
+    /** Deletes the logs instead of serving them. */
+    void delete(StreamDefinition last) {
         deleted = true;
-        terms.values().forEach(Term::purge);
+        update(last);
     }
 
+    /** Partitions, and beyond their number those whose second log of a move is gone. */
     List<Integer> purged() {
         return List.copyOf(purged);
     }
 
+    void purged(int partition, boolean home) {
+        purged.add(home ? partition : definition.partitions() + partition);
+    }
+
     void receive(Peer from, Append batch) {
-        Consumer<Appended> reply = result -> peers.send(from, result);
-        Term term = terms.get(batch.partition());
-        if (term == null || peers.ownEpoch(batch.partition()) == 0) {
-            reply.accept(
+        ServedPartition partition = served.get(batch.partition());
+        AppendReceiver receiver = partition == null ? null : partition.receiver(from.node());
+        if (receiver == null) {
+            peers.send(
+                    from,
                     new Appended(
                             batch.partition(),
                             batch.sequence(),
@@ -108,132 +150,123 @@ final class PartitionLeaders {
                             true,
                             List.of()));
         } else {
-            term.receiver(from.node()).receive(batch, reply);
+            receiver.receive(batch, result -> peers.send(from, result));
         }
     }
 
-    private List<Term> termsOf(int slot) {
-        return terms.values().stream().filter(each -> each.leadership.slot() == slot).toList();
+    /** The records that await their commit in the partitions of this node. */
+    int uncommitted() {
+        int records = 0;
+        for (ServedPartition each : served.values()) {
+            records += each.uncommitted();
+        }
+        return records;
     }
 
-    /** This node's time as the leader of one partition. */
-    private final class Term {
-        private final int index;
-        private final Slots.Leadership leadership;
-        private final Map<String, AppendReceiver> receivers = new HashMap<>();
-
-        /** Null until it is open. */
-        private @Nullable Partition partition;
-
-        private boolean over;
-
-        Term(int index, Slots.Leadership leadership) {
-            this.index = index;
-            this.leadership = leadership;
+    /** Answers {@link #askSource}. */
+    void answerMove(Decoder in, Callback<Encoder> reply) {
+        int partition = in.integer();
+        Place asked = new Place(in.integer(), in.integer(), in.integer(), Place.NO_SLOT);
+        SlotTerms slot = led.get(asked.slot());
+        PartitionTerm term = slot == null ? null : slot.terms().get(partition);
+        if (term == null || deleted || !asked.equals(place(partition))) {
+            reply.failed(StreamException.unavailable("slot " + asked.slot() + " has a new leader"));
+        } else {
+            term.answer(in, reply);
         }
+    }
 
-        AppendReceiver receiver(String node) {
-            return receivers.computeIfAbsent(
-                    node, _ -> new AppendReceiver(Objects.requireNonNull(partition), node));
+    void askSource(int partition, Consumer<Encoder> question, Callback<Decoder> then) {
+        Place place = place(partition);
+        String name = node.slots().leader(place.slot());
+        Peer leader =
+                peers.all().stream()
+                        .filter(each -> each.node().equals(name))
+                        .findAny()
+                        .orElse(null);
+        if (leader == null) {
+            then.failed(
+                    StreamException.unavailable(
+                            "slot " + place.slot() + " has no reachable leader"));
+            return;
         }
+        Encoder out = new Encoder().number(RequestHandler.MOVE).number(partition);
+        question.accept(out.number(place.slot()).number(place.moves()).number(place.target()));
+        requests.ask(leader, out, MOVE_REPLY_MILLIS, then);
+    }
 
-        void open() {
-            blocking.accept(
-                    () -> {
-                        try {
-                            Log log = leadership.logs().open(definition.logName(index));
-                            loop.execute(() -> takeOver(log));
-                        } catch (StoreException e) {
-                            loop.execute(() -> retry(e, this::open));
-                        }
-                    });
-        }
+    /** The low bits count, and an epoch is of one leader. */
+    long nextAttempt(Slots.Leadership leadership) {
+        return (leadership.epoch() << Short.SIZE) + ++attempts;
+    }
 
-        private void takeOver(Log log) {
-            if (!over) {
-                Partition opening = owned.partition(index, log);
-                opening.open(
-                        Callback.of(_ -> opened(opening), problem -> retry(problem, this::open)));
-            }
-        }
+    void copied(int partition, long offset) {
+        peers.broadcast(new PeerMessage.Copied(partition, offset));
+    }
 
-        private void opened(Partition opened) {
-            if (over) {
-                return;
-            }
-            partition = opened;
-            if (deleted) {
-                purge();
-            } else {
-                // A subscription that fails to open keeps trying, and must not hold up publishers.
-                owned.attach(opened, Callback.of(_ -> claim(), _ -> claim()));
-            }
-        }
+    /**
+     * Changes a place in the catalog if it is still {@code from}; {@code then} follows any outcome.
+     */
+    void record(int partition, Place from, Place to, Runnable then) {
+        node.slots().record(definition.id(), partition, from, to, () -> loop.execute(then));
+    }
 
-        private void claim() {
-            if (!over && !deleted) {
-                setEpoch(leadership.epoch());
-            }
-        }
+    void open(Slots.Leadership leadership, int partition, Callback<Log> then) {
+        String name = definition.logName(partition);
+        node.blocking()
+                .accept(
+                        () -> {
+                            try {
+                                Log log = leadership.logs().open(name);
+                                loop.execute(() -> then.done(log));
+                            } catch (StoreException e) {
+                                loop.execute(
+                                        () ->
+                                                then.failed(
+                                                        StreamException.unavailable(
+                                                                String.valueOf(e.getMessage()))));
+                            }
+                        });
+    }
 
-        private void setEpoch(long epoch) {
-            peers.claim(index, epoch);
-            announce.request();
-        }
+    Partition partition(int index, Log log) {
+        return owned.partition(index, log);
+    }
 
-        void resign(Callback<List<Long>> then) {
-            over = true;
-            setEpoch(0);
-            Partition open = partition;
-            if (open == null) {
-                then.done(List.of());
-                return;
-            }
-            waits.until(
-                    () -> !owned.hasInFlight(open),
-                    DRAIN_MILLIS,
-                    () -> {
-                        owned.saveCursors(open, then);
-                        owned.detach(open);
-                    });
+    /** A term of the slot that the partition has left may not know yet that it is deposed. */
+    ServedPartition serve(Partition open, int moves, long epoch) {
+        ServedPartition next =
+                new ServedPartition(
+                        open,
+                        moves,
+                        owned,
+                        waits,
+                        claim -> {
+                            peers.claim(open.index(), claim);
+                            announce.request();
+                        });
+        ServedPartition previous = served.get(open.index());
+        if (previous != null && previous.moves > moves && !previous.partition.isClosed()) {
+            next.stop();
+            return next;
         }
+        if (previous != null) {
+            previous.stop();
+        }
+        served.put(open.index(), next);
+        next.start(epoch);
+        return next;
+    }
 
-        void end() {
-            over = true;
-            terms.remove(index);
-            setEpoch(0);
-            if (partition != null) {
-                owned.detach(partition);
-            }
-        }
+    Place place(int partition) {
+        return places.get(partition);
+    }
 
-        void purge() {
-            Partition open = partition;
-            if (open != null) {
-                setEpoch(0);
-                owned.detach(open);
-                open.log()
-                        .delete(
-                                Callback.of(
-                                        _ -> purged.add(index),
-                                        problem -> retry(problem, this::purge)));
-            }
-        }
+    boolean isDeleted() {
+        return deleted;
+    }
 
-        /** Silent if the term ends meanwhile, which is the usual cause. */
-        private void retry(Exception problem, Runnable action) {
-            loop.schedule(
-                    loop.now() + RETRY_MILLIS,
-                    () -> {
-                        if (!over) {
-                            loop.meter()
-                                    .event(
-                                            STORAGE_FAILED,
-                                            LogSubject.of("stream", definition.name()),
-                                            "partition " + index + ": " + problem.getMessage());
-                            action.run();
-                        }
-                    });
-        }
+    String name() {
+        return definition.name();
     }
 }

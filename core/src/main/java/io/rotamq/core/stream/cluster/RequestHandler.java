@@ -31,6 +31,7 @@ final class RequestHandler {
     static final int DEAD_LETTERS = 5;
     static final int CUTOVER = 6;
     static final int IMPORT = 7;
+    static final int MOVE = 16;
     static final int GAPS = 20;
     static final int DELAYED = 30;
 
@@ -39,13 +40,16 @@ final class RequestHandler {
     private final Map<Long, ClusterStream> streams;
     private final Cutovers cutovers;
     private final BacklogImports imports;
+    private final PartitionLeaders leaders;
 
     RequestHandler(
             OwnedPartitions owned,
             Supplier<StreamDefinition> definition,
             Map<Long, ClusterStream> streams,
             Cutovers cutovers,
-            BacklogImports imports) {
+            BacklogImports imports,
+            PartitionLeaders leaders) {
+        this.leaders = leaders;
         this.imports = imports;
         this.cutovers = cutovers;
         this.owned = owned;
@@ -70,6 +74,7 @@ final class RequestHandler {
                                 partitions(in).getFirst(),
                                 DeadLetterRequest.read(in),
                                 reply.after(result -> reply.done(result.writeTo(new Encoder()))));
+                case MOVE -> leaders.answerMove(in, reply);
                 case CUTOVER -> cutovers.answer(in, reply);
                 case IMPORT ->
                         imports.measure(

@@ -127,7 +127,7 @@ final class RunningStreams {
             Callback<List<Long>> then) {
         ClusterStream stream = get(record.stream());
         if (record.deleted()) {
-            stream.post(stream::delete);
+            stream.post(() -> stream.delete(record.stream()));
             then.done(List.of());
             return;
         }

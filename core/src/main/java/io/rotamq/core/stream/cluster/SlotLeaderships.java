@@ -2,9 +2,10 @@ package io.rotamq.core.stream.cluster;
 
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.replica.Slots;
-import io.rotamq.core.strategy.Rendezvous;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.SlotMap.Place;
 import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.move.SlotPlanner;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -31,11 +32,6 @@ public final class SlotLeaderships {
         this.streams = streams;
     }
 
-    /** Consecutive partitions get consecutive slots. Stored data depends on this. */
-    public static int slotOf(StreamDefinition stream, int partition, int slots) {
-        return (Math.floorMod(Rendezvous.hash(stream.name()), slots) + partition) % slots;
-    }
-
     /**
      * Takes part in the slots, which a cluster without streams never needs. Any thread; idempotent.
      */
@@ -47,7 +43,8 @@ public final class SlotLeaderships {
 
     /** Null unless this node leads the partition's slot. Any thread. */
     public Slots.@Nullable Leadership find(StreamDefinition stream, int partition) {
-        return slots.count() == 0 ? null : led.get(slotOf(stream, partition, slots.count()));
+        List<Place> places = SlotPlanner.places(stream, slots.count());
+        return places.isEmpty() ? null : led.get(places.get(partition).slot());
     }
 
     /** Begins to open partitions, once this node knows the consumers of the others. */

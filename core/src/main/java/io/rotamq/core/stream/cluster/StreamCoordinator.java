@@ -44,6 +44,7 @@ final class StreamCoordinator implements PeerSessions.Listener {
     final ClusterCatalog catalog;
     final RunningStreams running;
     final SlotLeaderships slots;
+    final SlotAssignments assignments;
     private final ClusterPorts ports;
     private final Producer producer;
     private final Waits waits;
@@ -69,6 +70,7 @@ final class StreamCoordinator implements PeerSessions.Listener {
         catalog = new ClusterCatalog(ports.registry(), store, loop, this::adopt);
         registry = new RegistryView(loop, catalog, waits::poll);
         slots = new SlotLeaderships(replicated, loop, streams.values());
+        assignments = new SlotAssignments(replicated, catalog, cluster, registry::nodes, loop);
         running =
                 new RunningStreams(
                         facade,
@@ -82,6 +84,7 @@ final class StreamCoordinator implements PeerSessions.Listener {
                                         cluster.membership().liveOrLost().stream()
                                                 .map(each -> each.name())
                                                 .toList(),
+                                assignments,
                                 this::purge),
                         this::introduce);
         sessions =
@@ -180,6 +183,7 @@ final class StreamCoordinator implements PeerSessions.Listener {
             sessions.reset();
         }
         broadcast(new CatalogUpdate(version.encode()));
+        assignments.adopted(version);
         Runnable applied = () -> loop.execute(() -> confirm(version));
         running.apply(version, Callback.of(_ -> applied.run(), _ -> applied.run()));
         startSlotsIfNeeded();
@@ -249,6 +253,9 @@ final class StreamCoordinator implements PeerSessions.Listener {
         loop.schedule(loop.now() + ClusterStream.TICK_MILLIS, this::tick);
         sessions.tick();
         catalog.tick();
+        if (joined) {
+            assignments.tick();
+        }
         waits.poll();
     }
 }

@@ -252,6 +252,7 @@ public final class Catalog {
             subscriptions.add(
                     each.withId(known.map(SubscriptionDefinition::id).orElseGet(ids::getAsLong)));
         }
-        return stream.with(old == null ? ids.getAsLong() : old.id(), subscriptions);
+        return stream.with(old == null ? ids.getAsLong() : old.id(), subscriptions)
+                .with((old == null ? SlotMap.NONE : old.slots()).declared(stream.slots()));
     }
 }

@@ -103,7 +103,7 @@ public record GateOptions(@Nullable Deduplicate deduplicate, @Nullable Sequence 
         return deduplicate != null || sequence != null;
     }
 
-    List<TopicName> rejectedTopics() {
+    public List<TopicName> rejectedTopics() {
         return sequence == null
                 ? List.of()
                 : Arrays.stream(Reason.values()).map(sequence::rejectedTopic).distinct().toList();

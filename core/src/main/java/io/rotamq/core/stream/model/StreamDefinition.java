@@ -26,13 +26,15 @@ public record StreamDefinition(
         Retention retention,
         boolean clientSubscriptions,
         List<SubscriptionDefinition> subscriptions,
-        GateOptions gate) {
+        GateOptions gate,
+        SlotMap slots) {
     public static final int MAX_PARTITIONS = 256;
     public static final int MAX_SUBSCRIPTIONS = 256;
 
     public StreamDefinition {
         topics = List.copyOf(topics);
         subscriptions = List.copyOf(subscriptions);
+        assert slots.wanted() <= partitions;
     }
 
     public StreamDefinition(
@@ -53,7 +55,8 @@ public record StreamDefinition(
                 retention,
                 clientSubscriptions,
                 subscriptions,
-                GateOptions.NONE);
+                GateOptions.NONE,
+                SlotMap.NONE);
     }
 
     @Internal
@@ -67,6 +70,22 @@ public record StreamDefinition(
                 retention,
                 clientSubscriptions,
                 subscriptions,
+                next,
+                slots);
+    }
+
+    @Internal
+    public StreamDefinition with(SlotMap next) {
+        return new StreamDefinition(
+                id,
+                name,
+                topics,
+                partitions,
+                key,
+                retention,
+                clientSubscriptions,
+                subscriptions,
+                gate,
                 next);
     }
 
@@ -152,7 +171,16 @@ public record StreamDefinition(
 
     StreamDefinition with(long newId, List<SubscriptionDefinition> all) {
         return new StreamDefinition(
-                newId, name, topics, partitions, key, retention, clientSubscriptions, all, gate);
+                newId,
+                name,
+                topics,
+                partitions,
+                key,
+                retention,
+                clientSubscriptions,
+                all,
+                gate,
+                slots);
     }
 
     public StreamDefinition without(SubscriptionFilter group) {

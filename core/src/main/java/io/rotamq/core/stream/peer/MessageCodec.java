@@ -74,6 +74,7 @@ final class MessageCodec {
             case Sizes m -> StatusCodec.writeSizes(out.number('S'), m);
             case Purged m -> out.number('P').integers(m.partitions());
             case Copied m -> out.number('O').number(m.partition()).number(m.offset());
+            case PeerMessage.Busy _ -> out.number('B');
             case Request m -> out.number('R').number(m.id()).bytes(m.body());
             case Reply m -> out.number('r').number(m.id()).bytes(m.body());
             case Refusal m -> out.number('x').number(m.id()).constant(m.kind()).text(m.reason());
@@ -122,6 +123,7 @@ final class MessageCodec {
             case 'S' -> StatusCodec.readSizes(in);
             case 'P' -> new Purged(in.list(in::integer));
             case 'O' -> new Copied(in.integer(), in.number());
+            case 'B' -> new PeerMessage.Busy();
             case 'R' -> new Request(in.number(), in.bytes());
             case 'r' -> new Reply(in.number(), in.bytes());
             case 'x' ->

@@ -72,6 +72,9 @@ public sealed interface PeerMessage {
     /** The records of a moving partition have been copied up to this offset. */
     record Copied(int partition, long offset) implements PeerMessage {}
 
+    /** Publishes have been queueing at the sender, as a leader. */
+    record Busy() implements PeerMessage {}
+
     record Request(long id, byte[] body) implements PeerMessage {}
 
     record Reply(long id, byte[] body) implements PeerMessage {}

@@ -5,6 +5,7 @@ import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
@@ -95,6 +96,13 @@ public final class StreamOptions {
                     NumericTypes.integer(1, StreamDefinition.MAX_PARTITIONS),
                     "1",
                     "Cannot be changed later.");
+    private static final Setting<Integer> SLOTS =
+            Setting.of(
+                    "slots",
+                    NumericTypes.integer(0, StreamDefinition.MAX_PARTITIONS),
+                    "0",
+                    "Over how many slots of a cluster the partitions are spread. A change moves"
+                            + " them. 0: one for a new stream, otherwise as it is.");
     private static final Setting<RoutingKey> KEY =
             Setting.of(
                     "key",
@@ -147,6 +155,7 @@ public final class StreamOptions {
                                             NAME,
                                             TOPICS,
                                             PARTITIONS,
+                                            SLOTS,
                                             KEY,
                                             MAX_AGE,
                                             MAX_BYTES,
@@ -188,6 +197,10 @@ public final class StreamOptions {
         if (retention.maxMessages() > 0 && retention.maxMessages() < values.get(PARTITIONS)) {
             throw values.conflict(MAX_MESSAGES, "is less than the number of partitions");
         }
+        if (values.get(SLOTS) > values.get(PARTITIONS)) {
+            throw values.conflict(
+                    SLOTS, "is more than the number of partitions, each of which is in one slot");
+        }
         return new StreamDefinition(
                 0,
                 values.get(NAME).strip(),
@@ -197,7 +210,8 @@ public final class StreamOptions {
                 retention,
                 values.get(CLIENT_SUBSCRIPTIONS),
                 subscriptions,
-                GateSettings.read(values, values.get(NAME).strip()));
+                GateSettings.read(values, values.get(NAME).strip()),
+                new SlotMap(values.get(SLOTS), List.of()));
     }
 
     /** Reads a subscription from a request, which overrides the options in {@code base}. */
@@ -240,6 +254,9 @@ public final class StreamOptions {
         options.put(NAME.key(), stream.name());
         options.put(TOPICS.key(), stream.topics().stream().map(TopicFilter::toString).toList());
         options.put(PARTITIONS.key(), stream.partitions());
+        if (stream.slots().wanted() > 0) {
+            options.put(SLOTS.key(), stream.slots().wanted());
+        }
         options.put(KEY.key(), KEY.type().show(stream.key()));
         options.put("retention", retention);
         options.put(CLIENT_SUBSCRIPTIONS.key(), stream.clientSubscriptions());

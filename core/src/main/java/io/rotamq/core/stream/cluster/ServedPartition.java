@@ -1,0 +1,97 @@
+package io.rotamq.core.stream.cluster;
+
+import io.rotamq.core.stream.OwnedPartitions;
+import io.rotamq.core.stream.log.Partition;
+import io.rotamq.core.stream.model.Callback;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** A partition that this node appends to and dispatches. Owned by the stream's shard. */
+final class ServedPartition {
+    /** How long an orderly change of leader waits for consumers, to repeat no delivery. */
+    private static final long DRAIN_MILLIS = 1_000;
+
+    final Partition partition;
+
+    /** How often it had moved when it came to this slot. */
+    final int moves;
+
+    private final OwnedPartitions owned;
+    private final Waits waits;
+    private final LongConsumer claim;
+    private final Map<String, AppendReceiver> receivers = new HashMap<>();
+    private boolean claimed;
+    private boolean withdrawn;
+
+    /**
+     * @param claim announces this node's epoch for the partition, or 0
+     */
+    ServedPartition(
+            Partition partition,
+            int moves,
+            OwnedPartitions owned,
+            Waits waits,
+            LongConsumer claim) {
+        this.partition = partition;
+        this.moves = moves;
+        this.owned = owned;
+        this.waits = waits;
+        this.claim = claim;
+    }
+
+    void start(long epoch) {
+        Runnable opened =
+                () -> {
+                    if (!withdrawn) {
+                        claimed = true;
+                        claim.accept(epoch);
+                    }
+                };
+        // A subscription that fails to open keeps trying, and must not hold up publishers.
+        owned.attach(partition, Callback.of(_ -> opened.run(), _ -> opened.run()));
+    }
+
+    /** Null unless it takes appends. */
+    @Nullable AppendReceiver receiver(String node) {
+        return claimed
+                ? receivers.computeIfAbsent(node, _ -> new AppendReceiver(partition, node))
+                : null;
+    }
+
+    /** The records that have arrived and await their commit. */
+    int uncommitted() {
+        int records = 0;
+        for (AppendReceiver each : receivers.values()) {
+            records += each.uncommitted();
+        }
+        return records;
+    }
+
+    /** Stops in order; the callback follows the commit of the cursors. */
+    void resign(Callback<List<Long>> then) {
+        withdraw();
+        waits.until(
+                () -> !owned.hasInFlight(partition),
+                DRAIN_MILLIS,
+                () -> {
+                    owned.saveCursors(partition, then);
+                    owned.detach(partition);
+                });
+    }
+
+    void stop() {
+        withdraw();
+        owned.detach(partition);
+    }
+
+    private void withdraw() {
+        withdrawn = true;
+        if (claimed) {
+            claimed = false;
+            claim.accept(0);
+        }
+    }
+}
