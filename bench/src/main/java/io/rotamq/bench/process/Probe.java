@@ -65,7 +65,11 @@ public final class Probe implements AutoCloseable {
     /** Connects, resuming the session if it has an expiry; throws IOException if refused. */
     public static Probe connect(BrokerAddress address, String clientId, int sessionExpirySeconds)
             throws IOException {
-        Endpoint endpoint = new Endpoint(address, null, null, null);
+        return connect(new Endpoint(address, null, null, null), clientId, sessionExpirySeconds);
+    }
+
+    private static Probe connect(Endpoint endpoint, String clientId, int sessionExpirySeconds)
+            throws IOException {
         Probe probe = new Probe(endpoint);
         try {
             MqttMessage connAck =
@@ -83,6 +87,12 @@ public final class Probe implements AutoCloseable {
             probe.close();
             throw e;
         }
+    }
+
+    /** Connects with a clean session that is named as the user is. */
+    public static Probe logIn(BrokerAddress address, String user, String password)
+            throws IOException {
+        return connect(new Endpoint(address, null, user, password.getBytes(UTF_8)), user, 0);
     }
 
     /** Connects again and again until the broker accepts. */

@@ -54,6 +54,7 @@ final class Tables implements Iterable<String> {
         add("connections", new ConnectionsTable(), USUAL);
         add("limits", AccessTables::limits, USUAL);
         add("logins", AccessTables::logins, USUAL);
+        add("users", new UsersTable(), USUAL);
         add("strategies", new StrategiesTable(), USUAL);
         add("trace", new TraceTable(), USUAL);
         add("persistent", new PersistentSessionsTable(), USUAL);
