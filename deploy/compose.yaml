@@ -1,68 +1,51 @@
-# Three brokers and one etcd on one machine. Create secrets/ first: see docs/operations/deploy.md.
+# Three nodes on one machine. First: docker compose run --rm --build init
 name: rotamq
 
-x-broker: &broker
-  build: {context: .., dockerfile: deploy/Dockerfile}
-  command: [start, --config, /etc/rotamq/rotamq.yaml]
-  depends_on: [etcd]
+x-image: &image
+  image: rotamq:local
+  pull_policy: never
+
+x-node: &node
+  <<: *image
+  command: [start, --config, /etc/rotamq/rotamq.yaml, --data, /var/lib/rotamq/data]
+  environment: {ROTAMQ_MQTT_CONTROL_CHARACTERS: refuse, ROTAMQ_MQTT_RECEIVE_MAXIMUM_OVERRUN: slow}
   restart: unless-stopped
   stop_grace_period: 2m
   mem_limit: 2g
   ulimits: {nofile: 262144}
   healthcheck:
-    test: # the image has no curl
-      - CMD
-      - bash
-      - -c
-      - >-
-        exec 3<>/dev/tcp/127.0.0.1/8080 &&
-        printf 'GET /health/caught-up HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n' >&3 &&
-        head -n 1 <&3 | grep -q ' 200 '
+    test: [CMD, curl, -fsS, --cacert, /etc/rotamq/client-ca.pem, "https://localhost:8080/health/caught-up"]
     interval: 5s
     start_period: 5m
 
 services:
-  etcd:
-    image: gcr.io/etcd-development/etcd:v3.5.21
-    command:
-      - etcd
-      - --data-dir=/var/lib/etcd/data
-      - --listen-client-urls=http://0.0.0.0:2379
-      - --advertise-client-urls=http://etcd:2379
-      - --auto-compaction-mode=periodic
-      - --auto-compaction-retention=5m
-    restart: unless-stopped
-    volumes: ["etcd:/var/lib/etcd"]
+  init: # writes the cluster folder, and prints the admin token and a login
+    <<: *image
+    build: {context: .., dockerfile: deploy/Dockerfile}
+    profiles: [init]
+    command: [cluster, init, --peers, "node1=node1,node2=node2,node3=node3", --output, /etc/rotamq]
+    volumes: ["conf:/etc/rotamq"]
 
   node1:
-    <<: *broker
-    environment:
-      ROTAMQ_CLUSTER_NODE: node1
-      ROTAMQ_CLUSTER_LINK_HOST: node1
-      ROTAMQ_CLUSTER_ETCD_ENDPOINTS: etcd:2379
-    ports: ["127.0.0.1:1881:1883", "127.0.0.1:8081:8080"]
-    volumes: ["node1:/var/lib/rotamq", "./rotamq.yaml:/etc/rotamq/rotamq.yaml:ro", "./secrets:/etc/rotamq-secrets:ro"]
+    <<: *node
+    hostname: node1
+    ports: ["127.0.0.1:8881:8883", "127.0.0.1:8081:8080"]
+    volumes: ["node1:/var/lib/rotamq", "conf:/etc/rotamq:ro"]
 
   node2:
-    <<: *broker
-    environment:
-      ROTAMQ_CLUSTER_NODE: node2
-      ROTAMQ_CLUSTER_LINK_HOST: node2
-      ROTAMQ_CLUSTER_ETCD_ENDPOINTS: etcd:2379
-    ports: ["127.0.0.1:1882:1883", "127.0.0.1:8082:8080"]
-    volumes: ["node2:/var/lib/rotamq", "./rotamq.yaml:/etc/rotamq/rotamq.yaml:ro", "./secrets:/etc/rotamq-secrets:ro"]
+    <<: *node
+    hostname: node2
+    ports: ["127.0.0.1:8882:8883", "127.0.0.1:8082:8080"]
+    volumes: ["node2:/var/lib/rotamq", "conf:/etc/rotamq:ro"]
 
   node3:
-    <<: *broker
-    environment:
-      ROTAMQ_CLUSTER_NODE: node3
-      ROTAMQ_CLUSTER_LINK_HOST: node3
-      ROTAMQ_CLUSTER_ETCD_ENDPOINTS: etcd:2379
-    ports: ["127.0.0.1:1883:1883", "127.0.0.1:8083:8080"]
-    volumes: ["node3:/var/lib/rotamq", "./rotamq.yaml:/etc/rotamq/rotamq.yaml:ro", "./secrets:/etc/rotamq-secrets:ro"]
+    <<: *node
+    hostname: node3
+    ports: ["127.0.0.1:8883:8883", "127.0.0.1:8083:8080"]
+    volumes: ["node3:/var/lib/rotamq", "conf:/etc/rotamq:ro"]
 
 volumes:
-  etcd:
+  conf:
   node1:
   node2:
   node3:

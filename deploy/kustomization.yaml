@@ -1,18 +1,21 @@
-# kubectl apply -k deploy. Create secrets/ first: see docs/operations/deploy.md.
+# kubectl apply -k deploy. Create deploy/conf first: see docs/operations/deploy.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
-  - kubernetes/etcd.yaml
   - kubernetes/rotamq.yaml
 images:
   - name: rotamq
     newName: rotamq # where you pushed the image
     newTag: local
-configMapGenerator:
-  - name: rotamq
-    files: [rotamq.yaml]
 secretGenerator:
   - name: rotamq
-    files: [secrets/users, secrets/tokens]
+    files:
+      - conf/rotamq.yaml
+      - conf/cluster-ca.pem
+      - conf/cluster-ca.key
+      - conf/client-ca.pem
+      - conf/client-ca.key
+      - conf/users
+      - conf/tokens
     options:
-      disableNameSuffixHash: true # the brokers follow these files without a restart
+      disableNameSuffixHash: true # the nodes follow users and tokens without a restart

@@ -1,20 +1,56 @@
+# Generated from deploy/helm by scripts/render-manifests. Do not edit.
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: rotamq
+spec:
+  podSelector:
+    matchLabels: {app: rotamq}
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels: {app: rotamq}
+    - ports:
+        - {port: 8883}
+        - {port: 8080}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: rotamq
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: rotamq}
+---
 apiVersion: v1
 kind: Service
 metadata:
   name: rotamq
 spec:
+  type: ClusterIP
   selector: {app: rotamq}
   ports:
-    - {name: mqtt, port: 1883}
-    - {name: websocket, port: 8083}
+    - {name: mqtts, port: 8883}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: rotamq-admin
+spec:
+  selector: {app: rotamq}
+  ports:
+    - {name: admin, port: 8080}
 ---
 apiVersion: v1
 kind: Service
 metadata:
   name: rotamq-nodes
+  labels: {app: rotamq}
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true
+  publishNotReadyAddresses: true # the peers find each other by these names
   selector: {app: rotamq}
   ports:
     - {name: admin, port: 8080}
@@ -23,6 +59,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: rotamq
+  annotations: {rotamq.io/nodes: "3"}
 spec:
   serviceName: rotamq-nodes
   replicas: 3
@@ -36,7 +73,6 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 120
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -44,6 +80,7 @@ spec:
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
+      terminationGracePeriodSeconds: 120
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -52,46 +89,52 @@ spec:
             matchLabels: {app: rotamq}
       containers:
         - name: rotamq
-          image: rotamq
-          args: [start, --config, /etc/rotamq/rotamq.yaml]
-          env:
+          image: "rotamq:local"
+          args:
+            - start
+            - --config=/etc/rotamq/rotamq.yaml
+            - "--set=mqtt.control-characters=refuse"
+            - "--set=mqtt.receive-maximum-overrun=slow"
+          env: # not arguments, so that commands in the pod see the same settings
+            - {name: NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
             - {name: ROTAMQ_CLUSTER_NODE, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
-            - {name: ROTAMQ_CLUSTER_LINK_HOST, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
-            - name: ROTAMQ_CLUSTER_ETCD_ENDPOINTS
-              value: rotamq-etcd-0.rotamq-etcd:2379,rotamq-etcd-1.rotamq-etcd:2379,rotamq-etcd-2.rotamq-etcd:2379
+            - {name: ROTAMQ_CLUSTER_PEERS, value: "rotamq-0=rotamq-0.rotamq-nodes,rotamq-1=rotamq-1.rotamq-nodes,rotamq-2=rotamq-2.rotamq-nodes"}
+            - {name: ROTAMQ_NODE_DATA, value: /var/lib/rotamq/data}
+            - {name: ROTAMQ_TLS_CA_HOSTS, value: "rotamq,rotamq.$(NAMESPACE),rotamq.$(NAMESPACE).svc,rotamq.$(NAMESPACE).svc.cluster.local,rotamq-admin,rotamq-admin.$(NAMESPACE),rotamq-admin.$(NAMESPACE).svc,rotamq-admin.$(NAMESPACE).svc.cluster.local"}
           ports:
-            - {name: mqtt, containerPort: 1883}
-            - {name: websocket, containerPort: 8083}
+            - {name: mqtts, containerPort: 8883}
             - {name: admin, containerPort: 8080}
           startupProbe:
-            httpGet: {path: /health/live, port: 8080}
+            httpGet: {path: /health/live, port: 8080, scheme: HTTPS}
             periodSeconds: 2
+            timeoutSeconds: 5
             failureThreshold: 300
           livenessProbe:
-            httpGet: {path: /health/live, port: 8080}
+            httpGet: {path: /health/live, port: 8080, scheme: HTTPS}
             timeoutSeconds: 5
             failureThreshold: 6
           # A rollout goes on once this pod's replicas have caught up. That needs a majority, not all
           # pods, and is asked only after a start; from then on the route answers as /health/ready.
           readinessProbe:
-            httpGet: {path: /health/caught-up, port: 8080}
+            httpGet: {path: /health/caught-up, port: 8080, scheme: HTTPS}
             periodSeconds: 5
             timeoutSeconds: 5
           resources:
-            requests: {cpu: "1", memory: 2Gi}
-            limits: {memory: 2Gi}
+            limits:
+              memory: 2Gi
+            requests:
+              cpu: "1"
+              memory: 2Gi
           volumeMounts:
             - {name: data, mountPath: /var/lib/rotamq}
-            - {name: config, mountPath: /etc/rotamq}
-            - {name: secrets, mountPath: /etc/rotamq-secrets}
+            - {name: folder, mountPath: /etc/rotamq, readOnly: true}
             - {name: tmp, mountPath: /tmp} # native libraries are unpacked here
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
       volumes:
-        - {name: config, configMap: {name: rotamq}}
-        - {name: secrets, secret: {secretName: rotamq}}
+        - {name: folder, secret: {secretName: "rotamq", defaultMode: 288}} # r--r-----
         - {name: tmp, emptyDir: {}}
   volumeClaimTemplates:
     - metadata:
@@ -100,26 +143,3 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 20Gi}
----
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: rotamq
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels: {app: rotamq}
----
-# The ports between the pods have no authentication of their own.
-apiVersion: networking.k8s.io/v1
-kind: NetworkPolicy
-metadata:
-  name: rotamq
-spec:
-  podSelector:
-    matchLabels: {app: rotamq}
-  ingress:
-    - from:
-        - podSelector:
-            matchLabels: {app: rotamq}
-    - ports: [{port: 1883}, {port: 8083}, {port: 8080}]

@@ -1,11 +1,15 @@
 package io.rotamq.server.doctor;
 
+import io.rotamq.cluster.supervisor.EtcdProgram;
 import io.rotamq.server.config.settings.ClusterSettings;
 import io.rotamq.server.config.settings.Configuration;
+import io.rotamq.server.text.FileErrors;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Checks the other programs that a cluster node relies on: etcd, and time synchronisation. */
 final class ProgramChecks {
@@ -15,6 +19,9 @@ final class ProgramChecks {
         ClusterSettings cluster = configuration.cluster();
         if (!cluster.enabled()) {
             return;
+        }
+        if (cluster.peers().supervisedEtcd() && cluster.peers().find(cluster.node()).isPresent()) {
+            report.accept(etcd(cluster.peers().etcdProgram()));
         }
         report.accept(
                 switch (isSynchronised()) {
@@ -29,6 +36,19 @@ final class ProgramChecks {
                                     "clocks",
                                     "not checked without systemd; running nodes compare theirs");
                 });
+    }
+
+    private static Finding etcd(@Nullable Path configured) {
+        try {
+            EtcdProgram etcd = EtcdProgram.find(configured);
+            return Finding.ok("versions", etcd.path() + " is version " + etcd.version());
+        } catch (IOException e) {
+            String[] sentences = FileErrors.describe(e).split("\\. ", 2);
+            return Finding.error(
+                    "versions",
+                    sentences[0],
+                    sentences.length > 1 ? sentences[1] : "install etcd again");
+        }
     }
 
     private static String isSynchronised() {

@@ -5,21 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.testkit.RawClient;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Lists, details, metrics and explanations show what is really in force. */
 class GroupViewsTest {
@@ -184,19 +181,19 @@ class GroupViewsTest {
     }
 
     @Test
-    void theKedaExampleReadsTheNumberOfUsefulWorkers() throws IOException {
+    void theChartsKedaTriggerReadsTheNumberOfUsefulWorkers() throws IOException {
         TestGroup group = new TestGroup(api, "durable", "key_shared");
         group.publish(10, 4);
-        List<Object> documents = new ArrayList<>();
-        new Load(LoadSettings.builder().build())
-                .loadAllFromString(Files.readString(Path.of("../deploy/keda/workers.yaml")))
-                .forEach(documents::add);
-        JsonNode example = JsonMapper.shared().valueToTree(documents);
-        URI url = URI.create(example.findValue("url").asString().replace("billing", group.name));
+        String template = Files.readString(Path.of("../deploy/helm/templates/workers.yaml"));
+        Matcher trigger =
+                Pattern.compile("url: .*/api/v1(.*)\\s+valueLocation: (.*)").matcher(template);
+        assertThat(trigger.find()).isTrue();
 
         api.awaitValue(
-                url.getPath().substring(Route.API.length()) + "?" + url.getQuery(),
-                "/" + example.findValue("valueLocation").asString().replace('.', '/'),
+                trigger.group(1)
+                        .replaceFirst("\\{\\{.*?}}", group.name)
+                        .replaceFirst("\\{\\{.*?}}", group.name + "/%23"),
+                "/" + trigger.group(2).replace('.', '/'),
                 4);
     }
 }

@@ -99,10 +99,12 @@ class FindingsTest {
     void findsSeveralFaultsAtOnce() throws IOException {
         Files.writeString(folder.resolve("tokens"), "admin\n");
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            Cli result = doctor("mqtt.port=" + taken.getLocalPort(), "storage.reserve=1024GiB");
+            Cli result =
+                    doctor("mqtt.port=" + taken.getLocalPort(), "cluster.etcd.program=/bin/true");
 
             assertThat(result.out())
                     .containsPattern("ERROR +ports .*mqtt.port.*\n +Fix: stop what listens")
+                    .containsPattern("ERROR +versions .*no version 3 of etcd\n +Fix: .*apt install")
                     .containsPattern("ERROR +settings .*tokens.*\n +Fix: ");
             assertThat(result.status()).isOne();
         }

@@ -1,0 +1,55 @@
+{{- define "rotamq.folderSecret" -}}
+{{ .Values.folderSecret | default .Release.Name | quote }}
+{{- end }}
+
+{{- define "rotamq.viewerSecret" -}}
+{{ required "viewerSecret must name a Secret with a viewer's token, for the ServiceMonitor and KEDA" .Values.viewerSecret | quote }}
+{{- end }}
+
+{{/* The ports for MQTT clients, by name: the one list for the pods, the Service and the NetworkPolicy. */}}
+{{- define "rotamq.clientPorts" -}}
+mqtts: 8883
+{{- if .Values.plaintext }}
+mqtt: 1883
+websocket: 8083
+{{- end }}
+{{- end }}
+
+{{- define "rotamq.peers" -}}
+{{- $peers := list }}
+{{- range until (int .Values.nodes) }}
+{{- $peers = append $peers (printf "%s-%d=%[1]s-%[2]d.%[1]s-nodes" $.Release.Name .) }}
+{{- end }}
+{{- join "," $peers }}
+{{- end }}
+
+{{/* The names in the certificate of the listeners. Kubernetes expands $(NAMESPACE). */}}
+{{- define "rotamq.hosts" -}}
+{{- $hosts := list }}
+{{- range list .Release.Name (print .Release.Name "-admin") }}
+{{- $hosts = append $hosts (printf "%s,%[1]s.$(NAMESPACE),%[1]s.$(NAMESPACE).svc,%[1]s.$(NAMESPACE).svc.cluster.local" .) }}
+{{- end }}
+{{- concat $hosts .Values.tls.hosts | join "," }}
+{{- end }}
+
+{{- define "rotamq.pod" -}}
+automountServiceAccountToken: false
+enableServiceLinks: false
+{{- with .Values.imagePullSecrets }}
+imagePullSecrets: {{ toJson . }}
+{{- end }}
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+{{- end }}
+
+{{- define "rotamq.container" -}}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+{{- end }}

@@ -1,0 +1,98 @@
+{{- if .Values.workers.enabled }}
+{{- $workers := .Values.workers }}
+{{- $name := print .Release.Name "-workers" }}
+{{- $group := required "workers.group must name a group, such as $share/billing/orders/#" $workers.group }}
+{{- $login := required "workers.loginSecret must name a Secret with the keys username and password" $workers.loginSecret }}
+{{- if not $workers.args }}
+{{- fail "workers.args must say what runs a job: [--http, URL] or [--, COMMAND, ...]" }}
+{{- end }}
+{{- if and .Values.tls.secret (not $workers.broker) }}
+{{- fail "workers.broker must be a HOST:PORT that the certificate of tls.secret names" }}
+{{- end -}}
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: {{ $name }}
+spec:
+  {{- if not $workers.keda.enabled }}
+  replicas: {{ $workers.replicas }}
+  {{- end }}
+  selector:
+    matchLabels: {app: {{ $name }}}
+  template:
+    metadata:
+      labels: {app: {{ $name }}}
+    spec:
+      {{- include "rotamq.pod" . | nindent 6 }}
+      containers:
+        - name: worker
+          image: {{ $workers.image | default .Values.image | quote }}
+          args:
+            - work
+            - {{ quote $group }}
+            - --broker={{ $workers.broker | default (print .Release.Name ":8883") }}
+            - {{ .Values.tls.secret | empty | ternary "--ca-file=/etc/rotamq/ca.crt" "--tls" }}
+            - --username=$(MQTT_USERNAME)
+            - --password-file=/etc/rotamq/password
+            - --concurrency={{ $workers.concurrency }}
+            - --metrics=0.0.0.0:9100
+            {{- range $workers.args }}
+            - {{ quote . }}
+            {{- end }}
+          env:
+            - {name: MQTT_USERNAME, valueFrom: {secretKeyRef: {name: {{ quote $login }}, key: username}}}
+            {{- range $workers.env }}
+            - {{ toJson . }}
+            {{- end }}
+          ports:
+            - {name: metrics, containerPort: 9100}
+          readinessProbe:
+            httpGet: {path: /health, port: 9100}
+          resources:
+            {{- toYaml $workers.resources | nindent 12 }}
+          volumeMounts:
+            - {name: login, mountPath: /etc/rotamq, readOnly: true}
+            - {name: tmp, mountPath: /tmp}
+          {{- include "rotamq.container" . | nindent 10 }}
+      volumes:
+        - name: login
+          projected: # single keys, since these Secrets hold private keys too
+            defaultMode: 288 # r--r-----
+            sources:
+              - secret: {name: {{ quote $login }}, items: [{key: password, path: password}]}
+              {{- with .Values.tls.secret }}
+              - secret: {name: {{ quote . }}, optional: true, items: [{key: ca.crt, path: ca.crt}]}
+              {{- else }}
+              - secret: {name: {{ include "rotamq.folderSecret" . }}, items: [{key: client-ca.pem, path: ca.crt}]}
+              {{- end }}
+        - {name: tmp, emptyDir: {}}
+{{- if $workers.keda.enabled }}
+{{- $parts := splitn "/" 3 $group }}
+---
+apiVersion: keda.sh/v1alpha1
+kind: TriggerAuthentication
+metadata:
+  name: {{ $name }}
+spec:
+  secretTargetRef:
+    - {parameter: token, name: {{ include "rotamq.viewerSecret" . }}, key: token}
+    - {parameter: ca, name: {{ include "rotamq.folderSecret" . }}, key: client-ca.pem}
+---
+apiVersion: keda.sh/v1alpha1
+kind: ScaledObject
+metadata:
+  name: {{ $name }}
+spec:
+  scaleTargetRef: {name: {{ $name }}}
+  minReplicaCount: {{ $workers.keda.minReplicas }}
+  maxReplicaCount: {{ $workers.keda.maxReplicas }}
+  triggers:
+    - type: metrics-api
+      metadata:
+        url: https://{{ .Release.Name }}-admin.{{ .Release.Namespace }}.svc:8080/api/v1/group?share={{ urlquery $parts._1 }}&filter={{ urlquery $parts._2 }}&limit=1
+        valueLocation: scale.useful-workers
+        targetValue: {{ quote $workers.concurrency }}
+        authMode: bearer
+      authenticationRef: {name: {{ $name }}}
+{{- end }}
+{{- end }}

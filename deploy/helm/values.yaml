@@ -1,0 +1,82 @@
+# Where you pushed the image of deploy/Dockerfile.
+image: rotamq:local
+imagePullSecrets: []
+
+# 3 or 1. It cannot be changed by an upgrade.
+nodes: 3
+
+# The Secret with the folder of `rotamq cluster init`; by default it has the release's name.
+# The chart replaces the folder's cluster.peers and tls.ca.hosts.
+folderSecret: ""
+
+# Settings by their full keys. They override the folder's, and a change restarts the pods in turn.
+settings:
+  mqtt.control-characters: refuse
+  mqtt.receive-maximum-overrun: slow
+
+# Further variables, as of a container. Use them for settings that come from Secrets.
+env: []
+
+tls:
+  # Names by which clients connect, besides those of the Services.
+  hosts: []
+  # A kubernetes.io/tls Secret for the MQTT listener, as cert-manager writes it, instead of a
+  # certificate from the folder's CA. A renewal needs no restart.
+  secret: ""
+
+# Also serves MQTT on 1883 and WebSocket on 8083, both unencrypted.
+plaintext: false
+
+# The Service for MQTT clients. It never has the admin port.
+service:
+  type: ClusterIP
+  annotations: {}
+
+# Fixed at the installation. An empty class is the cluster's default.
+storage:
+  size: 20Gi
+  className: ""
+
+resources:
+  requests: {cpu: "1", memory: 2Gi}
+  limits: {memory: 2Gi}
+nodeSelector: {}
+tolerations: []
+
+# Closes the ports between the nodes to other pods.
+networkPolicy: true
+
+# A Secret whose key `token` is a viewer's token, for the ServiceMonitor and KEDA.
+viewerSecret: ""
+
+# Needs the Prometheus Operator.
+serviceMonitor:
+  enabled: false
+  labels: {}
+
+# A pool of `rotamq work`. Create its group first, with `rotamq groups create`.
+workers:
+  enabled: false
+  # The group, such as $share/billing/orders/#.
+  group: ""
+  # What follows the options: [--http, URL], or [--, COMMAND, ...].
+  args: []
+  # A Secret with the keys `username` and `password`.
+  loginSecret: ""
+  # An image built FROM the broker's, with your command in it; by default the broker's.
+  image: ""
+  # HOST:PORT with a name in the certificate of tls.secret; by default the Service.
+  broker: ""
+  # The jobs that one pod runs at once.
+  concurrency: 1
+  # Without KEDA.
+  replicas: 1
+  env: []
+  resources:
+    requests: {cpu: 100m, memory: 512Mi}
+    limits: {memory: 512Mi}
+  # Runs as many pods as could be busy. Only a durable group may have minReplicas: 0.
+  keda:
+    enabled: false
+    minReplicas: 1
+    maxReplicas: 20
