@@ -28,3 +28,11 @@ test("the test client shows a device's message and its own, and unsubscribes whe
   await see("probe");
   await checkLayout("subscriptions");
 });
+
+test("the cluster page shows a standalone broker's resources, and runs the doctor", async () => {
+  await open("cluster");
+  await see(/of \d+ cores?/, card("Resources"));
+  await button("Run checks").click();
+  await see(/\d+ of \d+ checks passed/, card("Doctor"));
+  await checkLayout("doctor");
+});

@@ -1,5 +1,6 @@
 /** @import { Page } from "../lib/page.js" */
 import { absentNodes } from "../components/attention.js";
+import { doctorCard } from "../components/doctor.js";
 import { table } from "../components/table.js";
 import { badge, bar, card, empty, heading, name, stat } from "../components/widgets.js";
 import { h, patch } from "../lib/dom.js";
@@ -35,7 +36,7 @@ export function clusterView(page) {
         ),
     );
   });
-  return [heading("Cluster", "Nodes, their resources, links and replication."), content];
+  return [heading("Cluster", "Nodes, their resources, links and replication."), content, doctorCard()];
 }
 
 /** @param {{ node: string, state: string }[]} members of the etcd that the peers run */

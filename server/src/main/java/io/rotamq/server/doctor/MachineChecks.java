@@ -28,7 +28,6 @@ public final class MachineChecks {
         settings(loaded, report);
         NetworkChecks.ownPorts(configuration, report);
         NetworkChecks.peers(configuration, Set.of(), report);
-        ProgramChecks.run(configuration, report);
         new CertificateChecks(configuration, Instant.now(), false).run(report);
         DiskChecks.run(configuration, true, report);
         limits(configuration, FileDescriptors.ofProcess(), report);

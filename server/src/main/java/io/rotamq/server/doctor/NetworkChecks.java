@@ -98,20 +98,31 @@ final class NetworkChecks {
                         host,
                         cluster.replication().port()));
         for (Peer self : cluster.peers().find(cluster.node()).stream().toList()) {
-            for (int port : ports(self, cluster).skip(2).toList()) {
-                all.put("port " + port + " of cluster.peers", new Listener(true, host, port));
-            }
+            etcdPorts(cluster)
+                    .map(self::port)
+                    .forEach(
+                            port ->
+                                    all.put(
+                                            "port " + port + " of cluster.peers",
+                                            new Listener(true, host, port)));
         }
         all.values().removeIf(each -> !each.enabled() || each.port() == 0);
         return all;
     }
 
-    /** Those on which a running peer always listens: the link's, Raft's, then its etcd's. */
+    /** Those on which a running peer always listens. */
     private static Stream<Integer> ports(Peer peer, ClusterSettings cluster) {
-        return Stream.of(Peer.Port.values())
-                .filter(port -> port != Peer.Port.ADOPTION)
-                .limit(cluster.peers().supervisedEtcd() ? Peer.PORTS : 2)
-                .map(peer::port);
+        Stream<Peer.Port> own =
+                cluster.replication().replicas() > 1
+                        ? Stream.of(Peer.Port.LINK, Peer.Port.RAFT)
+                        : Stream.of(Peer.Port.LINK);
+        return Stream.concat(own, etcdPorts(cluster)).map(peer::port);
+    }
+
+    private static Stream<Peer.Port> etcdPorts(ClusterSettings cluster) {
+        return cluster.peers().supervisedEtcd()
+                ? Stream.of(Peer.Port.ETCD_CLIENT, Peer.Port.ETCD_PEER, Peer.Port.SUPERVISOR)
+                : Stream.empty();
     }
 
     /** All at once. The peers in {@code linked} run, so their ports must be open. */

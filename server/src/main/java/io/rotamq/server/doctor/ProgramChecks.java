@@ -1,6 +1,7 @@
 package io.rotamq.server.doctor;
 
 import io.rotamq.cluster.supervisor.EtcdProgram;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.server.config.settings.ClusterSettings;
 import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.text.FileErrors;
@@ -11,11 +12,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the other programs that a cluster node relies on: etcd, and time synchronisation. */
-final class ProgramChecks {
+/**
+ * Checks the other programs that a cluster node relies on: etcd, and time synchronisation. It
+ * starts them, so only the command calls it, never a broker.
+ */
+@Internal
+public final class ProgramChecks {
     private ProgramChecks() {}
 
-    static void run(Configuration configuration, Consumer<Finding> report) {
+    public static void run(Configuration configuration, Consumer<Finding> report) {
         ClusterSettings cluster = configuration.cluster();
         if (!cluster.enabled()) {
             return;

@@ -1,5 +1,6 @@
 package io.rotamq.server.monitor;
 
+import com.sun.management.OperatingSystemMXBean;
 import io.rotamq.cluster.supervisor.Peer;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ClusterSnapshot.PeerSnapshot;
@@ -7,7 +8,7 @@ import io.rotamq.mqtt.Internal;
 import io.rotamq.replication.ReplicationStatus;
 import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.status.Membership;
-import java.time.Duration;
+import java.lang.management.ManagementFactory;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -51,11 +52,13 @@ public final class NodeMonitor implements AutoCloseable {
 
     private void sample() {
         down.sample(registered(), Instant.now());
-        ProcessHandle.current().info().totalCpuDuration().ifPresent(this::addCpuTime);
+        if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
+            addCpuTime(system.getProcessCpuTime());
+        }
     }
 
-    private synchronized void addCpuTime(Duration used) {
-        cpu.addLast(new CpuTime(System.nanoTime(), used.toNanos()));
+    private synchronized void addCpuTime(long nanos) {
+        cpu.addLast(new CpuTime(System.nanoTime(), nanos));
         if (cpu.size() > CPU_SAMPLES) {
             cpu.removeFirst();
         }

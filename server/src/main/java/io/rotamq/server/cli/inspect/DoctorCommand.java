@@ -7,9 +7,11 @@ import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.config.Assignment;
 import io.rotamq.server.config.ConfigurationReader;
+import io.rotamq.server.config.LoadedConfiguration;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.doctor.Finding;
 import io.rotamq.server.doctor.MachineChecks;
+import io.rotamq.server.doctor.ProgramChecks;
 import io.rotamq.server.folder.ClusterFolder;
 import io.rotamq.server.text.FileErrors;
 import java.nio.file.Files;
@@ -105,16 +107,19 @@ public final class DoctorCommand extends RemoteCommand implements Callable<Integ
                 assignments.add(Assignment.data(data));
             }
             settings.forEach(text -> assignments.add(Assignment.set(text)));
-            MachineChecks.beforeStart(
-                    ConfigurationReader.read(file, context.environment(), assignments),
-                    finding -> add(ApiJson.MAPPER.valueToTree(finding)));
+            LoadedConfiguration loaded =
+                    ConfigurationReader.read(file, context.environment(), assignments);
+            MachineChecks.beforeStart(loaded, this::add);
+            ProgramChecks.run(loaded.configuration(), this::add);
         } catch (ConfigurationException e) {
             String fix = "correct this, and run the doctor again for the other checks";
-            add(
-                    ApiJson.MAPPER.valueToTree(
-                            new Finding("error", "settings", null, FileErrors.describe(e), fix)));
+            add(new Finding("error", "settings", null, FileErrors.describe(e), fix));
         }
         return ExitStatus.OK;
+    }
+
+    private void add(Finding finding) {
+        add(ApiJson.MAPPER.<JsonNode>valueToTree(finding));
     }
 
     private void add(JsonNode finding) {
