@@ -30,6 +30,13 @@ final class StreamScenario extends GroupScenario {
             description = "puback (default), or explicit: also publish 'done' for each message.")
     private String settle = "puback";
 
+    @Option(
+            names = "--numbered",
+            description =
+                    "Send the user properties message-id, generation and sequence (from 0, per"
+                            + " key); needs MQTT 5.")
+    private boolean numbered;
+
     StreamScenario() {
         super(0);
     }
@@ -48,8 +55,9 @@ final class StreamScenario extends GroupScenario {
                 how.matches("puback|explicit"),
                 "--settle must be puback or explicit, not '" + settle + "'");
         return combine(
-                keyedTopics(keys),
-                shareGroups(!name.equals("shared")),
-                behaviour(persistent, Duration.ZERO, name).settling(how.equals("explicit")));
+                        keyedTopics(keys),
+                        shareGroups(!name.equals("shared")),
+                        behaviour(persistent, Duration.ZERO, name).settling(how.equals("explicit")))
+                .numbered(numbered);
     }
 }

@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 
 /** Writes the numbered PUBLISH packets of one run. Immutable. */
 final class PublishEncoder {
@@ -14,10 +15,20 @@ final class PublishEncoder {
      */
     private static final int RANDOM_BYTES = 1 << 18;
 
+    private static final int USER_PROPERTY = 0x26;
+
+    /** Numbers have a fixed width, so that a topic's packets have one length. */
+    private static final int DIGITS = 10;
+
     private final int runId;
     private final Workload.Publishers publishers;
     private final Traffic traffic;
     private final boolean mqtt5;
+
+    /** Of the user properties of a numbered message; otherwise none. */
+    private final byte[][] names;
+
+    private final int propertyBytes;
     private final byte[][] headers;
     private final byte[] random;
 
@@ -26,6 +37,14 @@ final class PublishEncoder {
         this.publishers = workload.publishers();
         this.traffic = workload.traffic();
         this.mqtt5 = mqtt5;
+        names =
+                workload.numbered()
+                        ? Stream.of("message-id", "generation", "sequence")
+                                .map(name -> name.getBytes(UTF_8))
+                                .toArray(byte[][]::new)
+                        : new byte[0][];
+        propertyBytes =
+                Stream.of(names).mapToInt(name -> 1 + 2 * Short.BYTES + name.length + DIGITS).sum();
         headers = new byte[publishers.topics()][];
         Arrays.setAll(headers, topic -> header(publishers.prefix() + "/" + topic));
         random = new byte[RANDOM_BYTES + traffic.size()];
@@ -42,7 +61,13 @@ final class PublishEncoder {
             out.writeShort(packetId);
         }
         if (mqtt5) {
-            out.writeByte(0);
+            out.writeByte(propertyBytes);
+        }
+        if (mqtt5 && propertyBytes > 0) {
+            int number = sequence / publishers.topicsEach();
+            writeProperty(out, names[0], runId + number);
+            writeProperty(out, names[1], runId);
+            writeProperty(out, names[2], number);
         }
         out.writeInt(runId).writeInt(publisher).writeInt(sequence).writeLong(sendTime);
         int padding = traffic.size() - Traffic.HEADER_BYTES;
@@ -52,8 +77,17 @@ final class PublishEncoder {
                 padding);
     }
 
+    private static void writeProperty(ByteBuf out, byte[] name, int value) {
+        out.writeByte(USER_PROPERTY).writeShort(name.length).writeBytes(name).writeShort(DIGITS);
+        for (int unit = 1_000_000_000; unit > 0; unit /= 10) {
+            out.writeByte('0' + (int) (Integer.toUnsignedLong(value) / unit % 10));
+        }
+    }
+
     private int bytesAfterTopic() {
-        return (traffic.qos() > 0 ? Short.BYTES : 0) + (mqtt5 ? 1 : 0) + traffic.size();
+        return (traffic.qos() > 0 ? Short.BYTES : 0)
+                + (mqtt5 ? 1 + propertyBytes : 0)
+                + traffic.size();
     }
 
     private byte[] header(String topic) {

@@ -5,9 +5,27 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Who publishes and who receives. Each group must get each message once. */
+/**
+ * Who publishes and who receives. Each group must get each message once.
+ *
+ * @param numbered whether user properties give each message an id, and its number within its topic
+ */
 public record Workload(
-        Publishers publishers, List<Group> groups, Subscribers subscribers, Traffic traffic) {
+        Publishers publishers,
+        List<Group> groups,
+        Subscribers subscribers,
+        Traffic traffic,
+        boolean numbered) {
+    public Workload(
+            Publishers publishers, List<Group> groups, Subscribers subscribers, Traffic traffic) {
+        this(publishers, groups, subscribers, traffic, false);
+    }
+
+    /** The same with or without numbers. */
+    public Workload numbered(boolean next) {
+        return new Workload(publishers, groups, subscribers, traffic, next);
+    }
+
     /** An estimate of the heap that windows and verification need before the first message. */
     public double trackingBytes() {
         double perPublisher = 24.0 * traffic.inflight();
