@@ -327,6 +327,23 @@ declare namespace Api {
     "client-subscriptions": boolean;
     "declared-in-file"?: boolean;
     subscriptions: DurableSubscription[];
+    deduplicate?: object;
+    sequence?: object;
+    gate?: Record<string, number>;
+    problems?: Problem[];
+  }
+  interface Gap {
+    key: string;
+    generation: string;
+    next: number;
+    missing: number;
+    parked: number;
+    "age-seconds": number;
+    stopped: boolean;
+  }
+  interface Gaps {
+    items: Gap[];
+    total: number;
   }
   interface StreamRecord extends Message {
     qos: number;

@@ -235,6 +235,11 @@ components:
         messages: {type: integer}
         bytes: {type: integer}
         offsets: {type: array, items: {$ref: "#/components/schemas/PartitionOffsets"}}
+        gate:
+          description: Only with deduplicate or sequence. The figures of the metrics rotamq_stream_gate_*, with dashes in their names.
+          type: object
+          additionalProperties: {type: integer}
+        problems: {type: array, items: {$ref: "#/components/schemas/GroupProblem"}}
         declared-in-file: {type: boolean, description: Then it cannot be updated or deleted here.}
         unavailable-partitions:
           description: Partitions without a reachable leader, which no other field covers.

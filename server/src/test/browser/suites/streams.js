@@ -61,6 +61,32 @@ test("creates a durable group; shows its lag, blocked keys and dead letters; pau
   await eventually(() => stat("Backlog"), "0");
 });
 
+test("lists the keys that wait for a number, and skips a gap", async () => {
+  await open("streams");
+  const options = { Key: "topic-level:2", "Order by number in": "json:seq", "First number": "1", "Gap timeout": "1h" };
+  await confirm("Create stream", { Name: "meters", Topics: "meters/#", ...options });
+  await see("No key waits");
+  for (const [key, seq] of [
+    ["<b>m1", 1],
+    ["<b>m1", 1],
+    ["<b>m1", 4],
+    ["<b>m1", 5],
+    ["m2", "none"],
+  ])
+    await api("POST", "/publish", { topic: `meters/${key}`, payload: JSON.stringify({ seq }) });
+  await eventually(() => column("Missing"), ["2–3"]);
+  await see("<b>m1", card("Waiting keys"));
+  await see("has rejected 0 late, 0 conflicting and 1 unreadable messages");
+  assert.deepEqual([await stat("Repeats dropped"), await stat("Parked")], ["1", "2"]);
+  await checkLayout("stream-gaps");
+
+  await confirm("Skip gap");
+  await see("No key waits");
+  await eventually(() => stat("Gaps skipped"), "1");
+  assert.equal((await api("GET", "/streams/meters")).messages, 3);
+  for (const stream of ["meters", "meters-rejected"]) await api("DELETE", `/streams/${stream}`);
+});
+
 test("older links to a durable group lead to its page", async () => {
   for (const view of ["subscription", "settings"]) {
     await open(view, { stream: "orders", share: "billing", filter: "orders/#" });

@@ -14,6 +14,8 @@ const KINDS = {
   dropping: ["Dropping", "bad"],
   no_workers: ["No workers", "bad"],
   stuck_job: ["Stuck job", "bad"],
+  stream_limit: ["Refusing publishes", "bad"],
+  keys_stopped: ["Keys stopped", "bad"],
   dead_letters_expiring: ["Dead letters expiring", "bad"],
   disk_quota: ["Disk quota", "warn"],
   growing: ["Growing backlog", "warn"],
@@ -23,6 +25,8 @@ const KINDS = {
   dead_letters: ["Dead letters", "warn"],
   dead_letters_unreachable: ["Dead letters not kept", "warn"],
   rejections_discarded: ["Rejections discarded", "warn"],
+  messages_rejected: ["Messages rejected", "warn"],
+  ids_missing: ["No ids", "warn"],
   unmatched_rule: ["Unused rule", "warn"],
 };
 
@@ -32,6 +36,8 @@ const KINDS = {
  */
 const FIXES = {
   stuck_job: "If it hangs, disconnect it on its page. With an acknowledgement timeout, such jobs return by themselves.",
+  keys_stopped: "Skip their gaps on the stream's page.",
+  ids_missing: "Send an id, or correct the source in the stream's options.",
   paused: "Resume it on the group's page.",
   dead_letters: "Redrive or discard them on the group's page.",
   dead_letters_expiring: "Redrive or discard them on the group's page, or raise the limit on the stream's page.",
@@ -53,9 +59,14 @@ export function problemNotice({ kind, text, fix }) {
   return notice(KINDS[kind]?.[1] ?? "warn", text, h("small", fix));
 }
 
+/** @param {Api.Problem} problem @returns {Api.Problem} */
+export function withDashboardFix(problem) {
+  return { ...problem, fix: FIXES[problem.kind] ?? problem.fix };
+}
+
 /** @param {Api.GroupBase} group */
 export function groupProblems({ problems, waiting }) {
-  const all = problems.map((problem) => ({ ...problem, fix: FIXES[problem.kind] ?? problem.fix }));
+  const all = problems.map(withDashboardFix);
   if (waiting["dropping-oldest"])
     all.push({
       kind: "dropping",

@@ -15,6 +15,26 @@ export const RETENTION_OPTIONS = {
   "retention.until-acknowledged": { label: "Until acknowledged", hint: "Remove what every group has acknowledged." },
 };
 
+const SOURCE = "user-property:NAME, topic-level:N or json:FIELD.";
+
+/** @type {Options} */
+const GATE_OPTIONS = {
+  "deduplicate.id": { label: "Drop repeats by", hint: `${SOURCE} Empty: off.` },
+  "deduplicate.window": { label: "Remember ids for", hint: "Such as 10m." },
+  "sequence.number": { label: "Order by number in", hint: `${SOURCE} Empty: off.` },
+  "sequence.generation": { label: "Generation in", hint: "Changes when a device restarts its numbers." },
+  "sequence.first": { label: "First number", hint: "A number, or any." },
+  "sequence.gap-timeout": { label: "Gap timeout", hint: "Such as 30s." },
+  "sequence.on-gap": { label: "After that", hint: "Skip the gap, or stop the key.", choices: ["skip", "stop"] },
+  "sequence.max-parked": { label: "Maximum parked", hint: "Early messages per key." },
+  "sequence.rejected-topic": { label: "Rejected topic", hint: "Gets late, conflicting and unreadable messages." },
+};
+
+/** What a form shows of options that are off; the broker has the defaults. */
+const GATE_OFF = Object.fromEntries(
+  Object.entries(GATE_OPTIONS).map(([key, { choices }]) => [key, choices?.[0] ?? ""]),
+);
+
 /** @type {Options} */
 export const STREAM_OPTIONS = {
   topics: { label: "Topics", hint: "One filter per line. Streams must not overlap.", required: true },
@@ -22,6 +42,7 @@ export const STREAM_OPTIONS = {
   key: { label: "Key", hint: "client-id, topic, topic-level:N or user-property:NAME. Cannot be changed later." },
   ...RETENTION_OPTIONS,
   "client-subscriptions": { label: "Clients may create groups", hint: "SUBSCRIBE can declare a durable group." },
+  ...GATE_OPTIONS,
 };
 
 export const DECLARED_IN_FILE = "Declared in the configuration file: change it there";
@@ -44,6 +65,7 @@ export function createStreamButton() {
     key: "client-id",
     retention,
     "client-subscriptions": false,
+    ...GATE_OFF,
   });
   return actionButton({
     label: "Create stream",
@@ -60,8 +82,8 @@ export function createStreamButton() {
 
 /** @param {Api.Stream} stream @param {Page} page */
 export function editStreamButton(stream, page) {
-  const { topics, retention, "client-subscriptions": clients } = stream;
-  const before = flatten({ topics, retention, "client-subscriptions": clients });
+  const { topics, retention, "client-subscriptions": clients, deduplicate = {}, sequence = {} } = stream;
+  const before = flatten({ topics, retention, "client-subscriptions": clients, ...GATE_OFF, deduplicate, sequence });
   return actionButton({
     label: "Edit options",
     confirm: "Save",

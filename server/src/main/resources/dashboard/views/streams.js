@@ -10,7 +10,8 @@ import {
   streamPath,
 } from "../components/stream-actions.js";
 import { streamBrowser } from "../components/stream-browser.js";
-import { groupLink } from "../components/problems.js";
+import { MAX_GAPS, gateFigures, waitingKeys } from "../components/stream-gate.js";
+import { groupLink, problemNotice, withDashboardFix } from "../components/problems.js";
 import { StreamSearch } from "../components/stream-search.js";
 import { table } from "../components/table.js";
 import { bar, card, empty, heading, link, name, notice } from "../components/widgets.js";
@@ -34,7 +35,7 @@ export function streamsView(page) {
         "rotamq streams create orders --topic 'orders/#'",
       ),
     );
-    patch(content, streams.map(unavailablePartitions));
+    patch(content, streams.map(warnings));
   });
   return [
     heading("Streams", "Partitioned logs on disk, which durable groups read.", createStreamButton()),
@@ -63,6 +64,8 @@ export function streamView(page) {
   page.poll(2000, async (get) => {
     /** @type {Api.Stream} */
     const stream = await get(streamPath(streamName));
+    /** @type {Api.Gaps | undefined} */
+    const gaps = stream.sequence && (await get(`${streamPath(streamName)}/gaps`, { limit: MAX_GAPS }));
     patch(
       content,
       heading(
@@ -72,7 +75,9 @@ export function streamView(page) {
         editStreamButton(stream, page),
         deleteStreamButton(stream),
       ),
-      unavailablePartitions(stream),
+      warnings(stream),
+      gateFigures(stream),
+      gaps && waitingKeys(stream, gaps, page),
       card("Durable groups", groupsTable(stream)),
     );
     patch(
@@ -84,6 +89,11 @@ export function streamView(page) {
     browsing = true;
   });
   return [content, new StreamSearch(streamName, page).element, messages, details];
+}
+
+/** @param {Api.Stream} stream */
+function warnings(stream) {
+  return [unavailablePartitions(stream), stream.problems?.map(withDashboardFix).map(problemNotice)];
 }
 
 /** @param {Api.Stream} stream */

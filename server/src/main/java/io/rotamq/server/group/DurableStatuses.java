@@ -3,6 +3,8 @@ package io.rotamq.server.group;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionStatus;
+import io.rotamq.server.config.lint.Problem;
+import io.rotamq.server.stream.GateViews;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +56,13 @@ final class DurableStatuses {
             return group.stream().partitions();
         }
         return local ? 0 : stream.unavailablePartitions().size();
+    }
+
+    /** Those of the group's stream. */
+    List<Problem> problems(GroupDirectory.Durable group) {
+        read(group.stream().name());
+        StreamStatus stream = streams.get(group.stream().name());
+        return stream == null ? List.of() : GateViews.problems(stream);
     }
 
     /** The nodes that did not reply. */

@@ -125,6 +125,11 @@ final class GroupProblems {
         return this;
     }
 
+    GroupProblems ofStream(List<Problem> problems) {
+        found.addAll(problems);
+        return this;
+    }
+
     GroupProblems expiringDeadLetters(boolean expiring) {
         if (expiring) {
             add(

@@ -185,6 +185,7 @@ final class GroupReport {
         List<Problem> problems =
                 new GroupProblems(group)
                         .partitions(durable == null ? 0 : statuses.unavailable(durable))
+                        .ofStream(durable == null ? List.of() : statuses.problems(durable))
                         .progress(view.path("connected").asInt(0))
                         .moving(groups.streams().importProgress(group.name().subscription()))
                         .disk(merger.diskUsed(group.name()))

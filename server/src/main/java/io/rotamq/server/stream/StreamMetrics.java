@@ -61,6 +61,17 @@ public final class StreamMetrics implements MetricsSource {
         sink.gauge("rotamq_stream_messages", "Messages retained", stream.messages());
         sink.gauge("rotamq_stream_bytes", "Bytes retained, before compression", stream.bytes());
         sink.counter("rotamq_stream_appended_total", "Messages stored", stream.appended());
+        MetricsSink gate = sink.prefixed("rotamq_stream_gate_");
+        stream.gate()
+                .forEach(
+                        (figure, value) -> {
+                            if (figure.isCounter()) {
+                                gate.counter(
+                                        figure.label() + "_total", figure.description(), value);
+                            } else {
+                                gate.gauge(figure.label(), figure.description(), value);
+                            }
+                        });
     }
 
     private static void subscription(MetricsSink scrape, String stream, SubscriptionStatus status) {

@@ -117,6 +117,10 @@ public final class StreamRoutes implements ApiModule {
         String name = stream.definition().name();
         Map<String, Object> view = StreamViews.of(stream);
         view.put("declared-in-file", streams.isInFile(name));
+        if (!stream.gate().isEmpty()) {
+            view.put("gate", GateViews.figures(stream));
+            view.put("problems", GateViews.problems(stream));
+        }
         view.put(
                 "subscriptions",
                 stream.subscriptions().stream().map(each -> view(name, each, letters)).toList());
@@ -306,8 +310,7 @@ public final class StreamRoutes implements ApiModule {
         return ApiJson.MAPPER.treeToValue(request.body(LARGEST_BODY), Map.class);
     }
 
-    private static void allowOnly(Map<String, String> given, String... keys)
-            throws StreamException {
+    static void allowOnly(Map<String, String> given, String... keys) throws StreamException {
         for (String key : given.keySet()) {
             if (!List.of(keys).contains(key)) {
                 throw StreamException.invalid(

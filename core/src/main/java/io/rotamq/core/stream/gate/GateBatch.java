@@ -58,6 +58,12 @@ final class GateBatch {
         return releasedBytes < MAX_RELEASED_BYTES;
     }
 
+    boolean rejects() {
+        return counts.containsKey(GateFigure.LATE)
+                || counts.containsKey(GateFigure.CONFLICTS)
+                || counts.containsKey(GateFigure.UNREADABLE);
+    }
+
     boolean isEmpty() {
         return records.isEmpty() && rows.isEmpty();
     }

@@ -32,6 +32,7 @@ final class PartitionGate implements AppendFilter {
     private static final long GRACE_MILLIS = 5_000;
 
     private static final long FULL_MILLIS = 60_000;
+    private static final long REJECTING_MILLIS = 600_000;
 
     /** Reads what it needs, and puts its changes into the state and the batch. */
     interface Step<T> {
@@ -60,6 +61,7 @@ final class PartitionGate implements AppendFilter {
 
     private long pausedUntil = Long.MIN_VALUE;
     private long fullUntil = Long.MIN_VALUE;
+    private long rejectingUntil = Long.MIN_VALUE;
 
     PartitionGate(
             GateContext context, Rules rules, Partition partition, Supplier<DeadLetterSink> sink) {
@@ -149,6 +151,7 @@ final class PartitionGate implements AppendFilter {
             sum.accept(GateFigure.IDS, state.ids.size());
         }
         sum.accept(GateFigure.FULL_PARTITIONS, context.loop.now() < fullUntil ? 1L : 0L);
+        sum.accept(GateFigure.REJECTING_PARTITIONS, context.loop.now() < rejectingUntil ? 1L : 0L);
     }
 
     private @Nullable Sequence sequence() {
@@ -268,10 +271,7 @@ final class PartitionGate implements AppendFilter {
                 Callback.of(
                         result -> {
                             context.budget.queuedBytes.addAndGet(-job.bytes());
-                            context.committed(batch);
-                            if (!batch.refused.isEmpty()) {
-                                fullUntil = context.loop.now() + FULL_MILLIS;
-                            }
+                            committed(batch);
                             ended();
                             job.then().done(result);
                         },
@@ -301,6 +301,16 @@ final class PartitionGate implements AppendFilter {
             then.done(0L);
         } else {
             partition.commit(append, then);
+        }
+    }
+
+    private void committed(GateBatch batch) {
+        context.committed(batch);
+        if (!batch.refused.isEmpty()) {
+            fullUntil = context.loop.now() + FULL_MILLIS;
+        }
+        if (batch.rejects()) {
+            rejectingUntil = context.loop.now() + REJECTING_MILLIS;
         }
     }
 

@@ -17,6 +17,7 @@ public enum GateFigure {
     PARKED_BYTES(false, "Bytes of the parked messages, and of the pending rejections"),
     PENDING_REJECTIONS(false, "Messages on their way to the rejected-topic"),
     FULL_PARTITIONS(false, "Partitions that refused a message at a limit in the last minute"),
+    REJECTING_PARTITIONS(false, "Partitions that rejected a message in the last ten minutes"),
     REPEATS(true, "Repeats that were acknowledged and not stored"),
     WITHOUT_ID(true, "Messages that passed deduplicate because they have no id"),
     EARLY(true, "Messages that were parked"),

@@ -42,6 +42,7 @@ final class StreamsCommand extends RemoteCommand.WithUsage {
                 "delete",
                 new Read(context),
                 new StreamFindCommand(context),
+                new GapsCommand(context),
                 OptionFlags.add(
                         command.method("subscribe"),
                         GroupOption.OF_SUBSCRIPTIONS,

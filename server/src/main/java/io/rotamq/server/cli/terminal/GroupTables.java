@@ -162,7 +162,7 @@ public final class GroupTables {
                         .formatted(text(group, "connected"), text(scale, "useful-workers")));
     }
 
-    private static void problems(String prefix, JsonNode subject, PrintWriter out) {
+    static void problems(String prefix, JsonNode subject, PrintWriter out) {
         for (JsonNode problem : subject.path("problems").values()) {
             out.println();
             out.println(Table.escapeControls("warning: " + prefix + text(problem, "text")));

@@ -43,6 +43,7 @@ public final class StreamTables {
         }
         table.print(out);
         streams.forEach(each -> incomplete(each, out));
+        streams.forEach(each -> GroupTables.problems("", each, out));
     }
 
     public static void stream(JsonNode stream, PrintWriter out) {
@@ -60,9 +61,18 @@ public final class StreamTables {
         out.println("Retention: " + text(stream, "retention"));
         gate("Deduplicate", stream, "deduplicate", out);
         gate("Sequence", stream, "sequence", out);
-        gate("Gate", stream, "gate", out);
+        if (stream.has("gate")) {
+            JsonNode gate = stream.path("gate");
+            String[] shown =
+                    gate.propertyNames().stream()
+                            .filter(name -> name.equals("repeats") || gate.path(name).asLong() != 0)
+                            .filter(name -> !name.endsWith("-partitions"))
+                            .toArray(String[]::new);
+            out.println("Gate: " + pairs(gate, shown));
+        }
         offsets(stream.path("offsets")).print(out);
         incomplete(stream, out);
+        GroupTables.problems("", stream, out);
         stream.path("subscriptions").forEach(each -> subscription(each, out));
     }
 
