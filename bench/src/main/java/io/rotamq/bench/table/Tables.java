@@ -11,6 +11,7 @@ import io.rotamq.bench.table.cluster.SubscriptionsTable;
 import io.rotamq.bench.table.stream.BacklogTable;
 import io.rotamq.bench.table.stream.DurableTable;
 import io.rotamq.bench.table.stream.FailoverTable;
+import io.rotamq.bench.table.stream.GateTables;
 import io.rotamq.bench.table.stream.MakeDurableTable;
 import io.rotamq.bench.table.stream.PartitionsTable;
 import io.rotamq.bench.table.stream.ReplicatedFleetTable;
@@ -62,6 +63,8 @@ final class Tables implements Iterable<String> {
         add("offline-grace", OfflineSessionTables::grace, USUAL);
         add("streams", new DurableTable(), USUAL.withRows("^(?!Three replicas)"));
         add("backlog", new BacklogTable(), USUAL);
+        add("gate", GateTables::cpu, Plan.of(10, 3));
+        add("gate-keys", GateTables::keys, USUAL);
         add("make-durable", new MakeDurableTable(), USUAL);
         add("slow-member", new SlowMemberTable(), USUAL);
         add("settlement", new SettlementTable(), USUAL);
