@@ -1,7 +1,9 @@
 package io.rotamq.core.cluster;
 
 import io.rotamq.core.cluster.SimRegistries.Result;
+import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.registry.Registry;
+import io.rotamq.core.registry.RegistryKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -359,5 +361,29 @@ public final class SimRegistry implements Registry {
 
     private Watcher watcher() {
         return Objects.requireNonNull(watcher);
+    }
+
+    /** Adds the record of a node that never links. */
+    public void registerOlderNode(int featureLevel) {
+        String key = new RegistryKey.OfNode("old").text();
+        write(
+                Registry.Write.put(
+                        key,
+                        new NodeRecord(1, "old:1", 2, "test", "", featureLevel).toString(),
+                        false),
+                new Registry.Answer() {
+                    @Override
+                    public void written(long revision) {}
+
+                    @Override
+                    public void conflicted(@Nullable Entry present) {
+                        throw new AssertionError("no revision was asked for");
+                    }
+
+                    @Override
+                    public void failed(String reason) {
+                        throw new AssertionError(reason);
+                    }
+                });
     }
 }

@@ -5,24 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.ClusterClient;
 import io.rotamq.core.ClusterWorld;
-import io.rotamq.core.cluster.SimRegistry;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Authorizer.Decision;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.Identity;
-import io.rotamq.core.registry.NodeRecord;
-import io.rotamq.core.registry.Registry;
-import io.rotamq.core.registry.Registry.Entry;
-import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -285,27 +279,7 @@ class ClusterPagingTest {
     }
 
     private void registerOlderNode(int featureLevel) {
-        String key = new RegistryKey.OfNode("old").text();
-        SimRegistry registry = world.box("n3").registry;
-        registry.write(
-                Registry.Write.put(
-                        key,
-                        new NodeRecord(1, "old:1", 2, "test", "", featureLevel).toString(),
-                        false),
-                new Registry.Answer() {
-                    @Override
-                    public void written(long revision) {}
-
-                    @Override
-                    public void conflicted(@Nullable Entry present) {
-                        throw new AssertionError("no revision was asked for");
-                    }
-
-                    @Override
-                    public void failed(String reason) {
-                        throw new AssertionError(reason);
-                    }
-                });
+        world.box("n3").registry.registerOlderNode(featureLevel);
         world.pass(1_100);
     }
 }
