@@ -132,6 +132,18 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Node {{ $labels.instance }} cannot write to etcd.
+      - alert: RotaMQEtcdMemberDown
+        expr: rotamq_cluster_etcd_members_serving < rotamq_cluster_etcd_members
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.instance }} sees a peer whose etcd does not serve.
+      - alert: RotaMQCertificateExpiring
+        expr: rotamq_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires within 14 days.
       - alert: RotaMQPeerUnreachable
         expr: rotamq_cluster_peers_reachable < rotamq_cluster_peers
         for: 2m

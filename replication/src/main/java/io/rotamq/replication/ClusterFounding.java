@@ -10,15 +10,16 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Creates a cluster when neither this node nor etcd has one. Such a node cannot tell a first start
- * from a replaced disk beside an etcd that has lost its data, so it waits for as many nodes as
- * there are replicas: one with data would write the old cluster's records back. Runs on the
- * coordinator's thread.
+ * from a replaced disk beside an etcd that has lost its data, so it waits for all founders or,
+ * without any, for as many nodes as there are replicas: one with data would write the old cluster's
+ * records back. Runs on the coordinator's thread.
  */
 final class ClusterFounding {
 
@@ -30,10 +31,12 @@ final class ClusterFounding {
     private final ReplicationSettings settings;
     private final ClusterRecords records;
     private final ReplicaBackup backup;
+    private final Set<String> founders;
     private final Interval wait;
     private @Nullable RecordSet proposal;
 
-    ClusterFounding(LocalPeer local) {
+    ClusterFounding(LocalPeer local, Set<String> founders) {
+        this.founders = founders;
         settings = local.settings();
         records = local.records();
         backup = local.files().backup();
@@ -66,7 +69,12 @@ final class ClusterFounding {
                     + " that have data";
         }
         Map<String, Long> candidates = records.candidates(settings.node(), backup.time());
-        if (candidates.size() < settings.replicas() && !wait.hasElapsed()) {
+        List<String> absent =
+                founders.stream().filter(node -> !candidates.containsKey(node)).sorted().toList();
+        if (!absent.isEmpty()) {
+            return "waiting for the peers %s, which may have the cluster's data".formatted(absent);
+        }
+        if (founders.isEmpty() && candidates.size() < settings.replicas() && !wait.hasElapsed()) {
             return "neither etcd nor the nodes %s have a cluster: waiting for a node with data, or for %d nodes; to create one with fewer, start with --set cluster.bootstrap-wait=0s"
                     .formatted(candidates.keySet(), settings.replicas());
         }

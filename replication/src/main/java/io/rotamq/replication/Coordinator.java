@@ -44,14 +44,18 @@ final class Coordinator implements ControlLoop.Step {
     private volatile String unregistered = "etcd has not answered";
     private volatile @Nullable ClusterConflict conflict;
 
-    Coordinator(LocalPeer local, SlotLeadership slots, ReplicatedNodeStores stores)
+    Coordinator(
+            LocalPeer local,
+            SlotLeadership slots,
+            ReplicatedNodeStores stores,
+            Set<String> founders)
             throws IOException {
         this.local = local;
         this.slots = slots;
         this.stores = stores;
         address = local.settings().advertise().apply(local.host().port());
         bootstrap = new GroupBootstrap(local);
-        founding = new ClusterFounding(local);
+        founding = new ClusterFounding(local, founders);
         hosting = new ReplicaHosting(local);
     }
 
@@ -125,6 +129,12 @@ final class Coordinator implements ControlLoop.Step {
     private void register() throws IOException {
         ClusterRecords records = local.records();
         records.refresh();
+        if (MajorityRecovery.isRequested(local.settings().storage().directory())) {
+            conflict = new ClusterConflict.RecoveryRequested();
+            unregistered = "rotamq cluster recover was run";
+            stores.fence(unregistered);
+            return;
+        }
         conflict = records.conflict();
         if (conflict != null) {
             unregistered = "etcd describes another cluster than this node's data";

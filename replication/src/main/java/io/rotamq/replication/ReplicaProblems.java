@@ -16,6 +16,9 @@ final class ReplicaProblems {
     /** Those of this node, and those that others have reported; empty if there are none. */
     static String describe(LocalPeer local) {
         List<String> problems = new ArrayList<>();
+        if (MajorityRecovery.isNeeded(local.topology())) {
+            problems.add(MajorityRecovery.ADVICE);
+        }
         for (GroupRecord group : local.topology().groups().values()) {
             ReplicaFault fault = local.host().fault(group.id());
             if (fault != null) {
@@ -55,9 +58,9 @@ final class ReplicaProblems {
         }
         return intact > group.voters().size() / 2
                 ? "it will be rebuilt as soon as a majority of the replicas is running"
-                : "too few intact replicas are left to rebuild it. Stop all nodes, move their data"
-                        + " directories aside, run `rotamq restore OLD_DIRECTORY` on one with an"
-                        + " intact replica, and start them with a new cluster.prefix";
+                : "too few intact replicas are left to rebuild it. Run `rotamq cluster recover"
+                        + " --force` on a node with an intact replica, and start the others with"
+                        + " empty data directories";
     }
 
     /** Keeps a backup from leaving out a replica that has stopped. */

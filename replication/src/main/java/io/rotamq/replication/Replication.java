@@ -4,6 +4,7 @@ import io.rotamq.core.port.StoreException;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.core.replica.NodeStores;
 import io.rotamq.core.replica.Slots;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.replication.placement.ClusterConflict;
 import io.rotamq.replication.placement.ClusterRecords;
 import io.rotamq.replication.placement.GroupName;
@@ -38,12 +39,13 @@ public final class Replication implements AutoCloseable {
     private final Coordinator coordinator;
     private volatile boolean cancelled;
 
-    private Replication(LocalPeer local, ControlLoop loop) throws IOException {
+    private Replication(LocalPeer local, ControlLoop loop, Set<String> founders)
+            throws IOException {
         this.local = local;
         this.loop = loop;
         slots = new SlotLeadership(local, loop::wake);
         stores = new ReplicatedNodeStores(local);
-        coordinator = new Coordinator(local, slots, stores);
+        coordinator = new Coordinator(local, slots, stores, founders);
         loop.start("rotamq-replication", coordinator);
     }
 
@@ -54,6 +56,14 @@ public final class Replication implements AutoCloseable {
      * @throws IOException if the port or the data directory cannot be used
      */
     public static Replication start(ReplicationSettings settings, Registry registry)
+            throws IOException {
+        return start(settings, registry, Set.of());
+    }
+
+    /** The same; no cluster is created without all of the nodes in {@code founders}. */
+    @Internal
+    public static Replication start(
+            ReplicationSettings settings, Registry registry, Set<String> founders)
             throws IOException {
         DataDirectory files = new DataDirectory(settings);
         try {
@@ -69,7 +79,7 @@ public final class Replication implements AutoCloseable {
                             group -> files.storageOf(group, records.topology()));
             LocalPeer local = new LocalPeer(settings, files, records, host);
             ReplicaProblems.refuseFailedOnlyCopy(local);
-            return new Replication(local, loop);
+            return new Replication(local, loop, founders);
         } catch (IOException e) {
             files.close();
             throw e;

@@ -28,19 +28,7 @@ final class StartupAdvice {
         List<String> voters = group == null ? List.of() : List.copyOf(group.voters());
         String leader = local.leader(store);
         String reason = problem;
-        if (!voters.isEmpty()
-                && !topology.isVacant(store)
-                && 2 * voters.stream().filter(topology::isRetired).count() >= voters.size()) {
-            reason =
-                    "the disks of a majority were replaced; put them back, or stop all nodes,"
-                        + " choose a new cluster.prefix, and on a node that still has its data run:"
-                        + " "
-                            + moveAside(local)
-                            + " && rotamq restore %s --data %s"
-                                    .formatted(
-                                            quoted(data(local).resolve("old")),
-                                            quoted(data(local)));
-        } else if (problem.isEmpty() && leader != null && !leader.equals(local.id())) {
+        if (problem.isEmpty() && leader != null && !leader.equals(local.id())) {
             reason = PeerRecord.nodeOf(leader) + " has yet to transfer its leadership";
         }
         return "Waiting for a majority of this node's store, whose replicas are on %s: %s"
@@ -52,8 +40,10 @@ final class StartupAdvice {
                 switch (conflict) {
                     case ClusterConflict.Superseded _ ->
                             "it was created while etcd was empty, and the nodes with the older data"
-                                + " are back. To read what it holds, start this node with another"
-                                + " cluster.prefix";
+                                + " are back, or it was replaced by rotamq cluster recover. To add"
+                                + " its replicas to a recovery, run that command here too. To read"
+                                + " what it holds, start this node with another cluster.prefix";
+                    case ClusterConflict.RecoveryRequested _ -> "it is being recovered";
                     case ClusterConflict.Supersedes _, ClusterConflict.Unrelated _ ->
                             "check cluster.prefix and cluster.etcd.endpoints. If this node's data"
                                 + " is the right one, stop all nodes and start those that share it"

@@ -22,9 +22,10 @@ public final class SupersededData {
     public static boolean deleteIfEmpty(StorageSettings storage) throws IOException {
         Path store = storage.directory();
         Path root = DataDirectory.rootOf(store);
-        if (RecordSet.read(root.resolve("records")).topology().slots() > 0
-                || Files.exists(DataDirectory.seedOf(store))
+        if (Files.exists(DataDirectory.seedOf(store))
                 || Files.exists(root.resolve("seeds"))
+                || (hasVoted(root)
+                        && RecordSet.read(root.resolve("records")).topology().slots() > 0)
                 || (Files.exists(store) && !isEmpty(storage, root.resolve("inspected")))) {
             return false;
         }
@@ -33,6 +34,16 @@ public final class SupersededData {
         DurableFiles.delete(store);
         DurableFiles.delete(root);
         return true;
+    }
+
+    /** False for a replaced disk that no group has taken in yet. */
+    static boolean hasVoted(Path root) throws IOException {
+        if (!Files.exists(root.resolve("id"))) {
+            return false;
+        }
+        String id = Files.readString(root.resolve("id")).strip();
+        return RecordSet.read(root.resolve("records")).topology().groups().values().stream()
+                .anyMatch(group -> group.voters().contains(id));
     }
 
     /** Reads a copy, because opening a replica as a store would detach it from its group. */

@@ -22,6 +22,8 @@ import io.rotamq.server.dashboard.DashboardRoutes;
 import io.rotamq.server.doctor.DoctorRoutes;
 import io.rotamq.server.explain.ExplainRoutes;
 import io.rotamq.server.explain.TraceRoutes;
+import io.rotamq.server.folder.FolderMetrics;
+import io.rotamq.server.folder.NodeServices;
 import io.rotamq.server.group.GroupDirectory;
 import io.rotamq.server.group.GroupMetrics;
 import io.rotamq.server.group.GroupRoutes;
@@ -182,7 +184,10 @@ final class AdminWiring {
         all.add(new RetainedRoutes(node.admin(), nodes));
         all.add(new DelayedRoutes(node.streams().delayed()));
         all.add(new SharingRoutes(groups));
-        all.add(new ReplicationRoutes(membership == null ? null : membership.replication()));
+        all.add(
+                new ReplicationRoutes(
+                        membership == null ? null : membership.replication(),
+                        NodeServices.of(configuration).etcd().orElse(null)));
         added.forEach(factory -> all.addAll(factory.apply(nodes)));
         return all;
     }
@@ -202,6 +207,7 @@ final class AdminWiring {
         sources.add(new StreamMetrics(streams));
         sources.add(new DelayedMetrics(node.streams().delayed()));
         sources.add(clock);
+        sources.add(new FolderMetrics(configuration, NodeServices.of(configuration)));
         if (data != null) {
             sources.add(data);
         }

@@ -55,6 +55,18 @@ class ReleasedClusterTest {
         assertWholeWithAnEmptyEtcd("retained/kept");
     }
 
+    @Tag("full")
+    @ParameterizedTest
+    @EnumSource(mode = EXCLUDE, names = "FIRST")
+    void dataDirectoriesMoveWholeToAClusterFolder(Release release) throws Exception {
+        release.unpack("replicated.zip", directory);
+        try (SampleCluster cluster = new SampleCluster(directory)) {
+            cluster.startFromFolder();
+
+            cluster.assertWhole("retained/kept", "retained/after-backup");
+        }
+    }
+
     private void assertWholeWithAnEmptyEtcd(String... retained) throws Exception {
         try (EtcdProcess etcd = EtcdProcess.start(directory);
                 SampleCluster cluster = new SampleCluster(directory)) {

@@ -4,8 +4,10 @@ import static io.rotamq.compatibility.SampleState.persistent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rotamq.cluster.supervisor.Peer;
 import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.launcher.FreePort;
+import io.rotamq.server.cli.Cli;
 import io.rotamq.server.cli.CliProcess;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Three nodes with three replicas of everything: {@link SampleStreams}, {@link SampleState} on the
@@ -96,6 +99,30 @@ final class SampleCluster implements AutoCloseable {
                             // Three cold nodes check slow password hashes beside other tests.
                             "--set=limits.connect-timeout=60s",
                             "--set=cluster.etcd.endpoints=" + etcd.endpoint());
+            nodes.add(CliProcess.broker(directory, List.of(), options));
+        }
+        awaitSettled();
+    }
+
+    /** As the manual moves a cluster: the same names and data, and no etcd but the nodes' own. */
+    void startFromFolder() throws IOException {
+        String peers =
+                NODES.stream()
+                        .map(name -> name + "=127.0.0.1:" + FreePort.takeRange(Peer.PORTS))
+                        .collect(Collectors.joining(","));
+        Cli.output("cluster", "init", "--peers", peers, "--output", directory + "/conf");
+        for (String name : NODES) {
+            String[] options =
+                    SampleStreams.options(
+                            "--config=conf/rotamq.yaml",
+                            "--data=" + name,
+                            "--set=cluster.node=" + name,
+                            "--set=cluster.etcd.lease-ttl=10s",
+                            "--set=limits.connect-timeout=60s",
+                            "--set=tls.enabled=false",
+                            "--set=admin.host=127.0.0.1",
+                            "--set=admin.tls.enabled=false",
+                            "--set=admin.tokens-file=");
             nodes.add(CliProcess.broker(directory, List.of(), options));
         }
         awaitSettled();

@@ -3,7 +3,9 @@ package io.rotamq.dashboard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.launcher.EtcdProcess;
+import io.rotamq.cluster.supervisor.Peer;
+import io.rotamq.launcher.FreePort;
+import io.rotamq.server.folder.ClusterFolder;
 import io.rotamq.testkit.TestBroker;
 import java.io.IOException;
 import java.net.URI;
@@ -45,18 +47,18 @@ class MonitoringFilesTest {
             broker.v5().subscribe("$share/g/jobs", 1);
             lines.addAll(Scrape.of(broker).lines());
         }
-        try (EtcdProcess etcd = EtcdProcess.start(directory);
-                TestBroker broker =
-                        TestBroker.durable(
-                                directory.resolve("replicated"),
-                                "admin.enabled=true",
-                                "admin.port=0",
-                                "cluster.enabled=true",
-                                "cluster.node=n1",
-                                "cluster.link.port=0",
-                                "cluster.replicas=3",
-                                "cluster.replication.port=0",
-                                "cluster.etcd.endpoints=" + etcd.endpoint())) {
+        Path folder = directory.resolve("conf");
+        ClusterFolder.create(folder, Peer.parseAll("n1=127.0.0.1"), List.of());
+        try (TestBroker broker =
+                TestBroker.durable(
+                        directory.resolve("replicated"),
+                        "admin.enabled=true",
+                        "admin.port=0",
+                        "cluster.peers=n1=127.0.0.1:" + FreePort.takeRange(Peer.PORTS),
+                        "cluster.node=n1",
+                        "cluster.replicas=3",
+                        "cluster.ca.certificate=" + folder.resolve("cluster-ca.pem"),
+                        "cluster.ca.private-key=" + folder.resolve("cluster-ca.key"))) {
             lines.addAll(
                     await().atMost(Duration.ofMinutes(1))
                             .until(

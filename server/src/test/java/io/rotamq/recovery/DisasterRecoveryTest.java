@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The cases and commands of the disaster-recovery page, on real nodes. */
+/**
+ * The cases and commands of the disaster-recovery page, on real nodes with an external etcd. {@link
+ * FolderRecoveryTest} has those of a cluster folder.
+ */
 @Timeout(290)
 class DisasterRecoveryTest {
 
@@ -57,6 +60,7 @@ class DisasterRecoveryTest {
         assertThat(Shell.documented())
                 .containsOnlyKeys(
                         "Back up",
+                        "Recover from a lost majority",
                         "Restore from backups",
                         "Restore from a surviving disk",
                         "Give up a disk",

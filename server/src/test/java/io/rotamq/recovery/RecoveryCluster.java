@@ -3,8 +3,10 @@ package io.rotamq.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rotamq.cluster.supervisor.Peer;
 import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.launcher.FreePort;
+import io.rotamq.server.folder.ClusterFolder;
 import io.rotamq.storage.integrity.DurableFiles;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.BrokerProcess;
@@ -15,10 +17,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.awaitility.core.ConditionFactory;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -35,6 +39,7 @@ final class RecoveryCluster implements AutoCloseable {
 
     private final Path directory;
     private final Map<String, Integer> ports = new HashMap<>();
+    private final Map<String, Integer> peers = new TreeMap<>();
     private final List<Future<?>> starts = new ArrayList<>();
 
     RecoveryCluster(Path directory) {
@@ -56,6 +61,34 @@ final class RecoveryCluster implements AutoCloseable {
         return await().atMost(PATIENCE).pollInterval(Duration.ofMillis(200));
     }
 
+    /** From their next start on, the nodes use a new folder and run their own etcd. */
+    void useFolder(String... nodes) throws IOException {
+        Path folder = directory.resolve("conf");
+        ClusterFolder.create(folder, Peer.parseAll("unused=127.0.0.1"), List.of());
+        etcd.kill();
+        settings.removeIf(each -> each.matches("cluster\\.(enabled|replicas|etcd\\.endpoints)=.*"));
+        settings.addAll(
+                List.of(
+                        "--config=" + folder.resolve(ClusterFolder.CONFIGURATION),
+                        "tls.enabled=false",
+                        "security.allow-anonymous=true",
+                        "admin.host=127.0.0.1",
+                        "admin.tls.enabled=false",
+                        "admin.tokens-file="));
+        list(nodes);
+    }
+
+    /** Puts nodes into {@code cluster.peers}, each at a new address. */
+    void list(String... nodes) {
+        for (String node : nodes) {
+            peers.put(node, FreePort.takeRange(Peer.PORTS));
+        }
+    }
+
+    void unlist(String... nodes) {
+        List.of(nodes).forEach(peers::remove);
+    }
+
     Path data(String node) {
         return directory.resolve(node);
     }
@@ -63,6 +96,15 @@ final class RecoveryCluster implements AutoCloseable {
     String[] settingsOf(String node) {
         List<String> all = new ArrayList<>(settings);
         all.add("cluster.node=" + node);
+        if (peers.containsKey(node)) {
+            all.remove("cluster.link.port=0");
+        }
+        if (!peers.isEmpty()) {
+            all.add(
+                    peers.entrySet().stream()
+                            .map(peer -> peer.getKey() + "=127.0.0.1:" + peer.getValue())
+                            .collect(Collectors.joining(",", "cluster.peers=", "")));
+        }
         // A node that restarts within its process must be found again.
         for (String listener : List.of("mqtt", "admin")) {
             all.add(
@@ -106,6 +148,13 @@ final class RecoveryCluster implements AutoCloseable {
             killed.getLast().close();
         }
         killed.forEach(BrokerProcess::kill);
+    }
+
+    /** In order, one after the other. */
+    void stop(String... nodes) {
+        for (String node : nodes) {
+            assertThat(running.remove(node).stop()).isZero();
+        }
     }
 
     void signal(String name, String... nodes) throws Exception {

@@ -22,6 +22,10 @@ enum Fault {
     ETCD_OUTAGE,
     /** The same, but etcd restarts empty. */
     ETCD_WIPE,
+    /** SIGKILL of the etcd children of one or two nodes, twice. Their nodes restart them. */
+    ETCD_CHILD_KILL,
+    /** SIGSTOP of the etcd children of one or two nodes. SIGCONT may follow, or their nodes act. */
+    ETCD_CHILD_FREEZE,
     /** etcd and one node die with their disks, while two nodes keep running. */
     ETCD_AND_DISK_WIPE,
     /** SIGKILL of everything. etcd restarts empty, and one node is late. */
@@ -32,6 +36,8 @@ enum Fault {
     NEW_PREFIX,
     /** Two disks are lost. The cluster is restored from the third node's old data directory. */
     RESTORE_DIRECTORY,
+    /** Two disks are lost and replaced. The third node keeps running, and is told to recover. */
+    LOST_MAJORITY,
     /** All disks are lost. The cluster is restored from the backup of one node, or of each. */
     RESTORE_BACKUP,
     /** One bit flips in the Raft log of a stopped node. */
@@ -44,6 +50,10 @@ enum Fault {
     CLOCK_JUMP,
     /** The owner of a long key_shared backlog restarts, and stops again while that returns. */
     REPEATED_HAND_OVER;
+
+    boolean needsSupervisedEtcd() {
+        return this == ETCD_CHILD_KILL || this == ETCD_CHILD_FREEZE;
+    }
 
     @Override
     public String toString() {

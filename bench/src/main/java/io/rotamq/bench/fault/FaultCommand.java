@@ -2,7 +2,6 @@ package io.rotamq.bench.fault;
 
 import io.rotamq.bench.process.Node;
 import io.rotamq.launcher.BrokerLauncher;
-import io.rotamq.launcher.Commands;
 import io.rotamq.launcher.Wait;
 import io.rotamq.launcher.Workspace;
 import java.io.IOException;
@@ -72,6 +71,11 @@ public final class FaultCommand implements Callable<Integer> {
             description = "Without progress, after which messages count as lost (default: 60).")
     private int patience = 60;
 
+    @Option(
+            names = "--external-etcd",
+            description = "One etcd on a host of its own, instead of the nodes' children.")
+    private boolean externalEtcd;
+
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting of the nodes.")
     private List<String> settings = new ArrayList<>();
 
@@ -115,6 +119,11 @@ public final class FaultCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--rounds, --rate and --patience must be at least 1");
         }
+        faults.removeIf(fault -> externalEtcd && fault.needsSupervisedEtcd());
+        if (faults.isEmpty()) {
+            throw new ParameterException(
+                    spec.commandLine(), "--external-etcd has no etcd children");
+        }
         if (plantEarlyAck && broker != null) {
             throw new ParameterException(
                     spec.commandLine(), "--plant-early-ack cannot be combined with --broker");
@@ -130,13 +139,14 @@ public final class FaultCommand implements Callable<Integer> {
                             + (workloads.contains(FaultWorkload.STREAMS)
                                     ? FaultWorkload.STREAM_CONFIGURATION
                                     : "");
-            Path file = Files.writeString(workspace.directory().resolve("rotamq.yaml"), yaml);
             Testbed testbed =
                     new Testbed(
                             workspace,
                             broker == null ? image.build(plantEarlyAck) : BrokerLauncher.in(broker),
-                            Commands.of("--config=" + file, settings),
-                            faults);
+                            yaml,
+                            settings,
+                            faults,
+                            externalEtcd);
             try {
                 testbed.start();
                 runRounds(testbed, image, workspace.directory());

@@ -24,6 +24,15 @@ record Restore(Testbed testbed, boolean emptyEtcd) {
         restore(Map.of(survivor, Files.move(survivor.data(), sourceOf(survivor))));
     }
 
+    static void loseOtherDisks(Testbed testbed, Node survivor) throws IOException {
+        testbed.awaitReplicated();
+        List<Node> lost = testbed.nodes().stream().filter(node -> !node.equals(survivor)).toList();
+        testbed.kill(lost);
+        for (Node node : lost) {
+            node.wipe();
+        }
+    }
+
     void fromBackups(List<Node> nodes) throws IOException {
         testbed.awaitReplicated();
         Map<Node, Path> backups = new LinkedHashMap<>();

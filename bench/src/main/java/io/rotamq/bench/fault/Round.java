@@ -60,6 +60,8 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
                                     PARTITION,
                                     PARTIAL_PARTITION,
                                     ROLLING_RESTART,
+                                    ETCD_CHILD_KILL,
+                                    ETCD_CHILD_FREEZE,
                                     DISK_FULL,
                                     ALL_DISKS_FULL,
                                     CLOCK_JUMP ->
@@ -67,6 +69,8 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
                             case KILL, WIPE, LOG_DAMAGE, REPEATED_HAND_OVER -> List.of(victim);
                             case ETCD_OUTAGE, ETCD_WIPE -> List.of(Testbed.ETCD);
                             case ETCD_AND_DISK_WIPE -> List.of(victim, Testbed.ETCD);
+                            case LOST_MAJORITY ->
+                                    nodes.stream().filter(node -> node != victim).toList();
                             case KILL_ALL -> nodes;
                             case KILL_ALL_ETCD_WIPE,
                                     KILL_ALL_ETCD_AND_DISK_WIPE,
@@ -91,6 +95,8 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
                             PARTITION,
                             PARTIAL_PARTITION,
                             ETCD_AND_DISK_WIPE,
+                            ETCD_CHILD_KILL,
+                            ETCD_CHILD_FREEZE,
                             DISK_FULL,
                             CLOCK_JUMP ->
                             node + time;
@@ -120,6 +126,8 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
                     ETCD_OUTAGE,
                     ETCD_WIPE,
                     ETCD_AND_DISK_WIPE,
+                    ETCD_CHILD_KILL,
+                    ETCD_CHILD_FREEZE,
                     DISK_FULL,
                     ALL_DISKS_FULL,
                     CLOCK_JUMP -> {
@@ -132,6 +140,13 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
         clients.note("REPAIR " + describe());
         repair(testbed);
         testbed.start(starts(), process -> clients.note("START " + process));
+        if (fault == Fault.LOST_MAJORITY) {
+            Wait.until(
+                    "a recovery to be accepted",
+                    Wait.LIMIT,
+                    Duration.ofSeconds(2),
+                    testbed.node(victim)::recover);
+        }
         testbed.nodes().forEach(Node::awaitReady);
         clients.verify();
         testbed.awaitHealthy();
@@ -160,6 +175,10 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
     private void repair(Testbed testbed) throws IOException {
         if (fault == Fault.PAUSE) {
             testbed.node(victim).process().signal("CONT");
+        } else if (fault == Fault.ETCD_CHILD_KILL) {
+            withEtcdFault(testbed).forEach(SupervisedEtcd::kill);
+        } else if (fault == Fault.ETCD_CHILD_FREEZE && seed % 2 == 0) {
+            signalEtcd(testbed, "CONT");
         } else if (fault == Fault.CLOCK_JUMP) {
             testbed.setClock(victim, Duration.ZERO);
         }
@@ -185,6 +204,12 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
             case KILL_ALL -> testbed.kill(testbed.nodes());
             case ETCD_OUTAGE -> testbed.etcd().kill();
             case ETCD_WIPE -> testbed.etcd().wipe();
+            case ETCD_CHILD_KILL -> withEtcdFault(testbed).forEach(SupervisedEtcd::kill);
+            case ETCD_CHILD_FREEZE -> signalEtcd(testbed, "STOP");
+            case LOST_MAJORITY -> {
+                clients.disconnectAll();
+                Restore.loseOtherDisks(testbed, node);
+            }
             case ETCD_AND_DISK_WIPE -> {
                 testbed.etcd().wipe();
                 node.wipe();
@@ -212,6 +237,19 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
                 new RepeatedHandOver(testbed, clients).begin();
                 stopOrKill(testbed, List.of(node), clients, random);
             }
+        }
+    }
+
+    /** A third of the time, a majority. */
+    private List<Node> withEtcdFault(Testbed testbed) {
+        return seed % 3 == 0
+                ? List.of(testbed.node(victim), testbed.node(victim + 1))
+                : List.of(testbed.node(victim));
+    }
+
+    private void signalEtcd(Testbed testbed, String signal) throws IOException {
+        for (Node node : withEtcdFault(testbed)) {
+            ((SupervisedEtcd) testbed.etcd()).signal(node, signal);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.rotamq.bench.fault;
 
 import io.rotamq.bench.process.Cluster;
+import io.rotamq.bench.process.Folder;
 import io.rotamq.bench.process.Node;
 import io.rotamq.launcher.BrokerLauncher;
 import io.rotamq.launcher.Commands;
@@ -10,6 +11,7 @@ import io.rotamq.launcher.Wait;
 import io.rotamq.launcher.Workspace;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,10 +19,9 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/** Three replicated nodes and an etcd, each on its own host of a private network. */
+/** Three nodes from a cluster folder and any external etcd, each on a host of a private network. */
 final class Testbed {
     static final int NODES = 3;
 
@@ -47,12 +48,8 @@ final class Testbed {
 
     private static final List<String> SETTINGS =
             List.of(
-                    "cluster.replicas=3",
                     "cluster.replication.slots=3",
-                    // On a slow machine, empty nodes must not give up on those that have data.
-                    "cluster.bootstrap-wait=365d",
                     "node.shards=2",
-                    "security.allow-anonymous=true",
                     "storage.reserve=0",
                     "session.max-queued-messages=1000000",
                     // Every fault then meets queues and backlogs that are partly on disk.
@@ -65,53 +62,75 @@ final class Testbed {
     private final List<SmallDisk> disks = new ArrayList<>();
     private final List<FakeClock> clocks = new ArrayList<>();
     private final Network.Host etcdHost;
-    private final Cluster cluster;
+    private final List<Node> nodes = new ArrayList<>();
+    private final Etcd etcd;
     private int prefixes;
 
     /**
      * Prepares the processes without starting them, with the disks and clocks that the faults need.
+     *
+     * @param yaml is added to the folder's configuration
      */
-    Testbed(Workspace workspace, BrokerLauncher launcher, List<String> settings, List<Fault> faults)
+    Testbed(
+            Workspace workspace,
+            BrokerLauncher launcher,
+            String yaml,
+            List<String> settings,
+            List<Fault> faults,
+            boolean externalEtcd)
             throws IOException {
         this.workspace = workspace;
         network = new Network(workspace);
+        List<String> peers = new ArrayList<>();
         for (int i = 0; i < NODES; i++) {
             hosts.add(network.addHost());
+            peers.add(nameOf(i) + "=" + hosts.get(i).address());
         }
         etcdHost = network.addHost();
         prepareFor(faults);
-        EtcdProcess etcd = EtcdProcess.prepare(workspace, etcdHost.wrapper(), etcdHost.address());
-        List<Node> nodes = new ArrayList<>();
-        for (Network.Host host : hosts) {
-            int index = nodes.size();
-            String name = nameOf(index);
-            List<String> listeners =
-                    Stream.of("mqtt", "admin", "cluster.link")
-                            .map(each -> each + ".host=" + host.address())
-                            .toList();
-            // Fixed ports in its own namespace, since a fenced node reopens its listeners.
-            nodes.add(
-                    new Node(
-                            workspace,
-                            name,
-                            launcher.withJavaOptions(Commands.words(JAVA_OPTIONS))
-                                    .through(
-                                            clocks.isEmpty()
-                                                    ? List.of()
-                                                    : clocks.get(index).wrapper())
-                                    .through(host.wrapper()),
-                            Commands.of(
-                                    SETTINGS,
-                                    etcd.settingsFor(name),
-                                    listeners,
-                                    "mqtt.port=1883",
-                                    "admin.port=8080",
-                                    settings),
-                            disks.isEmpty()
-                                    ? workspace.directory()
-                                    : disks.get(index).directory()));
+        Folder folder = Folder.create(workspace, launcher, peers);
+        Files.writeString(folder.configuration(), yaml, StandardOpenOption.APPEND);
+        String etcdSetting;
+        if (externalEtcd) {
+            EtcdProcess process =
+                    EtcdProcess.prepare(workspace, etcdHost.wrapper(), etcdHost.address());
+            etcd = new Etcd.External(process);
+            etcdSetting = "cluster.etcd.endpoints=" + process.endpoint();
+        } else {
+            SupervisedEtcd children = new SupervisedEtcd(workspace, nodes);
+            etcd = children;
+            etcdSetting = "cluster.etcd.program=" + children.program();
         }
-        cluster = new Cluster("faults", etcd, nodes);
+        for (int i = 0; i < NODES; i++) {
+            nodes.add(
+                    prepareNode(
+                            i,
+                            launcher,
+                            Commands.of(folder.settingsFor(nameOf(i)), etcdSetting),
+                            settings));
+        }
+    }
+
+    private Node prepareNode(
+            int index, BrokerLauncher launcher, List<String> cluster, List<String> settings)
+            throws IOException {
+        Network.Host host = hosts.get(index);
+        return new Node(
+                workspace,
+                nameOf(index),
+                launcher.withJavaOptions(Commands.words(JAVA_OPTIONS))
+                        .through(clocks.isEmpty() ? List.of() : clocks.get(index).wrapper())
+                        .through(host.wrapper()),
+                // Fixed ports in its own namespace, since a fenced node reopens its listeners.
+                Commands.of(
+                        SETTINGS,
+                        cluster,
+                        "mqtt.host=" + host.address(),
+                        "admin.host=" + host.address(),
+                        "mqtt.port=1883",
+                        "admin.port=8080",
+                        settings),
+                disks.isEmpty() ? workspace.directory() : disks.get(index).directory());
     }
 
     /** Call after the network has made sure that the namespaces are the run's own. */
@@ -132,7 +151,10 @@ final class Testbed {
 
     void start() throws IOException {
         etcd().start();
-        cluster.start();
+        for (Node node : nodes) {
+            node.launch();
+        }
+        awaitHealthy();
     }
 
     /** Launches the processes of a plan, and tells the listener each one's name. */
@@ -164,15 +186,15 @@ final class Testbed {
     }
 
     /** Sends SIGKILL to the nodes at once, and waits. */
-    void kill(List<Node> nodes) {
-        nodes.forEach(node -> node.process().handle().destroyForcibly());
-        nodes.forEach(Node::kill);
+    void kill(List<Node> victims) {
+        victims.forEach(node -> node.process().handle().destroyForcibly());
+        victims.forEach(Node::kill);
     }
 
     /** Sends SIGTERM to the nodes at once, and waits. */
-    void stop(List<Node> nodes) {
-        nodes.forEach(node -> node.process().handle().destroy());
-        nodes.forEach(node -> node.process().stop());
+    void stop(List<Node> victims) {
+        victims.forEach(node -> node.process().handle().destroy());
+        victims.forEach(node -> node.process().stop());
     }
 
     /** Gives all nodes an unused {@code cluster.prefix} from their next start on. */
@@ -206,7 +228,7 @@ final class Testbed {
     }
 
     List<Node> nodes() {
-        return cluster.nodes();
+        return nodes;
     }
 
     /** The node at an index that may wrap around. */
@@ -214,8 +236,8 @@ final class Testbed {
         return nodes().get(index % NODES);
     }
 
-    EtcdProcess etcd() {
-        return cluster.etcd();
+    Etcd etcd() {
+        return etcd;
     }
 
     void cut(int node, int peer) throws IOException {
@@ -244,7 +266,7 @@ final class Testbed {
                             throw new IOException(node.name() + ": " + health);
                         }
                     }
-                    return cluster.isSettled();
+                    return Cluster.areSettled(nodes);
                 });
     }
 

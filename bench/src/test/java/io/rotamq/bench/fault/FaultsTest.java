@@ -44,6 +44,17 @@ class FaultsTest {
 
     @Test
     @Tag("full")
+    void noGuaranteeBreaksWhenAnExternalEtcdAndANodeComeBackEmpty() throws Exception {
+        assertThat(
+                        run(
+                                0,
+                                "--external-etcd --rounds 3 --faults"
+                                        + " partition,kill-all-etcd-and-disk-wipe,lost-majority"))
+                .contains("PASSED");
+    }
+
+    @Test
+    @Tag("full")
     void acknowledgingBeforeReplicationIsDetected() throws Exception {
         assertThat(run(1, "--plant-early-ack --rounds 5 --faults kill-all --workloads streams"))
                 .contains("round 1/5")

@@ -12,6 +12,9 @@ public sealed interface ClusterConflict {
     /** This node's cluster was created that way, and an older one has come back. */
     record Superseded() implements ClusterConflict {}
 
+    /** The operator has asked this node to replace its cluster, which has lost a majority. */
+    record RecoveryRequested() implements ClusterConflict {}
+
     /** Only the operator knows which is right. */
     record Unrelated() implements ClusterConflict {}
 }

@@ -115,7 +115,7 @@ final class RecordMirror {
     /** Whether etcd describes another cluster than the local disk does. */
     boolean isForeign() {
         if (!known.containsKey(CLUSTER)) {
-            return backup.supersedes(remote());
+            return backupSupersedesRemote();
         }
         return isSuperseded()
                 || !(remoteIdentity().isEmpty()
@@ -131,7 +131,16 @@ final class RecordMirror {
     /** Whether the cluster in etcd must give way to the one on the local disk or in its backup. */
     boolean supersedesRemote() {
         return !isSuperseded()
-                && (known.containsKey(CLUSTER) ? local() : backup).supersedes(remote());
+                && (known.containsKey(CLUSTER)
+                        ? local().supersedes(remote())
+                        : backupSupersedesRemote());
+    }
+
+    private boolean backupSupersedesRemote() {
+        RecordSet other = remote();
+        return backup.supersedes(other)
+                || (backup.values().containsKey(ClusterIdentity.RECOVERED_KEY)
+                        && backup.identity().id().equals(other.identity().id()));
     }
 
     boolean hasAnswered() {

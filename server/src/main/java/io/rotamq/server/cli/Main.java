@@ -140,6 +140,12 @@ public final class Main implements Callable<Integer> {
         commands.put("cert", () -> CertCommand.commandLine(context));
         commands.put("passwd", () -> new PasswdCommand(context));
         commands.putAll(RemoteCommands.byName(context));
+        commands.computeIfPresent(
+                "cluster",
+                (_, remote) ->
+                        () ->
+                                ((CommandLine) remote.get())
+                                        .addSubcommand(new RecoverCommand(context)));
         commands.put("bridges", () -> BridgesCommand.commandLine(context));
         commands.put("subscribe", () -> new SubscribeCommand(context));
         commands.put("doctor", () -> new DoctorCommand(context));

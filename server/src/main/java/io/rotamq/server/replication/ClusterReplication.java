@@ -2,6 +2,7 @@ package io.rotamq.server.replication;
 
 import io.rotamq.cluster.EtcdRegistry;
 import io.rotamq.cluster.EtcdSettings;
+import io.rotamq.cluster.supervisor.Peer;
 import io.rotamq.cluster.tls.ReloadingKeyMaterial;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.core.registry.Registry;
@@ -9,6 +10,7 @@ import io.rotamq.core.replica.NodeStores;
 import io.rotamq.core.replica.Slots;
 import io.rotamq.replication.ClusterConflictException;
 import io.rotamq.replication.DataDirectory;
+import io.rotamq.replication.MajorityRecovery;
 import io.rotamq.replication.Replication;
 import io.rotamq.replication.ReplicationSettings;
 import io.rotamq.replication.SupersededData;
@@ -26,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,6 +84,7 @@ public final class ClusterReplication implements AutoCloseable {
         }
         try {
             while (true) {
+                MajorityRecovery.runIfRequested(settings.directory());
                 try {
                     RocksDbStore store =
                             replicatesNodeStore()
@@ -118,10 +122,13 @@ public final class ClusterReplication implements AutoCloseable {
     /** Returns if the node can start again without the operator's decision. */
     private void resolve(ClusterConflictException e, StorageSettings settings) throws IOException {
         stopReplication();
+        if (MajorityRecovery.isRequested(settings.directory())) {
+            return;
+        }
         if (e.conflict() instanceof ClusterConflict.Supersedes(ClusterIdentity other)) {
             LOG.error(
-                    "{} created a new cluster while etcd was empty: telling its nodes to stop,"
-                            + " since this node has older data",
+                    "The cluster that {} created must give way to this node's data: telling its"
+                            + " nodes to stop",
                     other.founder());
             try (EtcdRegistry all =
                     new EtcdRegistry(
@@ -137,8 +144,8 @@ public final class ClusterReplication implements AutoCloseable {
         } else if (e.conflict() instanceof ClusterConflict.Superseded
                 && SupersededData.deleteIfEmpty(settings)) {
             LOG.warn(
-                    "Nodes with older data are back, and this node has stored nothing: joining"
-                            + " their cluster");
+                    "Other nodes have the cluster's data, and this node has stored nothing: joining"
+                            + " them");
         } else {
             throw e;
         }
@@ -205,7 +212,13 @@ public final class ClusterReplication implements AutoCloseable {
                         options.bootstrapWait());
         EtcdRegistry session = new EtcdRegistry(etcd);
         try {
-            replication = Replication.start(settings, session);
+            replication =
+                    Replication.start(
+                            settings,
+                            session,
+                            cluster.peers().listed().stream()
+                                    .map(Peer::name)
+                                    .collect(Collectors.toSet()));
         } catch (IOException | StoreException e) {
             session.close();
             throw e;

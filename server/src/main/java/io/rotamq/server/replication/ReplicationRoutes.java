@@ -1,5 +1,6 @@
 package io.rotamq.server.replication;
 
+import io.rotamq.cluster.supervisor.EtcdSupervisor;
 import io.rotamq.replication.Removal;
 import io.rotamq.replication.Replication;
 import io.rotamq.replication.ReplicationStatus;
@@ -7,8 +8,10 @@ import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiModule;
 import io.rotamq.server.api.ApiRequest;
 import io.rotamq.server.api.Route;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +20,15 @@ import org.jspecify.annotations.Nullable;
  * The route that drains a node.
  *
  * @param replication null on a standalone broker or without storage
+ * @param etcd null unless the peers run it
  */
-public record ReplicationRoutes(@Nullable ClusterReplication replication) implements ApiModule {
+public record ReplicationRoutes(
+        @Nullable ClusterReplication replication, @Nullable EtcdSupervisor etcd)
+        implements ApiModule {
+    public ReplicationRoutes(@Nullable ClusterReplication replication) {
+        this(replication, null);
+    }
+
     @Override
     public List<Route> routes() {
         return List.of(Route.delete("/api/v1/cluster/nodes/{node}", this::remove));
@@ -31,7 +41,30 @@ public record ReplicationRoutes(@Nullable ClusterReplication replication) implem
 
     private Object remove(ApiRequest request) throws ApiException {
         String node = request.path("node");
-        boolean force = request.flag("force");
+        boolean oldDisk = request.flag("old-disk");
+        boolean member = !oldDisk && etcd != null && etcd.status().hasVoter(node);
+        if (!member || hasReplicas(node)) {
+            drain(node, request.flag("force"), oldDisk);
+        }
+        if (member) {
+            try {
+                Objects.requireNonNull(etcd).remove(node);
+            } catch (IOException e) {
+                throw ApiException.unavailable(
+                        "the etcd member of %s is not removed yet: %s; try again"
+                                .formatted(node, e.getMessage()));
+            }
+        }
+        return Map.of("node", node);
+    }
+
+    private boolean hasReplicas(String node) {
+        return Optional.ofNullable(replication).flatMap(ClusterReplication::running).stream()
+                .flatMap(running -> running.status().nodes().stream())
+                .anyMatch(each -> each.node().equals(node));
+    }
+
+    private void drain(String node, boolean force, boolean oldDisk) throws ApiException {
         Replication running =
                 Optional.ofNullable(replication)
                         .flatMap(ClusterReplication::running)
@@ -40,10 +73,8 @@ public record ReplicationRoutes(@Nullable ClusterReplication replication) implem
                                         ApiException.conflict(
                                                 "this broker replicates nothing, so there is"
                                                         + " nothing to drain: just stop the node"));
-        return switch (request.flag("old-disk")
-                ? running.removeOldDisks(node)
-                : running.remove(node, force)) {
-            case Removal.Accepted() -> Map.of("node", node);
+        switch (oldDisk ? running.removeOldDisks(node) : running.remove(node, force)) {
+            case Removal.Accepted() -> {}
             case Removal.UnknownNode() ->
                     throw ApiException.notFound(
                             "no node \"%s\": the nodes are %s"
@@ -55,6 +86,6 @@ public record ReplicationRoutes(@Nullable ClusterReplication replication) implem
             case Removal.Refused(String reason) -> throw ApiException.conflict(reason);
             case Removal.Unavailable() ->
                     throw ApiException.unavailable("etcd has not confirmed the removal: try again");
-        };
+        }
     }
 }

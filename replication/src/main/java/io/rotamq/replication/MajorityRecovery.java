@@ -1,0 +1,126 @@
+package io.rotamq.replication;
+
+import io.rotamq.core.registry.RecordFields;
+import io.rotamq.mqtt.Internal;
+import io.rotamq.replication.placement.ClusterIdentity;
+import io.rotamq.replication.placement.GroupRecord;
+import io.rotamq.replication.placement.RecordSet;
+import io.rotamq.replication.placement.Topology;
+import io.rotamq.storage.Backup;
+import io.rotamq.storage.integrity.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts a cluster again from a surviving node's replicas, after it has lost a majority. The
+ * operator's request is a file in the data directory, so it reaches a running and a stopped node
+ * alike. The node moves its data aside and restores from it; the result replaces the old cluster in
+ * etcd.
+ */
+@Internal
+public final class MajorityRecovery {
+    static final String ADVICE =
+            "the disks of a majority were replaced: put them back, or run rotamq cluster recover on"
+                    + " each node that still has its data";
+
+    private static final Logger LOG = LoggerFactory.getLogger(MajorityRecovery.class);
+
+    private MajorityRecovery() {}
+
+    /** Holds the name of the directory for the old data. */
+    private static Path requestFile(Path store) {
+        return store.resolveSibling("recover");
+    }
+
+    /** Whether some group has replicas left, but too few to elect a leader ever again. */
+    static boolean isNeeded(Topology topology) {
+        return topology.groups().values().stream()
+                .filter(GroupRecord::isEstablished)
+                .anyMatch(
+                        group ->
+                                !topology.isVacant(group.name())
+                                        && 2
+                                                        * group.voters().stream()
+                                                                .filter(topology::isRetired)
+                                                                .count()
+                                                >= group.voters().size());
+    }
+
+    /** Whether the node of that store has yet to carry out a request. */
+    public static boolean isRequested(Path store) {
+        return Files.exists(requestFile(store));
+    }
+
+    /**
+     * Records the request, and returns the directory that will keep the present data.
+     *
+     * @param force also if the node's records show no lost majority
+     * @throws IOException with the reason if it is refused
+     */
+    public static Path request(Path store, boolean force) throws IOException {
+        if (!isRequested(store)) {
+            Path root = DataDirectory.rootOf(store);
+            if (!SupersededData.hasVoted(root)) {
+                throw new IOException(
+                        root
+                                + " holds no replica: run this on a node that still has its data,"
+                                + " with its --config or --data");
+            }
+            if (!force && !isNeeded(RecordSet.read(root.resolve("records")).topology())) {
+                throw new IOException(
+                        "this node knows of no majority that is lost for good. Start the other"
+                                + " nodes, with empty disks if need be, and try again. If they will"
+                                + " never return, or their replicas are damaged, add --force");
+            }
+            String time = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
+            DurableFiles.write(
+                    requestFile(store), "before-recovery-" + time.replaceAll("[-:]", ""));
+        }
+        return keptIn(store);
+    }
+
+    private static Path keptIn(Path store) throws IOException {
+        String name = Files.readString(requestFile(store)).strip();
+        if (!name.matches("before-recovery-\\w+")) {
+            throw new IOException(
+                    requestFile(store) + " is not from rotamq cluster recover: remove it");
+        }
+        return store.resolveSibling(name);
+    }
+
+    /** Carries out a request, if there is one, while nothing is open. Repeatable after a crash. */
+    public static void runIfRequested(Path store) throws IOException {
+        if (!isRequested(store)) {
+            return;
+        }
+        Path old = keptIn(store).resolve(store.getFileName());
+        LOG.warn(
+                "Recovering the cluster from this node's replicas; the present data stays in {}",
+                old.getParent());
+        if (!Files.exists(DataDirectory.rootOf(old))) {
+            for (Path each :
+                    List.of(store, DataDirectory.seedOf(store), DataDirectory.rootOf(store))) {
+                if (Files.exists(each)) {
+                    DurableFiles.move(each, old.resolveSibling(each.getFileName()));
+                }
+            }
+        }
+        DurableFiles.delete(store);
+        DirectoryRestore.run(old, store).forEach(LOG::warn);
+        Path records = store.resolve(Backup.SLOTS).resolve("records");
+        DurableFiles.write(
+                records,
+                Files.readString(records)
+                        + ClusterIdentity.RECOVERED_KEY
+                        + " "
+                        + new RecordFields().with("version", 1)
+                        + "\n");
+        DurableFiles.delete(requestFile(store));
+    }
+}
