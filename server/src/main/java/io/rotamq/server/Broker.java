@@ -328,6 +328,7 @@ public final class Broker implements RunningBroker {
             node.streams().stop();
             shards.onEach(Shard::publishWills);
             shards.onEach(shard -> {}); // lets other shards deliver those wills
+            streamLifecycle.awaitDelayedWrites();
             shards.onEach(Shard::disconnectAll);
         }
         if (open != null && !open.awaitClosed(STEP)) {

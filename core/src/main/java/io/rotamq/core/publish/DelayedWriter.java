@@ -28,8 +28,6 @@ final class DelayedWriter {
     /** What waits for the stream's creation. */
     private final List<Write> waiting = new ArrayList<>(0);
 
-    private long uncommittedBytes;
-
     DelayedWriter(DelayedStore store, EventLoop loop) {
         this.store = store;
         this.loop = loop;
@@ -49,7 +47,7 @@ final class DelayedWriter {
     }
 
     boolean isCongested() {
-        return uncommittedBytes >= MAX_UNCOMMITTED_BYTES;
+        return store.uncommittedBytes().get() >= MAX_UNCOMMITTED_BYTES;
     }
 
     /** As of the leader's latest report; the leader decides. */
@@ -65,7 +63,7 @@ final class DelayedWriter {
     void append(
             Publish publish, String clientId, @Nullable PendingCommit commit, boolean delivered) {
         Write write = new Write(publish, clientId, commit, delivered);
-        uncommittedBytes += write.cost();
+        store.uncommittedBytes().addAndGet(write.cost());
         if (waiting.isEmpty() && store.append(write.record, loop.index(), write)) {
             return;
         }
@@ -107,7 +105,7 @@ final class DelayedWriter {
 
         @Override
         public void appended(boolean stored) {
-            uncommittedBytes -= cost();
+            store.uncommittedBytes().addAndGet(-cost());
             if (publisher != null) {
                 publisher.appended(stored);
             } else if (!stored) {
@@ -117,7 +115,7 @@ final class DelayedWriter {
 
         @Override
         public void refused() {
-            uncommittedBytes -= cost();
+            store.uncommittedBytes().addAndGet(-cost());
             if (publisher == null) {
                 loop.meter().dropWithoutLoss(DropReason.STREAM_LIMIT, 1, subject(), topic);
             } else if (delivered) {

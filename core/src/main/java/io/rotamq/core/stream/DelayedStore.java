@@ -15,6 +15,7 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.mqtt.Internal;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class DelayedStore implements DelayedQueue.Host {
     private final Streams streams;
     private final AtomicBoolean refreshing = new AtomicBoolean();
+    private final AtomicLong uncommittedBytes = new AtomicLong();
     private volatile DelayLimits limits = DelayLimits.DEFAULT;
     private volatile boolean releasing;
     private volatile @Nullable DelayedQueue led;
@@ -70,6 +72,11 @@ public final class DelayedStore implements DelayedQueue.Host {
     /** An older leader would store the messages, and never release them. */
     public boolean isUnderstoodByAll() {
         return streams.backend().allNodesHave(DelayedStream.FEATURE_LEVEL);
+    }
+
+    /** The size of what this node has accepted, and the leader has not answered. */
+    public AtomicLong uncommittedBytes() {
+        return uncommittedBytes;
     }
 
     /** Returns false, and does nothing, if the stream does not exist. */

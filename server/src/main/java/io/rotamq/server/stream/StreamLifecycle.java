@@ -16,6 +16,7 @@ import io.rotamq.server.config.settings.StreamSettings;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,8 +28,8 @@ import org.slf4j.LoggerFactory;
 public final class StreamLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(StreamLifecycle.class);
     private static final long MAX_BUFFER_BYTES = 64 << 20;
-    private static final Duration RELEASE_WAIT = Duration.ofSeconds(2);
-    private static final Duration RELEASE_POLL = Duration.ofMillis(2);
+    private static final Duration DELAYED_WAIT = Duration.ofSeconds(2);
+    private static final Duration DELAYED_POLL = Duration.ofMillis(2);
 
     private final Streams streams;
     private final @Nullable Cluster cluster;
@@ -112,10 +113,18 @@ public final class StreamLifecycle {
     public void stopReleasing(Runnable barrier) {
         streams.delayed().releasing(false);
         barrier.run();
+        waitWhile(streams.delayed()::hasUnfinishedReleases);
+    }
+
+    /** Wills and QoS 0 publishes have no acknowledgement that would hold the stop up. */
+    public void awaitDelayedWrites() {
+        waitWhile(() -> streams.delayed().uncommittedBytes().get() > 0);
+    }
+
+    private static void waitWhile(BooleanSupplier busy) {
         long began = System.nanoTime();
-        while (streams.delayed().hasUnfinishedReleases()
-                && System.nanoTime() - began < RELEASE_WAIT.toNanos()) {
-            LockSupport.parkNanos(RELEASE_POLL.toNanos());
+        while (busy.getAsBoolean() && System.nanoTime() - began < DELAYED_WAIT.toNanos()) {
+            LockSupport.parkNanos(DELAYED_POLL.toNanos());
         }
     }
 

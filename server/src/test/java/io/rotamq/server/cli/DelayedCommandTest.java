@@ -223,6 +223,19 @@ class DelayedCommandTest {
     }
 
     @Test
+    void keepsTheWillsThatAnOrderlyStopPublishes(@TempDir Path data) {
+        try (TestBroker first = administered(data)) {
+            first.client(ConnectPacket.v5("device").will(WillMessage.of("$delayed/600/w", "gone")));
+            first.stop();
+        }
+
+        try (TestBroker second = administered(data);
+                Admin at = second.admin()) {
+            assertThat(json(at, "delayed list").findValuesAsString("topic")).containsExactly("w");
+        }
+    }
+
+    @Test
     void anOrderlyRestartDuringReleasesRepeatsNone(@TempDir Path data) {
         ConnectPacket reader = ConnectPacket.v5("reader").lasting(3_600);
         try (TestBroker first = administered(data, "delayed.release-rate=300")) {
