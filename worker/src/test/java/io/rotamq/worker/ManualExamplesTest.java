@@ -32,7 +32,7 @@ import tools.jackson.databind.json.JsonMapper;
 class ManualExamplesTest {
     @Test
     void theManualShowsTheCodeThatRunsHere() throws Exception {
-        String manual = Files.readString(Path.of("../docs/guides/workers.md"));
+        String manual = Files.readString(Path.of("../docs/reference/worker-library.md"));
         String source =
                 Files.readString(Path.of("src/test/java/io/rotamq/worker/ManualExamplesTest.java"));
         List<String> examples =
