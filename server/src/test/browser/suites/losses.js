@@ -17,6 +17,7 @@ test("names the lost jobs of a group that has ended, with the fix, until they ar
   for (const text of [group, "93 acknowledged messages", "ended with its last session", "rotamq groups create"])
     await see(text, row);
   assert.equal(await row.locator("b").count(), 0);
+  assert.deepEqual(await row.locator("code").allTextContents(), ["rotamq groups create"]);
   await checkLayout("losses");
   await confirm("Dismiss losses");
   await see("Nothing needs attention");

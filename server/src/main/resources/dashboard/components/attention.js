@@ -5,7 +5,7 @@ import { dateTime, plural } from "../lib/format.js";
 import { dismissButton, lossRow } from "./losses.js";
 import { groupLink, groupProblems, growthProblem, problemBadge, urgency } from "./problems.js";
 import { table } from "./table.js";
-import { badge, card, link, notice } from "./widgets.js";
+import { badge, card, link, notice, withCode } from "./widgets.js";
 
 const MAX_GROUPS = 8;
 
@@ -46,7 +46,7 @@ export async function attention(get, largest, overview, refresh) {
     table(rows, (row) => row.key, {
       Problem: (row) => row.badge,
       Where: (row) => row.where,
-      Details: (row) => [row.text, h("small", row.fix)],
+      Details: (row) => [row.text, h("small", withCode(row.fix ?? ""))],
     }),
     overview.losses.length > 0 && h("div.pager", dismissButton(overview, refresh)),
     troubled.total > MAX_GROUPS &&

@@ -85,6 +85,14 @@ export function name(text) {
   return h("bdi.name", { title: text.length > MAX_NAME_LENGTH && text }, truncate(text, MAX_NAME_LENGTH));
 }
 
+/**
+ * A text of the broker, which puts commands between backticks.
+ * @param {string} text
+ */
+export function withCode(text) {
+  return text.split("`").map((part, i) => (i % 2 ? h("code", part) : part));
+}
+
 /** @param {Child} label @param {string} view @param {Query} [query] */
 export function link(label, view, query) {
   return h("a", { href: viewUrl(view, query) }, label);
