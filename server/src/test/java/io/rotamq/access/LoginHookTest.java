@@ -9,8 +9,10 @@ import io.rotamq.access.HookService.Request;
 import io.rotamq.access.HookService.Response;
 import io.rotamq.server.security.UsersFile;
 import io.rotamq.testkit.ConnectPacket;
+import io.rotamq.testkit.Property;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.Received;
 import io.rotamq.testkit.SubscribePacket;
 import io.rotamq.testkit.WillMessage;
 import java.net.URLDecoder;
@@ -113,7 +115,10 @@ class LoginHookTest {
             service.answer(_ -> HookService.HANG);
             assertThat(broker.login(ann("slow"))).isEqualTo(0x88);
             service.close();
-            assertThat(broker.login(ann("down"))).isEqualTo(0x88);
+            Received refusal = broker.open().tryConnect(ann("down"));
+            assertThat(refusal.code()).isEqualTo(0x88);
+            assertThat(refusal.properties().text(Property.REASON_STRING))
+                    .isEqualTo("not available now (the broker's log has the cause): connect again");
 
             log.awaitLine("connect_refused", "down", "the login service is unavailable");
             assertThat(log.lines()).noneMatch(line -> line.contains("hunter2"));

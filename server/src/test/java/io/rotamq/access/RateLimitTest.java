@@ -58,6 +58,31 @@ class RateLimitTest {
                 .isGreaterThan(Duration.ofMillis(950));
     }
 
+    @ParameterizedTest
+    @CsvSource({"reset, 3, 50", "reset, 2, 150", "takeover, 2, 150"})
+    void reconnectingDoesNotRaiseTheRate(String end, int connections, int each) throws Exception {
+        broker.reload("limits.rate.messages: 50/s");
+        String name = end + each;
+        RawClient reader = client("reader of " + name);
+        reader.subscribe(name, 0);
+        long begun = System.nanoTime();
+
+        for (int i = 0; i < connections; i++) {
+            RawClient writer = client(name);
+            int count = i < connections - 1 ? each : 1;
+            IntStream.range(0, count).forEach(_ -> writer.send(PublishPacket.of(name, "x")));
+            writer.ping();
+            if (end.equals("reset")) {
+                writer.reset();
+                reader.receive(count);
+            }
+        }
+
+        long beyondBurst = (long) (connections - 1) * each - 50;
+        assertThat(Duration.ofNanos(System.nanoTime() - begun))
+                .isGreaterThan(Duration.ofMillis(beyondBurst * 19));
+    }
+
     @Test
     void aSlowedClientIsLoggedAndShownUntilAReloadFreesIt() throws Exception {
         broker.reload("limits.rate: {messages: 1/h, users: [{user: 'backend-*', messages: off}]}");

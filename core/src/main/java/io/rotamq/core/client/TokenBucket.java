@@ -1,5 +1,7 @@
 package io.rotamq.core.client;
 
+import io.rotamq.mqtt.Internal;
+
 /**
  * Holds one period's amount of a rate, and may go into debt: what has been read is never refused,
  * and the reader then waits until the debt is paid. Not thread-safe.
@@ -32,5 +34,13 @@ public final class TokenBucket {
         }
         available -= tokens;
         return available >= 0 ? 0 : (long) (-available / tokensPerMilli);
+    }
+
+    /** Forgives the debt that would take longer to pay; returns the time until it is full. */
+    @Internal
+    public long limitDebt(long maxMillis, long now) {
+        take(0, now);
+        available = Math.max(available, -maxMillis * tokensPerMilli);
+        return (long) ((capacity - available) / tokensPerMilli);
     }
 }

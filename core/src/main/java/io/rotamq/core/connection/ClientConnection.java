@@ -75,7 +75,13 @@ public final class ClientConnection implements AttachedClient {
         this.sessions = sessions;
         this.connects = connects;
         this.timer = new ConnectionTimer(loop);
-        this.inbound = new InboundQueue(this, loop, new ReadControl(transport, timer), budget);
+        this.inbound =
+                new InboundQueue(
+                        this,
+                        loop,
+                        new ReadControl(transport, timer),
+                        budget,
+                        connects.spentRates());
     }
 
     public void receive(Packet packet) {
@@ -133,7 +139,7 @@ public final class ClientConnection implements AttachedClient {
             return;
         }
         if (state == null) {
-            connects.malformed(e, this);
+            connects.refusals.malformed(e, this);
             return;
         }
         finishInput();
@@ -189,6 +195,16 @@ public final class ClientConnection implements AttachedClient {
 
     void startConnectTimeout(Runnable expired) {
         timer.startConnectTimeout(expired);
+    }
+
+    /** The timer ends with the connection. */
+    void delayConnack(long millis, Runnable then) {
+        bufferInput();
+        timer.startDelay(millis, then);
+    }
+
+    long rateDebtMillis() {
+        return inbound.rateDebtMillis();
     }
 
     /** Holds back further packets until {@link #accept}. */

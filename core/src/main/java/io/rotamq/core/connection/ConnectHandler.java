@@ -3,6 +3,7 @@ package io.rotamq.core.connection;
 import io.rotamq.core.client.AccessRequest;
 import io.rotamq.core.client.BridgeSessions;
 import io.rotamq.core.client.LoginMethod;
+import io.rotamq.core.client.SpentRates;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.lifecycle.ClusterSessions;
 import io.rotamq.core.lifecycle.ClusterSessions.AcquireCallback;
@@ -15,9 +16,7 @@ import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Authorizer.Decision;
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.Counter;
-import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.Identity;
-import io.rotamq.core.port.Operation;
 import io.rotamq.core.presence.ConnectionEvent;
 import io.rotamq.core.presence.ShardPresence;
 import io.rotamq.core.publish.PublishResult;
@@ -25,15 +24,10 @@ import io.rotamq.core.publish.TopicPermissions;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.session.AckHandler;
 import io.rotamq.core.session.Session;
-import io.rotamq.mqtt.BadConnectException;
 import io.rotamq.mqtt.Connack;
-import io.rotamq.mqtt.ConnackProperties;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ConnectProperties;
-import io.rotamq.mqtt.MqttException;
-import io.rotamq.mqtt.ProtocolVersion;
 import io.rotamq.mqtt.ReasonCode;
-import io.rotamq.mqtt.UnsupportedVersionException;
 import io.rotamq.mqtt.Will;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +37,6 @@ import org.jspecify.annotations.Nullable;
  * Owned by one shard.
  */
 public final class ConnectHandler {
-    private static final EventType TIMEOUT = EventType.warning("connect_timeout");
     private static final String MIGRATING =
             "the session is on its way from another node: connect again";
 
@@ -53,6 +46,7 @@ public final class ConnectHandler {
     private final Authenticator authenticator;
     private final Authorizer authorizer;
     private final ConnectPolicy policy;
+    final ConnectRefusals refusals;
 
     public ConnectHandler(
             EventLoop loop,
@@ -67,13 +61,18 @@ public final class ConnectHandler {
         this.sessions = sessions;
         this.authenticator = authenticator;
         this.authorizer = authorizer;
+        this.refusals = new ConnectRefusals(loop);
         this.policy = new ConnectPolicy(loop.settings(), routes, settles);
+    }
+
+    SpentRates spentRates() {
+        return directory.spentRates();
     }
 
     void connect(Connect connect, ClientConnection client) {
         ConnectPolicy.Refusal refusal = policy.check(connect);
         if (refusal != null) {
-            refuse(connect, client, refusal.reasonCode(), refusal.reason());
+            refusals.refuse(connect, client, refusal.reasonCode(), refusal.reason());
             return;
         }
         ConnectionInfo info = client.transport().info();
@@ -89,8 +88,10 @@ public final class ConnectHandler {
         if (result instanceof Authenticator.Result.Refused(var code, var reason)) {
             if (code == ReasonCode.SERVER_UNAVAILABLE) {
                 loop.meter().count(Counter.LOGINS_UNAVAILABLE);
+                refusals.refuseForNow(connect, client, reason);
+            } else {
+                refusals.refuse(connect, client, code, reason);
             }
-            refuse(connect, client, code, reason);
             return;
         }
         Identity identity =
@@ -98,7 +99,8 @@ public final class ConnectHandler {
                         identify(connect, (Authenticator.Result.Accepted) result, info));
         Authenticator.Result.Refused restriction = restriction(identity);
         if (restriction != null) {
-            refuse(connect, client, identity, restriction.reasonCode(), restriction.reason());
+            refusals.refuse(
+                    connect, client, identity, restriction.reasonCode(), restriction.reason());
             return;
         }
         Login login = new Login(identity, version);
@@ -156,14 +158,10 @@ public final class ConnectHandler {
         }
         String revocation = login.revocation(authenticator);
         if (revocation != null) {
-            refuse(connect, client, login.identity(), ReasonCode.NOT_AUTHORIZED, revocation);
+            refusals.refuse(
+                    connect, client, login.identity(), ReasonCode.NOT_AUTHORIZED, revocation);
         } else if (answer.failed() && answer.decision() instanceof Decision.Denied(var reason)) {
-            refuse(
-                    connect,
-                    client,
-                    login.identity(),
-                    ReasonCode.SERVER_UNAVAILABLE,
-                    "the will: " + reason);
+            refusals.refuseForNow(connect, client, login.identity(), "the will: " + reason);
         } else {
             locate(connect, login, answer.decision(), client, false);
         }
@@ -189,7 +187,8 @@ public final class ConnectHandler {
         if (will != null
                 && denial != null
                 && !TopicPermissions.isBridgeState(identity, will.topic())) {
-            refuse(connect, client, identity, ReasonCode.NOT_AUTHORIZED, "the will: " + denial);
+            refusals.refuse(
+                    connect, client, identity, ReasonCode.NOT_AUTHORIZED, "the will: " + denial);
             return;
         }
         Connect admitted = withWill(connect, identity, denial == null ? will : null);
@@ -198,7 +197,7 @@ public final class ConnectHandler {
         if (shard != loop.index() && mayMove) {
             move(connect, client, shard);
         } else if (shard != loop.index()) {
-            refuse(
+            refusals.refuse(
                     connect,
                     client,
                     identity,
@@ -252,14 +251,14 @@ public final class ConnectHandler {
                         if (revocation == null) {
                             open(connect, login, client, true);
                         } else {
-                            refuse(connect, client, ReasonCode.NOT_AUTHORIZED, revocation);
+                            refusals.refuse(connect, client, ReasonCode.NOT_AUTHORIZED, revocation);
                         }
                     }
 
                     @Override
                     public void refused(String reason) {
                         if (!client.isClosed()) {
-                            refuse(connect, client, ReasonCode.SERVER_UNAVAILABLE, reason);
+                            refusals.refuseForNow(connect, client, reason);
                         }
                     }
                 };
@@ -285,7 +284,7 @@ public final class ConnectHandler {
                         : ReasonCode.SERVER_UNAVAILABLE;
         if (expiry > 0 && loop.storage().isUnavailable()) {
             sessions.release(clientId);
-            refuse(
+            refusals.refuse(
                     connect,
                     client,
                     ReasonCode.SERVER_UNAVAILABLE,
@@ -294,13 +293,14 @@ public final class ConnectHandler {
         }
         if (expiry > 0 && isNew && !loop.storage().canStore()) {
             sessions.release(clientId);
-            refuse(connect, client, noRoom, "the disk is nearly full");
+            refusals.refuse(connect, client, noRoom, "the disk is nearly full");
             return;
         }
         SessionLifecycle.Opened opened =
                 sessions.open(login, connect.cleanStart(), connect.will(), client);
         if (opened == null) {
-            refuse(connect, client, noRoom, "the sessions take as much memory as they may");
+            refusals.refuse(
+                    connect, client, noRoom, "the sessions take as much memory as they may");
             return;
         }
         ConnectProperties requested = connect.properties();
@@ -354,7 +354,7 @@ public final class ConnectHandler {
                     @Override
                     public void failed() {
                         if (!client.isClosed()) {
-                            refuse(
+                            refusals.refuse(
                                     connect,
                                     client,
                                     ReasonCode.SERVER_UNAVAILABLE,
@@ -365,8 +365,19 @@ public final class ConnectHandler {
         loop.storage().afterCommit(reply);
     }
 
-    /** The client's first message must follow its presence event. */
+    /** A client cannot evade its rate by reconnecting: its CONNACK waits until it is within it. */
     private void accept(Connect connect, Connack connack, ClientConnection client) {
+        long debt = client.rateDebtMillis();
+        if (debt == 0) {
+            announce(connect, connack, client);
+            return;
+        }
+        loop.meter().count(Counter.RATE_LIMIT_PAUSES);
+        client.delayConnack(debt, () -> announce(connect, connack, client));
+    }
+
+    /** The client's first message must follow its presence event. */
+    private void announce(Connect connect, Connack connack, ClientConnection client) {
         ShardPresence presence = sessions.presence();
         if (presence == null) {
             sendConnack(connect, connack, client);
@@ -383,7 +394,7 @@ public final class ConnectHandler {
                     if (announced) {
                         sendConnack(connect, connack, client);
                     } else {
-                        refuse(
+                        refusals.refuse(
                                 connect,
                                 client,
                                 ReasonCode.SERVER_UNAVAILABLE,
@@ -402,64 +413,5 @@ public final class ConnectHandler {
                         requested.maximumPacketSize(),
                         connect.version().isV5()),
                 policy.keepAlive(connect));
-    }
-
-    /** Undecodable input before a session is open; answered if the client's version allows. */
-    void malformed(MqttException e, ClientConnection client) {
-        loop.meter().count(Counter.PROTOCOL_ERRORS);
-        loop.meter()
-                .refuse(Operation.CONNECT, e.reasonCode(), unidentified(client), e.getMessage());
-        ProtocolVersion version =
-                switch (e) {
-                    case UnsupportedVersionException unsupported -> unsupported.answerVersion();
-                    case BadConnectException bad -> bad.version();
-                    default -> null;
-                };
-        if (version != null && (version.isV5() || e instanceof UnsupportedVersionException)) {
-            client.transport().established(version, Long.MAX_VALUE, 0, true);
-            sendRefusal(client, e.reasonCode(), e.getMessage());
-        } else {
-            client.close();
-        }
-    }
-
-    /** No CONNECT arrived in time, or its password is still being checked. */
-    void timedOut(ClientConnection client) {
-        loop.meter()
-                .event(
-                        TIMEOUT,
-                        unidentified(client),
-                        "no CONNECT, or its password not yet checked, within"
-                                + " limits.connect-timeout");
-        client.close();
-    }
-
-    private static Identity unidentified(ClientConnection client) {
-        return new Identity("", null, client.transport().info());
-    }
-
-    private void refuse(Connect connect, ClientConnection client, ReasonCode code, String reason) {
-        Identity claimed =
-                new Identity(connect.clientId(), connect.username(), client.transport().info());
-        refuse(connect, client, claimed, code, reason);
-    }
-
-    private void refuse(
-            Connect connect,
-            ClientConnection client,
-            Identity identity,
-            ReasonCode code,
-            String reason) {
-        loop.meter().refuse(Operation.CONNECT, code, identity, reason);
-        client.transport()
-                .established(connect.version(), connect.properties().maximumPacketSize(), 0, true);
-        boolean unknownCode = code == ReasonCode.BANNED && !connect.version().isV5();
-        sendRefusal(client, unknownCode ? ReasonCode.NOT_AUTHORIZED : code, reason);
-    }
-
-    private void sendRefusal(ClientConnection client, ReasonCode code, String reason) {
-        loop.meter().count(Counter.CONNECTS_REFUSED);
-        client.send(new Connack(false, code, ConnackProperties.reason(reason)));
-        client.close();
     }
 }

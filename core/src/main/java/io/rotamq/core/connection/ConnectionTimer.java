@@ -23,7 +23,12 @@ final class ConnectionTimer {
 
     void startConnectTimeout(Runnable expired) {
         cancel();
-        timer = loop.schedule(loop.now() + loop.settings().limits().connectTimeout(), expired);
+        startDelay(loop.settings().limits().connectTimeout(), expired);
+    }
+
+    /** Before the keep alive has started. */
+    void startDelay(long millis, Runnable then) {
+        timer = loop.schedule(loop.now() + millis, then);
     }
 
     /** The deadline is checked when due, not moved with each packet [MQTT-3.1.2-22]. */

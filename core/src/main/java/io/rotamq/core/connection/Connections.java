@@ -48,7 +48,7 @@ public final class Connections {
                 new ClientConnection(transport, loop, this, sessions, connects, heldPackets);
         open.add(client);
         loop.meter().count(Counter.CONNECTIONS_OPENED);
-        client.startConnectTimeout(() -> connects.timedOut(client));
+        client.startConnectTimeout(() -> connects.refusals.timedOut(client));
         return client;
     }
 

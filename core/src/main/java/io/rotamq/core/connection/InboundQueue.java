@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.rotamq.core.client.AccessRequest;
 import io.rotamq.core.client.RateLimit;
 import io.rotamq.core.client.RateStatus;
+import io.rotamq.core.client.SpentRates;
 import io.rotamq.core.client.Traffic;
 import io.rotamq.core.connection.HeldPackets.Stage;
 import io.rotamq.core.loop.EventLoop;
@@ -38,6 +39,7 @@ final class InboundQueue {
     private final EventLoop loop;
     private final ReadControl reads;
     private final HeldPackets.Budget budget;
+    private final SpentRates spentRates;
     private @Nullable PacketHandler handler;
     private @Nullable ConnectionState peer;
 
@@ -61,7 +63,12 @@ final class InboundQueue {
     private @Nullable Timer pingTimer;
 
     InboundQueue(
-            ClientConnection client, EventLoop loop, ReadControl reads, HeldPackets.Budget budget) {
+            ClientConnection client,
+            EventLoop loop,
+            ReadControl reads,
+            HeldPackets.Budget budget,
+            SpentRates spentRates) {
+        this.spentRates = spentRates;
         this.client = client;
         this.loop = loop;
         this.reads = reads;
@@ -223,7 +230,7 @@ final class InboundQueue {
         if (slowed) {
             inputEnded = true;
             if (!requireNonNull(peer).onlyPublishes()) {
-                removeLimit();
+                liftLimit();
             }
             releaseSoon();
             updateReading();
@@ -236,7 +243,7 @@ final class InboundQueue {
             return;
         }
         finishing = finishing == null || extent.compareTo(finishing) < 0 ? extent : finishing;
-        removeLimit();
+        liftLimit();
         HeldPackets queue = held;
         for (HeldPackets.Entry entry = queue.poll(); entry != null; entry = queue.poll()) {
             finish(entry.packet(), entry.stage());
@@ -261,8 +268,8 @@ final class InboundQueue {
             drop(DropReason.CONNECTION_CLOSED, publish);
         } else if (!requireNonNull(peer).access.canDecide(publish)) {
             drop(DropReason.AUTHORIZATION_UNAVAILABLE, publish);
-        } else {
-            packets.receive(publish);
+        } else if (packets.receive(publish) && limiter != null) {
+            limiter.exceeds(publish); // counts against the client's next connection
         }
     }
 
@@ -293,7 +300,9 @@ final class InboundQueue {
         }
         removeLimit();
         if (!limit.equals(RateLimit.NONE)) {
-            limiter = new PublishRateLimiter(loop, peer.identity, limit, this::withinRate);
+            limiter =
+                    new PublishRateLimiter(
+                            loop, peer.identity, limit, spentRates, this::withinRate);
         }
         if (slowed) {
             releaseSoon();
@@ -303,6 +312,20 @@ final class InboundQueue {
     private void withinRate() {
         overRate = false;
         release(false);
+    }
+
+    private void liftLimit() {
+        if (limiter != null) {
+            limiter.lift();
+        }
+        overRate = false;
+    }
+
+    /**
+     * How long a client that went over its rate before it reconnected must wait for its CONNACK.
+     */
+    long rateDebtMillis() {
+        return limiter == null ? 0 : limiter.debtMillis();
     }
 
     private void removeLimit() {
@@ -324,6 +347,9 @@ final class InboundQueue {
 
     void close() {
         reads.close();
+        if (limiter != null) {
+            limiter.close();
+        }
         removeLimit();
         if (pingTimer != null) {
             pingTimer.cancel();

@@ -3,6 +3,7 @@ package io.rotamq.core.connection;
 import io.rotamq.core.client.Rate;
 import io.rotamq.core.client.RateLimit;
 import io.rotamq.core.client.RateStatus;
+import io.rotamq.core.client.SpentRates;
 import io.rotamq.core.client.TokenBucket;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.loop.Timers.Timer;
@@ -17,24 +18,70 @@ final class PublishRateLimiter {
     private static final EventType SLOWED = EventType.warning("client_rate_limited");
     private static final long SHOWN_MILLIS = 10_000;
 
+    /** What a broken connection had waiting must not lock its client out for hours. */
+    private static final long MAX_CARRIED_MILLIS = 60_000;
+
     private final EventLoop loop;
     private final Identity identity;
     private final RateLimit limit;
     private final Runnable resume;
+    private final SpentRates spentRates;
     private final @Nullable TokenBucket messages;
     private final @Nullable TokenBucket bytes;
 
     private @Nullable Timer timer;
     private long resumesAt = -SHOWN_MILLIS;
     private long delayedMillis;
+    private boolean lifted;
 
-    PublishRateLimiter(EventLoop loop, Identity identity, RateLimit limit, Runnable resume) {
+    /** Goes on with what the client's previous connection to this node has left. */
+    PublishRateLimiter(
+            EventLoop loop,
+            Identity identity,
+            RateLimit limit,
+            SpentRates spentRates,
+            Runnable resume) {
         this.loop = loop;
         this.identity = identity;
         this.limit = limit;
         this.resume = resume;
-        this.messages = limit.messages() == null ? null : new TokenBucket(limit.messages());
-        this.bytes = limit.bytes() == null ? null : new TokenBucket(limit.bytes());
+        this.spentRates = spentRates;
+        SpentRates.Spent spent = spentRates.take(identity.clientId(), limit);
+        this.messages = spent == null ? bucket(limit.messages()) : spent.messages();
+        this.bytes = spent == null ? bucket(limit.bytes()) : spent.bytes();
+    }
+
+    private static @Nullable TokenBucket bucket(@Nullable Rate rate) {
+        return rate == null ? null : new TokenBucket(rate);
+    }
+
+    /** How long it takes until the client is within its rate again. */
+    long debtMillis() {
+        return Math.max(
+                messages == null ? 0 : messages.take(0, loop.now()),
+                bytes == null ? 0 : bytes.take(0, loop.now()));
+    }
+
+    /** From now on publishes are counted, but never wait. */
+    void lift() {
+        cancel();
+        lifted = true;
+    }
+
+    /** Leaves the buckets to the client's next connection. */
+    void close() {
+        cancel();
+        long untilFull = Math.max(limitDebt(messages), limitDebt(bytes));
+        if (untilFull > 0) {
+            spentRates.keep(
+                    identity.clientId(),
+                    new SpentRates.Spent(limit, messages, bytes, loop.now() + untilFull),
+                    loop.now());
+        }
+    }
+
+    private long limitDebt(@Nullable TokenBucket bucket) {
+        return bucket == null ? 0 : bucket.limitDebt(MAX_CARRIED_MILLIS, loop.now());
     }
 
     RateLimit limit() {
@@ -46,7 +93,7 @@ final class PublishRateLimiter {
         long now = loop.now();
         long forMessages = messages == null ? 0 : messages.take(1, now);
         long forBytes = bytes == null ? 0 : bytes.take(size(publish), now);
-        if (forMessages == 0 && forBytes == 0) {
+        if ((forMessages == 0 && forBytes == 0) || lifted) {
             return false;
         }
         pause(now, forMessages, forBytes);

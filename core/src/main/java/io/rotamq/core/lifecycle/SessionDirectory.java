@@ -1,6 +1,7 @@
 package io.rotamq.core.lifecycle;
 
 import io.rotamq.core.client.BridgeSessions;
+import io.rotamq.core.client.SpentRates;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -10,6 +11,7 @@ import java.util.function.Consumer;
 public final class SessionDirectory {
     private final ConcurrentMap<String, Integer> shards = new ConcurrentHashMap<>();
     private final Set<String> bridges = ConcurrentHashMap.newKeySet();
+    private final SpentRates spentRates = new SpentRates();
     private final ClientIds clientIds;
 
     public SessionDirectory(long seed) {
@@ -33,6 +35,11 @@ public final class SessionDirectory {
     void release(String clientId) {
         bridges.remove(clientId);
         shards.remove(clientId);
+    }
+
+    /** What outlasts a session, whose client may return on another shard. */
+    public SpentRates spentRates() {
+        return spentRates;
     }
 
     /** An identifier that no session has. */
