@@ -2,7 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { api, connect } from "./support/broker.js";
-import { card, checkLayout, column, eventually, open, page, see, stat } from "./support/page.js";
+import { button, card, checkLayout, column, confirm, eventually, open, page, see, stat } from "./support/page.js";
+
+const FORCE_USER = "Force: disconnect the clients that can no longer log in";
+const FORCE_RULE = "Force: drop the subscriptions and queued messages that it does not allow";
 
 test("needs no login without tokens, and shows a member on another node", async (t) => {
   const client = await connect(t, "remote");
@@ -12,6 +15,31 @@ test("needs no login without tokens, and shows a member on another node", async 
   await eventually(async () => [await column("Node"), await column("Delivered")], [["N2"], ["1"]]);
   const delivered = async () => (await api("GET", "/history?share=g&filter=jobs")).samples.some(({ sent }) => sent > 0);
   await eventually(delivered, true);
+});
+
+test("a user and a rule added here reach the test client of N3, until the user is removed", async (t) => {
+  await open("users");
+  await confirm("Add user", { Name: "pump", Password: "a long password", [FORCE_USER]: true });
+  await open("rules");
+  await confirm("Add rule", { Topic: "devices/%u/#", [FORCE_RULE]: true });
+  const other = await page.context().browser().newPage();
+  t.after(() => other.close());
+  await other.goto(`${process.env.N3_ADMIN_URL}/#/publish`);
+  await other.getByLabel("Topic filter").fill("devices/#");
+  await button("Subscribe", other).click();
+  await button("Unsubscribe", other).waitFor();
+
+  const login = { username: "pump", password: "a long password" };
+  const pump = await connect(t, "pump", login);
+  await assert.rejects(pump.publishAsync("devices/valve/state", "forged", { qos: 1 }), /not authorized/i);
+  await pump.publishAsync("devices/pump/state", "running", { qos: 1 });
+  await eventually(() => column("Payload", other), ["running"]);
+
+  await open("users");
+  await confirm("Remove");
+  await eventually(() => pump.connected, false);
+  await assert.rejects(connect(t, "pump", login), /bad user name or password/i);
+  await see("No users");
 });
 
 test("shows leaders, then a killed node and the missing replicas", async () => {

@@ -28,6 +28,8 @@ class ClusterDashboardTest {
                             nodes.n1.admin().url(),
                             "MQTT_URL",
                             "mqtt://127.0.0.1:" + nodes.n2.port(),
+                            "N3_ADMIN_URL",
+                            nodes.n3.admin().url(),
                             "N3_PID",
                             Long.toString(nodes.n3.pid())));
         }
