@@ -115,7 +115,7 @@ components:
         attempt: {type: integer}
         copy: {type: string, enum: [overlap, retransmission, redispatch]}
         reason: {type: string}
-        operation: {type: string, enum: [connect, subscribe, connection]}
+        operation: {type: string, enum: [connect, subscribe, connection, out, in]}
         detail: {type: string}
         count: {type: integer, description: "Groups matched, members passed over, messages dropped or deliveries unacknowledged."}
         bytes: {type: integer, description: Size of the whole payload.}

@@ -32,6 +32,7 @@ const CAUSES = {
   retained_deleted: "An administrator deleted a retained message",
   unreadable: "Its page on disk could not be read",
   not_delayed: "A $delayed publish was malformed, or could not be stored",
+  bridge_loop: "It came round to a bridge again, or crossed too many",
   stream_limit: "Refused at a limit of its stream",
   authorization_unavailable: "The authorization service gave no answer",
   connection_closed: "Its rate-limited publisher was disconnected for an error or a revoked login",

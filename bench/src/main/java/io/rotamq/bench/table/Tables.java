@@ -2,6 +2,7 @@ package io.rotamq.bench.table;
 
 import io.rotamq.bench.measure.Plan;
 import io.rotamq.bench.measure.Table;
+import io.rotamq.bench.table.bridge.BridgeTables;
 import io.rotamq.bench.table.cluster.AdoptionTable;
 import io.rotamq.bench.table.cluster.ClusterStartTable;
 import io.rotamq.bench.table.cluster.ClusterTable;
@@ -77,6 +78,8 @@ final class Tables implements Iterable<String> {
         add("dashboard-views", DashboardTables::views, USUAL);
         add("adoption", new AdoptionTable(), USUAL);
         add("cluster-start", new ClusterStartTable(), USUAL);
+        add("bridge", BridgeTables::rate, USUAL);
+        add("bridge-queue", BridgeTables::queue, USUAL);
         add("store", ComponentTables::store, USUAL);
         add("link", ComponentTables::link, USUAL);
     }

@@ -62,25 +62,27 @@ final class Bridge {
     CompletableFuture<?> configure(BridgeDefinition next) {
         definition = next;
         removing = false;
+        attachAt = 0;
         if (forwarder == null || session == null) {
             return started;
         }
+        CompletableFuture<Void> drained = session.suits(next) ? null : forwarder.stop();
         CompletableFuture<?> applied = forwarder.configure(next, false);
-        if (!session.suits(next)) {
-            reattach(forwarder);
+        if (drained != null) {
+            reattach(forwarder, CompletableFuture.allOf(drained, applied));
         }
         return applied;
     }
 
-    private void reattach(Forwarder running) {
+    private void reattach(Forwarder running, CompletableFuture<Void> after) {
         var _ =
-                running.stop()
-                        .thenRun(
-                                () -> {
-                                    if (running.equals(forwarder)) {
-                                        var _ = detach();
-                                    }
-                                });
+                after.thenRunAsync(
+                        () -> {
+                            if (running.equals(forwarder)) {
+                                var _ = detach();
+                            }
+                        },
+                        context);
     }
 
     /** Ends its subscriptions on both sides, and sends what it has queued. */
@@ -233,7 +235,7 @@ final class Bridge {
                                     },
                                     context);
             if (!local.suits(definition)) {
-                context.execute(() -> reattach(created));
+                reattach(created, created.stop());
             }
         }
 
@@ -259,7 +261,8 @@ final class Bridge {
         public void detached(ReasonCode code, String cause) {
             attachFailure = "its session on this broker is not available: " + cause;
             log.error(attachFailure);
-            attachAt = context.now() + ATTACH_RETRY_MILLIS;
+            boolean abandoned = removing && code == ReasonCode.ADMINISTRATIVE_ACTION;
+            attachAt = abandoned ? Long.MAX_VALUE : context.now() + ATTACH_RETRY_MILLIS;
             var _ = detach();
             if (lease != null && code == ReasonCode.SESSION_TAKEN_OVER) {
                 lease.doubt();

@@ -97,7 +97,8 @@ final class BridgeLease {
         }
         if (entry != null && !isOfThisNode(entry.value())) {
             held = false;
-            if (entry.value().endsWith(READY)) {
+            if (entry.value().endsWith(READY)
+                    && cluster.membership().hasApplied(entry.revision())) {
                 running.complete(null);
             }
             idle();

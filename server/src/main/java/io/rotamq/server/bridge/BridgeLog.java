@@ -5,6 +5,8 @@ import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.Meter;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The counters and the last error of one bridge, and its log events. On the bridges' thread. */
@@ -22,6 +24,19 @@ final class BridgeLog {
     private final LogSubject subject;
     private BridgeStatus.@Nullable Failure lastError;
 
+    /** The log sums the repeats of a subject, which must not hide another cause. */
+    private record Cause(LogSubject bridge, String text) implements LogSubject {
+        @Override
+        public void logFields(BiConsumer<String, String> fields) {
+            bridge.logFields(fields);
+        }
+
+        @Override
+        public Object logKey() {
+            return List.of(bridge.logKey(), text);
+        }
+    }
+
     BridgeLog(String bridge, Meter meter) {
         this.meter = meter;
         this.subject = LogSubject.of("bridge", bridge);
@@ -36,7 +51,7 @@ final class BridgeLog {
         lastError =
                 new BridgeStatus.Failure(
                         text, Instant.now().truncatedTo(ChronoUnit.MILLIS).toString());
-        meter.event(ERROR, subject, text);
+        meter.event(ERROR, new Cause(subject, text), text);
     }
 
     BridgeStatus.@Nullable Failure lastError() {

@@ -56,6 +56,7 @@ final class RemoteLink implements RemoteSession.Owner {
 
     private @Nullable Dialer dialer;
     private @Nullable RemoteSession session;
+    private @Nullable RemoteConnection last;
     private BridgeStatus.@Nullable Connection connection;
     private @Nullable CompletableFuture<Void> draining;
     private @Nullable String failure;
@@ -124,7 +125,7 @@ final class RemoteLink implements RemoteSession.Owner {
             session.tick();
         }
         if (session == null && dialer == null && login != null && now >= dialAt) {
-            dialer = new Dialer(context.loop(), login, this::connected, this::failed);
+            dialer = new Dialer(context.loop(), login, last, this::connected, this::failed);
             dialer.start();
         }
     }
@@ -132,6 +133,7 @@ final class RemoteLink implements RemoteSession.Owner {
     private void connected(RemoteConnection accepted) {
         BridgeDefinition bridge = Objects.requireNonNull(login).bridge();
         dialer = null;
+        last = accepted;
         keepsSession = !bridge.client().cleanStart();
         connectedAt = context.now();
         carriedBefore = log.sent + log.received;
@@ -229,6 +231,9 @@ final class RemoteLink implements RemoteSession.Owner {
         outbound.relay.disconnected(blame, cause);
         if (keepsSession) {
             inbound.relay.remove(each -> each.original() != null && each.message().qos() > 0);
+        }
+        if (!isExpectedUp()) {
+            dropUnsentQos0();
         }
         if (wasUp) {
             owner.down();

@@ -51,8 +51,8 @@ public final class Reloader {
             loaded.warnings().forEach(LOG::warn);
             broker.inForce(loaded.configuration().security()).notice().ifPresent(LOG::warn);
             LOG.info(
-                    "Reloaded users, ACL, admin tokens, sharing rules, rate limits, certificates"
-                            + " and log level");
+                    "Reloaded users, ACL, admin tokens, sharing rules, rate limits, certificates,"
+                            + " bridges and log level");
         } catch (ConfigurationException | IOException e) {
             LOG.error("Reload failed, nothing was changed: {}", FileErrors.describe(e));
         }

@@ -254,7 +254,10 @@ public final class Connection {
 
         @Override
         public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-            ByteBuf connect = (ByteBuf) message;
+            if (!(message instanceof ByteBuf connect)) {
+                context.write(message, promise); // the request for a WebSocket
+                return;
+            }
             int at = connect.readerIndex() + 1;
             while (connect.getByte(at) < 0) { // the Remaining Length
                 at++;

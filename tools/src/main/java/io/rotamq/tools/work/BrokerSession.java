@@ -165,7 +165,7 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
                             Packets.reasonCode(packet) == SESSION_TAKEN_OVER
                                     ? Kind.TAKEN_OVER
                                     : Kind.LOST,
-                            reason(packet));
+                            Packets.reason(packet));
             default -> end(Kind.LOST, "unexpected " + packet.fixedHeader().messageType());
         }
         continueLeaving();
@@ -285,12 +285,6 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
         }
     }
 
-    /** The packet's reason code, and its reason string if it has one. */
-    static String reason(MqttMessage packet) {
-        String text = Packets.text(packet, MqttProperties.REASON_STRING);
-        return Packets.describeReason(packet) + (text == null ? "" : ": " + text);
-    }
-
     /** A plain group's backlog ends with its last subscription, so a lasting session keeps it. */
     private boolean keepsSubscription() {
         return !terms().explicit() && terms().persistent();
@@ -363,7 +357,7 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
     private void refused(MqttMessage packet) {
         end(
                 TEMPORARY.contains(Packets.reasonCode(packet)) ? Kind.LOST : Kind.REFUSED,
-                reason(packet));
+                Packets.reason(packet));
     }
 
     private void deliver(MqttPublishMessage publish) {

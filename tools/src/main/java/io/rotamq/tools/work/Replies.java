@@ -82,7 +82,7 @@ final class Replies {
                 packetId -> packet(packetId, to, payload, text),
                 pubAck -> {
                     if (Packets.reasonCode(pubAck) >= Packets.FAILURE) {
-                        failed(delivery, BrokerSession.reason(pubAck));
+                        failed(delivery, Packets.reason(pubAck));
                     }
                     settle.run();
                 });

@@ -142,7 +142,7 @@ final class Settlements {
                         + "' for "
                         + delivery
                         + ": "
-                        + BrokerSession.reason(pubAck));
+                        + Packets.reason(pubAck));
         if (unsettled.contains(delivery)) {
             dispatcher.abandon(List.of(delivery));
             forget(delivery);

@@ -34,8 +34,10 @@ public final class Relay {
     /** A connection that outlives a message by more than this was not closed because of it. */
     private static final long BLAME_MILLIS = 5_000;
 
-    /** Not authorized; topic name invalid; packet too large; payload format invalid. */
-    private static final Set<Integer> PERMANENT = Set.of(0x87, 0x90, 0x95, 0x99);
+    /**
+     * Valid but unwanted; not authorized; topic name invalid; too large; payload format invalid.
+     */
+    private static final Set<Integer> PERMANENT = Set.of(0x83, 0x87, 0x90, 0x95, 0x99);
 
     /** What becomes of transfers. */
     public interface Outcomes {

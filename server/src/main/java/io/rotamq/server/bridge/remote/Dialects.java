@@ -4,6 +4,7 @@ import io.rotamq.server.config.bridge.BridgeDefinition;
 import io.rotamq.server.config.bridge.BridgeDefinition.Protocol;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the best form of CONNECT that one address takes. Some brokers just close a connection of an
@@ -20,10 +21,15 @@ final class Dialects {
     }
 
     private final List<Dialect> candidates = new ArrayList<>();
+    private final @Nullable Dialect known;
     private int current;
     private boolean brokerIsUp;
 
-    Dialects(BridgeDefinition.Client client) {
+    /**
+     * @param known what the bridge's last connection used, which needs no such proof
+     */
+    Dialects(BridgeDefinition.Client client, @Nullable Dialect known) {
+        this.known = known;
         if (client.protocol() != Protocol.MQTT_3_1_1) {
             candidates.add(Dialect.MQTT_5);
         }
@@ -55,7 +61,7 @@ final class Dialects {
 
     /** True to keep this connection, false to try a better form again. */
     boolean accepted() {
-        boolean best = current == 0;
+        boolean best = current == 0 || current() == known;
         brokerIsUp = true;
         current = 0;
         return best;

@@ -24,6 +24,7 @@ public final class Dialer {
 
     private final EventLoop loop;
     private final Login login;
+    private final @Nullable RemoteConnection last;
     private final Consumer<RemoteConnection> connected;
     private final Consumer<String> failed;
     private final Deque<RemoteAddress> addresses;
@@ -37,14 +38,20 @@ public final class Dialer {
     /** One host behind an address. */
     record Target(RemoteAddress address, Endpoint endpoint, InetAddress host) {}
 
-    /** Calls one of the two once, unless it is cancelled. */
+    /**
+     * Calls one of the two consumers once, unless it is cancelled.
+     *
+     * @param last the bridge's previous connection
+     */
     public Dialer(
             EventLoop loop,
             Login login,
+            @Nullable RemoteConnection last,
             Consumer<RemoteConnection> connected,
             Consumer<String> failed) {
         this.loop = loop;
         this.login = login;
+        this.last = last;
         this.connected = connected;
         this.failed = failed;
         this.addresses = new ArrayDeque<>(login.bridge().addresses());
@@ -74,12 +81,18 @@ public final class Dialer {
             for (InetAddress host : InetAddress.getAllByName(address.socket().host())) {
                 targets.add(new Target(address, endpoint, host));
             }
-            resume(() -> dial(targets, new Dialects(login.bridge().client()), null));
+            resume(() -> dial(targets, dialects(address), null));
         } catch (UnknownHostException e) {
             resume(() -> fail(address, "the host name is unknown"));
         } catch (IOException | RuntimeException e) { // the end of this thread
             resume(() -> fail(address, FileErrors.describe(e)));
         }
+    }
+
+    private Dialects dialects(RemoteAddress address) {
+        return new Dialects(
+                login.bridge().client(),
+                last != null && last.address().equals(address) ? last.dialect() : null);
     }
 
     private void resume(Runnable next) {
@@ -139,7 +152,7 @@ public final class Dialer {
         if (targets.isEmpty()) {
             fail(address, telling == null ? cause : telling);
         } else {
-            dial(targets, new Dialects(login.bridge().client()), telling);
+            dial(targets, dialects(address), telling);
         }
     }
 

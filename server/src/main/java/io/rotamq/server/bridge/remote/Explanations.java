@@ -8,6 +8,12 @@ import java.util.Map;
 /** Says why a connection failed, and what to check, in an operator's words. */
 final class Explanations {
 
+    static final String CLOSED = "the broker closed the connection";
+    static final String UNANSWERED =
+            CLOSED
+                    + " without an answer; check the address's scheme and port, and whether it"
+                    + " wants a client certificate";
+
     private static final int MAX_LENGTH = 300;
 
     /** A part of a library's message, and its meaning. The first match applies. */
@@ -40,7 +46,7 @@ final class Explanations {
                             "does not begin with CONNACK",
                             "it does not speak MQTT on this port; check the address's scheme and"
                                     + " port"),
-                    Map.entry("Connection reset", "the broker closed the connection"));
+                    Map.entry("Connection reset", CLOSED));
 
     private Explanations() {}
 

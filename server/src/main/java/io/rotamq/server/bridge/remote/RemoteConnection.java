@@ -119,6 +119,10 @@ public final class RemoteConnection implements Connection.Listener {
         return target.address();
     }
 
+    Dialect dialect() {
+        return dialect;
+    }
+
     public boolean isMqtt5() {
         return dialect == Dialect.MQTT_5;
     }
@@ -202,12 +206,12 @@ public final class RemoteConnection implements Connection.Listener {
         }
     }
 
-    /** A malformed packet or a protocol error may have been a message. */
+    /** A malformed packet, a protocol error or an error of its own may have been a message. */
     private static Blame blame(int reasonCode) {
-        if (Relay.isPermanent(reasonCode)) {
-            return Blame.CERTAIN;
+        if (reasonCode >= 0x81 && reasonCode <= 0x83) {
+            return Blame.POSSIBLE;
         }
-        return reasonCode == 0x81 || reasonCode == 0x82 ? Blame.POSSIBLE : Blame.NONE;
+        return Relay.isPermanent(reasonCode) ? Blame.CERTAIN : Blame.NONE;
     }
 
     private void answered(MqttConnAckMessage answer) {
@@ -255,9 +259,12 @@ public final class RemoteConnection implements Connection.Listener {
                 || (stage == Stage.UNREACHABLE && cause.contains("handshake"))) {
             stage = Stage.FAILED;
         }
+        String text = Explanations.ofNetwork(cause);
         fail(
                 cause.contains("not valid MQTT") ? Blame.NONE : Blame.POSSIBLE,
-                Explanations.ofNetwork(cause));
+                listener == null && text.equals(Explanations.CLOSED)
+                        ? Explanations.UNANSWERED
+                        : text);
     }
 
     boolean isWritable() {

@@ -200,8 +200,12 @@ public final class BridgesCommand extends RemoteCommand {
             return run(
                     api,
                     broker ->
-                            new ListOptions()
-                                    .fetch(broker, bridge.path("/dead-letters"), Map.of(), "items"),
+                            ListOptions.fetch(
+                                    broker,
+                                    bridge.path("/dead-letters"),
+                                    Map.of(),
+                                    "items",
+                                    Integer.MAX_VALUE),
                     this::printLetters);
         }
         String field = redrive == null ? "discarded" : "redriven";

@@ -55,6 +55,8 @@ final class BridgeOptions {
                     ValueTypes.file(),
                     "",
                     "Holds the password. Like the TLS files, it is read for each connection.");
+    private static final Setting<String> PASSWORD =
+            Setting.of("password", ValueTypes.secret(), "", "Refused: secrets come from files.");
     private static final Setting<String> CLIENT_ID =
             Setting.of(
                     "client-id",
@@ -188,6 +190,7 @@ final class BridgeOptions {
                             TOPICS,
                             USERNAME,
                             PASSWORD_FILE,
+                            PASSWORD,
                             CLIENT_ID,
                             PROTOCOL,
                             BRIDGE_BIT,
@@ -247,6 +250,9 @@ final class BridgeOptions {
     }
 
     private static BridgeDefinition.Client client(Values values) throws ConfigurationException {
+        if (!values.isDefault(PASSWORD)) {
+            throw values.conflict(PASSWORD, "put it in a file, and name that in password-file");
+        }
         if (values.get(PASSWORD_FILE).isPresent()
                 && values.get(USERNAME).isEmpty()
                 && values.get(PROTOCOL) != Protocol.MQTT_5) {

@@ -21,7 +21,8 @@ public final class BridgeSettings {
                     "Connections to other MQTT brokers. Give every node of a cluster the same"
                             + " list.");
 
-    public static final Section SECTION = new Section("Bridges", "", List.of(BRIDGES));
+    public static final Section SECTION =
+            new Section("Bridges", "See [bridges](../operations/bridges.md).", List.of(BRIDGES));
 
     private BridgeSettings() {}
 

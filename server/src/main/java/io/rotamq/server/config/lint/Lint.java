@@ -142,6 +142,12 @@ public final class Lint {
                     "without storage.enabled, a restart loses their queues and generated client"
                             + " identifiers");
         }
+        if (configuration.cluster().enabled()
+                && configuration.cluster().replication().replicas() == 1) {
+            values.warn(
+                    BridgeSettings.BRIDGES,
+                    "without cluster.replicas: 3, the loss of a bridge's node can lose its queue");
+        }
         if (configuration.sessions().fixedLength() || configuration.sessions().fixedBytes()) {
             values.warn(
                     BridgeSettings.BRIDGES,
