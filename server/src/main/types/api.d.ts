@@ -321,7 +321,9 @@ declare namespace Api {
     key: string;
     messages: number;
     bytes: number;
-    offsets: { partition: number; start: number; end: number; bytes: number; leader?: string }[];
+    offsets: { partition: number; start: number; end: number; bytes: number; leader?: string; slot?: number }[];
+    slots?: number;
+    moves?: { partition: number; from: number; to: number; "messages-left": number }[];
     "unavailable-partitions"?: number[];
     retention: object;
     "client-subscriptions": boolean;

@@ -196,7 +196,7 @@ components:
         kind:
           type: string
           enum: [no_workers, stuck_job, lagging, paused, disk_quota, dead_letters, dead_letters_unreachable, rejections_discarded,
-                 partitions_unavailable, unmatched_rule, dead_letters_expiring, moving_backlog, keys_stopped, stream_limit,
+                 partitions_unavailable, leader_busy, unmatched_rule, dead_letters_expiring, moving_backlog, keys_stopped, stream_limit,
                  messages_rejected, ids_missing]
         text: {type: string}
         fix: {type: string}

@@ -222,6 +222,7 @@ components:
         name: {type: string}
         topics: {type: array, items: {type: string}}
         partitions: {type: integer}
+        slots: {type: integer, description: Over how many slots of a cluster the partitions are spread. A change moves them.}
         key: {type: string}
         retention: {$ref: "#/components/schemas/Retention"}
         client-subscriptions: {type: boolean}
@@ -235,6 +236,8 @@ components:
         messages: {type: integer}
         bytes: {type: integer}
         offsets: {type: array, items: {$ref: "#/components/schemas/PartitionOffsets"}}
+        slots-in-use: {type: integer, description: "The slots that hold some of it now. Only in a cluster, as is moves."}
+        moves: {type: array, items: {$ref: "#/components/schemas/PartitionMove"}}
         gate:
           description: Only with deduplicate or sequence. The figures of the metrics rotamq_stream_gate_*, with dashes in their names.
           type: object
@@ -259,6 +262,16 @@ components:
         end: {type: integer}
         bytes: {type: integer}
         leader: {type: string, description: The node that leads the partition. Only in a cluster.}
+        slot: {type: integer, description: Only in a cluster.}
+    PartitionMove:
+      type: object
+      required: [partition, from, to, step, messages-left]
+      properties:
+        partition: {type: integer}
+        from: {type: integer}
+        to: {type: integer}
+        step: {type: string, enum: [copying, deleting], description: A partition is served by its new slot while its old copy is deleted.}
+        messages-left: {type: integer}
     StreamMessage:
       type: object
       required: [partition, offset, time, topic, key, publisher, qos, user-properties]

@@ -20,6 +20,7 @@ const KINDS = {
   disk_quota: ["Disk quota", "warn"],
   growing: ["Growing backlog", "warn"],
   lagging: ["Lagging", "warn"],
+  leader_busy: ["Busy leader", "warn"],
   paused: ["Paused", "warn"],
   backpressure: ["Backpressure", "warn"],
   dead_letters: ["Dead letters", "warn"],

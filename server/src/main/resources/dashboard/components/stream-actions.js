@@ -100,6 +100,31 @@ export function editStreamButton(stream, page) {
   });
 }
 
+/**
+ * Nothing on a standalone broker, which has no slots.
+ * @param {Api.Stream} stream
+ * @param {Page} page
+ */
+export function spreadStreamButton(stream, page) {
+  const options = {
+    slots: { label: "Slots", hint: "At most one per partition; more than one per node gains nothing." },
+  };
+  return (
+    stream.moves &&
+    actionButton({
+      label: "Change slots",
+      confirm: "Move",
+      question: () => "Each slot has its own leader. Partitions move while traffic flows.",
+      fields: () => optionFields(options, { slots: stream.slots ?? 1 }),
+      async run({ slots }) {
+        await change("PATCH", streamPath(stream.name), { body: { slots } });
+        page.refresh();
+        return "Saved. The partitions move in the background.";
+      },
+    })
+  );
+}
+
 /** @param {Api.Stream} stream */
 export function deleteStreamButton(stream) {
   const contents = `${plural(stream.messages, "message")} and ${plural(stream.subscriptions.length, "durable group")}`;

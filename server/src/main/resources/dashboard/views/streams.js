@@ -7,6 +7,7 @@ import {
   createStreamButton,
   deleteStreamButton,
   editStreamButton,
+  spreadStreamButton,
   streamPath,
 } from "../components/stream-actions.js";
 import { streamBrowser } from "../components/stream-browser.js";
@@ -16,7 +17,7 @@ import { StreamSearch } from "../components/stream-search.js";
 import { table } from "../components/table.js";
 import { bar, card, empty, heading, link, name, notice } from "../components/widgets.js";
 import { h, patch } from "../lib/dom.js";
-import { NONE, bytes, number } from "../lib/format.js";
+import { NONE, bytes, number, plural } from "../lib/format.js";
 import { groupName } from "../lib/topics.js";
 
 /** @param {Page} page */
@@ -73,6 +74,7 @@ export function streamView(page) {
         ["Captures ", name(stream.topics.join(", ")), ", keyed by ", name(stream.key)],
         createGroupButton(stream.topics[0]),
         editStreamButton(stream, page),
+        spreadStreamButton(stream, page),
         deleteStreamButton(stream),
       ),
       warnings(stream),
@@ -93,7 +95,11 @@ export function streamView(page) {
 
 /** @param {Api.Stream} stream */
 function warnings(stream) {
-  return [unavailablePartitions(stream), stream.problems?.map(withDashboardFix).map(problemNotice)];
+  return [
+    unavailablePartitions(stream),
+    moveProgress(stream),
+    stream.problems?.map(withDashboardFix).map(problemNotice),
+  ];
 }
 
 /** @param {Api.Stream} stream */
@@ -105,10 +111,27 @@ function unavailablePartitions({ name: stream, "unavailable-partitions": partiti
 }
 
 /** @param {Api.Stream} stream */
-function partitionsTable({ offsets, messages }) {
+function moveProgress({ name: stream, moves = [] }) {
+  const left = plural(
+    moves.reduce((sum, move) => sum + move["messages-left"], 0),
+    "message",
+  );
+  return (
+    moves.length > 0 && notice("warn", `Moving ${plural(moves.length, "partition")} of ${stream}: ${left} to copy.`)
+  );
+}
+
+/** @param {Api.Stream} stream */
+function partitionsTable({ offsets, messages, moves }) {
+  /** @param {Api.Stream["offsets"][number]} each */
+  const slot = ({ partition, slot }) => {
+    const move = moves?.find((each) => each.partition === partition);
+    return move ? `${move.from} → ${move.to}` : String(slot);
+  };
   return table(offsets, (each) => each.partition, {
     Partition: (each) => String(each.partition),
     ...(offsets[0]?.leader && { Leader: (each) => each.leader }),
+    ...(moves && { Slot: slot }),
     Messages: ({ start, end }) => bar(end - start, messages, number(end - start)),
     Size: (each) => bytes(each.bytes),
     Offsets: ({ start, end }) => (end > start ? `${start}–${end - 1}` : NONE),

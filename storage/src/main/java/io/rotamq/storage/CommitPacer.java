@@ -22,6 +22,9 @@ final class CommitPacer {
     /** How long after a client's write the deferrable writes wait for the next one. */
     static final long MAX_DEFERRAL = Duration.ofMillis(50).toNanos();
 
+    /** The cursors of a stream's partitions are saved within this time of each other. */
+    static final long MIN_DEFERRAL = Duration.ofMillis(2).toNanos();
+
     /** A group of this size is worth a commit of its own. */
     static final long FULL_BYTES = 16 << 10;
 
@@ -48,6 +51,7 @@ final class CommitPacer {
     private Group committing = new Group();
 
     private static final class Group {
+        int writes;
         long bytes;
         int waiters;
         boolean urgent;
@@ -66,6 +70,9 @@ final class CommitPacer {
 
     /** Notes a queued write; returns whether it makes the queue due earlier. */
     boolean add(long bytes, int waiters, boolean deferrable, long now) {
+        if (queued.writes++ == 0 && deferredUntil - now < MIN_DEFERRAL) {
+            deferredUntil = now + MIN_DEFERRAL;
+        }
         long before = delay(now);
         queued.bytes += bytes;
         queued.waiters += waiters;

@@ -171,6 +171,11 @@ public final class RocksDbLog implements Log {
                         putMeta(batch.essential());
                         return first;
                     }
+
+                    @Override
+                    boolean isDeferrable() {
+                        return true;
+                    }
                 });
     }
 
@@ -182,11 +187,6 @@ public final class RocksDbLog implements Log {
                     long fill(Batch batch) {
                         CursorFormat.put(batch.essential(), keys.cursor(reader), cursor);
                         return cursor.position();
-                    }
-
-                    @Override
-                    int waiters() {
-                        return 0;
                     }
 
                     @Override
@@ -412,6 +412,11 @@ public final class RocksDbLog implements Log {
          */
         boolean isAllowed() {
             return callerEpoch == owner && owner > 0;
+        }
+
+        @Override
+        int waiters() {
+            return isDeferrable() ? 0 : 1;
         }
 
         /** Adds the change to the batch; returns the offset to answer with. */

@@ -41,10 +41,16 @@ class CommitPacerTest {
     }
 
     @Test
-    void theFirstWriteIsDueAtOnce() {
-        pacer.add(1, 0, true, now);
+    void theFirstWriteOfAClientIsDueAtOnce() {
+        assertThat(write()).isZero();
+    }
 
-        assertThat(pacer.delay(now)).isZero();
+    @Test
+    void theCursorsOfAnIdleStoreShareOneCommit() {
+        pacer.add(1, 0, true, now);
+        pacer.add(1, 0, true, now + MILLISECOND);
+
+        assertThat(pacer.delay(now)).isEqualTo(CommitPacer.MIN_DEFERRAL);
     }
 
     @Test

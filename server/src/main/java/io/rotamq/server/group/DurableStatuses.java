@@ -4,7 +4,6 @@ import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.server.config.lint.Problem;
-import io.rotamq.server.stream.GateViews;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +61,7 @@ final class DurableStatuses {
     List<Problem> problems(GroupDirectory.Durable group) {
         read(group.stream().name());
         StreamStatus stream = streams.get(group.stream().name());
-        return stream == null ? List.of() : GateViews.problems(stream);
+        return stream == null ? List.of() : groups.streams().problems(stream);
     }
 
     /** The nodes that did not reply. */

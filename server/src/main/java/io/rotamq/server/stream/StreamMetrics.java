@@ -1,5 +1,6 @@
 package io.rotamq.server.stream;
 
+import io.rotamq.core.stream.model.SlotStatus;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
@@ -47,6 +48,7 @@ public final class StreamMetrics implements MetricsSource {
         for (StreamStatus stream : statuses) {
             String name = stream.definition().name();
             stream(sink.with("stream", name), stream);
+            slots(sink.with("stream", name), streams.slotStatus(name));
             stream.subscriptions().forEach(each -> all.add(new Subscription(name, each)));
         }
         List<Subscription> selected = limit.select(all);
@@ -72,6 +74,23 @@ public final class StreamMetrics implements MetricsSource {
                                 gate.gauge(figure.label(), figure.description(), value);
                             }
                         });
+    }
+
+    private static void slots(MetricsSink sink, SlotStatus slots) {
+        if (!slots.places().isEmpty()) {
+            sink.gauge(
+                    "rotamq_stream_slots",
+                    "Slots that its partitions are spread over",
+                    slots.slots());
+            sink.gauge(
+                    "rotamq_stream_moving_partitions",
+                    "Partitions that are moving to another slot",
+                    slots.moving());
+            sink.gauge(
+                    "rotamq_stream_leader_busy",
+                    "1 while publishes queue at one of its leaders",
+                    slots.busyLeader().isEmpty() ? 0 : 1);
+        }
     }
 
     private static void subscription(MetricsSink scrape, String stream, SubscriptionStatus status) {

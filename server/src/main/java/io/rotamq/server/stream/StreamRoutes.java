@@ -18,6 +18,7 @@ import io.rotamq.server.api.paging.OptionalPaging;
 import io.rotamq.server.api.resource.Refusals;
 import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.config.lint.DeadLetterProblems;
+import io.rotamq.server.config.lint.Problem;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -116,10 +117,14 @@ public final class StreamRoutes implements ApiModule {
     private Map<String, Object> view(StreamStatus stream, DeadLetterService.Counts letters) {
         String name = stream.definition().name();
         Map<String, Object> view = StreamViews.of(stream);
+        SlotViews.add(view, stream, streams.slotStatus(name));
         view.put("declared-in-file", streams.isInFile(name));
         if (!stream.gate().isEmpty()) {
             view.put("gate", GateViews.figures(stream));
-            view.put("problems", GateViews.problems(stream));
+        }
+        List<Problem> problems = streams.problems(stream);
+        if (!stream.gate().isEmpty() || !problems.isEmpty()) {
+            view.put("problems", problems);
         }
         view.put(
                 "subscriptions",

@@ -21,10 +21,12 @@ import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
+import io.rotamq.server.config.lint.Problem;
 import io.rotamq.server.config.parser.Suggestions;
 import io.rotamq.server.config.settings.StreamOptions;
 import io.rotamq.server.config.settings.StreamSettings;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -197,6 +199,15 @@ public final class StreamService {
             throw StreamException.conflict(
                     "slots: a standalone broker has no slots to spread a stream over");
         }
+    }
+
+    /** What needs attention in a stream, each with its fix. */
+    @Internal
+    public List<Problem> problems(StreamStatus stream) {
+        String name = stream.definition().name();
+        List<Problem> found = new ArrayList<>(GateViews.problems(stream));
+        found.addAll(SlotViews.problems(name, slotStatus(name)));
+        return found;
     }
 
     @Internal

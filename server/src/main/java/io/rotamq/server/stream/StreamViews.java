@@ -120,7 +120,7 @@ public final class StreamViews {
         return view;
     }
 
-    private static Map<String, Object> offsets(StreamStatus.PartitionStatus partition) {
+    static Map<String, Object> offsets(StreamStatus.PartitionStatus partition) {
         Map<String, Object> view = new LinkedHashMap<>();
         view.put("partition", partition.partition());
         view.put("start", partition.start());

@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -60,7 +61,7 @@ class StreamsInClusterTest {
     private StreamWorkers workers = new StreamWorkers("", "");
 
     @BeforeAll
-    static void start(@TempDir Path directory) throws Exception {
+    static void start(@TempDir Path directory) throws IOException {
         nodes = new StreamNodes(directory);
         try (TestBroker broker = nodes.standalone("n0");
                 Admin admin = broker.admin()) {
@@ -79,8 +80,8 @@ class StreamsInClusterTest {
             }
         }
         nodes.start();
-        // Not every node has the series of a stream that has one slot.
-        nodes.operator(0).http("PATCH", "/archive", "{'slots':3}");
+        // So the later tests of its cursor and its cold segments also cover a move.
+        nodes.operator(0).streams("update archive --slots 3");
     }
 
     @AfterAll
@@ -286,6 +287,41 @@ class StreamsInClusterTest {
     }
 
     @Test
+    void aStreamIsGatheredAndSpreadUnderTrafficWithoutALossOrARepeat() {
+        declare("key_shared", 6, "");
+        range(0, 3).forEach(node -> join("w" + node, node, 20));
+        int rounds = 0;
+        for (int slots : List.of(1, 2)) {
+            CompletableFuture<String> update =
+                    CompletableFuture.supplyAsync(
+                            () ->
+                                    nodes.operator(slots)
+                                            .streams("update " + name + " --slots " + slots),
+                            Thread::startVirtualThread);
+            do {
+                publish(1, keys(12));
+                workers.awaitAcknowledged(12 * ++rounds);
+            } while (!update.isDone());
+
+            assertThat(update.join()).contains("Moving to " + slots + " slot", "SLOT");
+            assertThat(
+                            status(slots)
+                                    .path("offsets")
+                                    .valueStream()
+                                    .map(each -> each.path("slot").asInt())
+                                    .distinct())
+                    .hasSize(slots);
+        }
+
+        assertThat(status(0).path("messages").asInt()).isEqualTo(12 * rounds);
+        assertThat(workers.seen).allMatch(each -> each.number("attempt") == 1);
+        assertThat(nodes.operator(0).attempt("update " + name + " --slots 4").text())
+                .contains("more than the cluster's 3; raise cluster.replication.slots");
+        assertThat(nodes.operator(0).attempt("update " + name + " --slots 7").text())
+                .contains("slots", "more than the number of partitions");
+    }
+
+    @Test
     @Order(Order.DEFAULT + 1)
     void partitionsAndTheColdTierOutliveANode() {
         declare("failover", 8, "");
@@ -343,14 +379,10 @@ class StreamsInClusterTest {
     }
 
     private void declare(String type, int partitions, String options) {
-        String stream =
-                "{'name':'%s','topics':['%s/#'],'key':'topic-level:2','partitions':%d,'slots':%d}"
-                        .formatted(name, name, partitions, Math.min(partitions, 3));
-        try {
-            nodes.operator(0).http("POST", "", stream);
-        } catch (IOException | InterruptedException e) {
-            throw new AssertionError(e);
-        }
+        nodes.operator(0)
+                .streams(
+                        "create %s --topic %s/# --key topic-level:2 --partitions %d --slots %d"
+                                .formatted(name, name, partitions, Math.min(partitions, 3)));
         nodes.operator(1).streams("subscribe " + name + " g --type " + type + options);
         workers = new StreamWorkers("$share/g/" + name + "/#", type);
     }

@@ -93,7 +93,8 @@ class PresenceTest {
     @Test
     void aWorkersTableMatchesTheTruthAfterReconnectsAndTheLossOfANode() throws IOException {
         try (TrialBrokers brokers = TrialBrokers.cluster(directory, "events.presence=true")) {
-            brokers.streams("create", "presence", "--topic", EVENTS, "--partitions", "4");
+            brokers.streams(
+                    "create", "presence", "--topic", EVENTS, "--partitions", "4", "--slots", "3");
             brokers.streams("subscribe", "presence", "table", "--type", "key_shared");
             List<Integer> ports = brokers.ports(0);
             Random random = new Random(7);

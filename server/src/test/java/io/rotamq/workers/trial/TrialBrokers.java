@@ -75,7 +75,17 @@ public final class TrialBrokers implements AutoCloseable {
      * @param options of {@code rotamq streams subscribe}
      */
     public String declare(String name, String... options) {
-        streams("create", name, "--topic", name + "/#", "--partitions", "4", "--key", "topic");
+        streams(
+                "create",
+                name,
+                "--topic",
+                name + "/#",
+                "--partitions",
+                "4",
+                "--key",
+                "topic",
+                "--slots",
+                isCluster() ? "3" : "1");
         streams("subscribe", name, "workers", "--type", "key_shared", List.of(options));
         return "$share/workers/" + name + "/#";
     }

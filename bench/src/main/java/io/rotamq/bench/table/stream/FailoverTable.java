@@ -21,8 +21,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The time from a node's death until new messages of all partitions are delivered again. A settled
- * cluster spreads the leaders, so the node leads a third of the partitions.
+ * The time from a node's death until new messages of all partitions are delivered again. The stream
+ * has three slots, so the node leads a third of the partitions.
  */
 public final class FailoverTable implements Table {
     private static final int PARTITIONS = 12;
@@ -31,9 +31,9 @@ public final class FailoverTable implements Table {
     @Override
     public void measure(Harness harness) throws IOException {
         Cluster cluster = harness.cluster("cluster.replicas=3");
-        harness.warmUp(
-                cluster,
-                StreamSetup.declare(cluster, "t", PARTITIONS, "key_shared") + " --rate 1000");
+        String load = StreamSetup.declare(cluster, "t", PARTITIONS, "key_shared");
+        StreamSetup.spread(cluster, "t", cluster.nodes().size());
+        harness.warmUp(cluster, load + " --rate 1000");
         harness.header("Leader", "Delivery resumes, median s", "Maximum, s");
         for (String signal : Stream.of("KILL", "STOP").filter(harness::wants).toList()) {
             List<Double> times = new ArrayList<>();

@@ -53,6 +53,14 @@ final class StreamSetup {
         return "stream --topic-prefix " + name + " --type " + type;
     }
 
+    /** Spreads a stream over that many slots, and waits until its partitions have moved. */
+    static void spread(Target broker, String name, int slots) throws IOException {
+        Node node = broker.nodes().getFirst();
+        String path = "/api/v1/streams/" + name;
+        node.request("PATCH", path, "{\"slots\": " + slots + "}");
+        Wait.until("the partitions to move", () -> node.request("GET", path, null).path("moves").isEmpty());
+    }
+
     /** A table with the columns that {@link #addRival} fills. */
     static Comparison table(Harness harness) {
         return new Comparison(harness, Column.RATE, Column.CPU, Column.JIT, Column.CLIENT_CPU);

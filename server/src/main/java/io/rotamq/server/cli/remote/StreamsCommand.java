@@ -7,10 +7,12 @@ import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.cli.terminal.StreamTables;
 import io.rotamq.server.cli.terminal.Table;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -27,6 +29,8 @@ import tools.jackson.databind.JsonNode;
         description = "Manages the streams and durable subscriptions of a running broker.",
         addMethodSubcommands = false)
 final class StreamsCommand extends RemoteCommand.WithUsage {
+
+    private static final Duration MOVE_POLL = Duration.ofMillis(500);
 
     private StreamsCommand(CommandContext context) {
         super(context);
@@ -111,6 +115,14 @@ final class StreamsCommand extends RemoteCommand.WithUsage {
                 description = "Let SUBSCRIBE declare durable subscriptions.")
         private @Nullable Boolean clientSubscriptions;
 
+        @Option(
+                names = "--slots",
+                paramLabel = "N",
+                description =
+                        "In a cluster, spread the partitions over this many leaders. A new stream"
+                                + " has 1.")
+        private @Nullable String slots;
+
         Map<String, Object> request() {
             Map<String, Object> request = new LinkedHashMap<>();
             put(request, "topics", topics);
@@ -119,6 +131,7 @@ final class StreamsCommand extends RemoteCommand.WithUsage {
             put(request, "retention.max-messages", maxMessages);
             put(request, "retention.until-acknowledged", untilAcknowledged);
             put(request, "client-subscriptions", clientSubscriptions);
+            put(request, "slots", slots);
             return request;
         }
     }
@@ -151,15 +164,44 @@ final class StreamsCommand extends RemoteCommand.WithUsage {
     }
 
     @Command(name = "update", description = "Changes the given options of a stream.")
-    int update(@Mixin JsonOptions api, @Mixin StreamArguments stream, @Mixin StreamFlags flags) {
+    int update(
+            @Mixin JsonOptions api,
+            @Mixin StreamArguments stream,
+            @Mixin StreamFlags flags,
+            @Option(
+                            names = "--no-wait",
+                            description = "Do not wait until --slots has moved the partitions.")
+                    boolean noWait) {
         return run(
                 api,
                 broker -> {
                     Map<String, Object> request = flags.request();
                     request.putAll(api.groupOptions());
-                    return broker.patch(stream.path(), request);
+                    JsonNode answer = broker.patch(stream.path(), request);
+                    return flags.slots == null || noWait
+                            ? answer
+                            : awaitMoves(broker, stream.path(), answer);
                 },
                 answer -> StreamTables.stream(answer, context.out()));
+    }
+
+    /** The moves go on if the command is interrupted. */
+    private JsonNode awaitMoves(AdminClient broker, String path, JsonNode first)
+            throws AdminClient.Failed {
+        JsonNode stream = first;
+        String shown = "";
+        for (String now = StreamTables.moving(stream);
+                !now.isEmpty();
+                now = StreamTables.moving(stream)) {
+            if (!now.equals(shown)) {
+                context.err().println(now);
+                context.err().flush();
+                shown = now;
+            }
+            LockSupport.parkNanos(MOVE_POLL.toNanos());
+            stream = broker.get(path, Map.of());
+        }
+        return stream;
     }
 
     @Command(name = "list", description = "Lists all streams.")

@@ -71,6 +71,9 @@ public final class StreamTables {
             out.println("Gate: " + pairs(gate, shown));
         }
         offsets(stream.path("offsets")).print(out);
+        if (!moving(stream).isEmpty()) {
+            out.println(moving(stream));
+        }
         incomplete(stream, out);
         GroupTables.problems("", stream, out);
         stream.path("subscriptions").forEach(each -> subscription(each, out));
@@ -82,15 +85,39 @@ public final class StreamTables {
         }
     }
 
+    /** How far a stream is from the slots that it asks for; empty once it has them. */
+    public static String moving(JsonNode stream) {
+        JsonNode moves = stream.path("moves");
+        int slots = stream.path("slots").asInt(0);
+        if (moves.isEmpty() && stream.path("slots-in-use").asInt(slots) == slots) {
+            return "";
+        }
+        return "Moving to %d slot%s: %d partitions left, %d messages to copy"
+                .formatted(
+                        slots,
+                        slots == 1 ? "" : "s",
+                        moves.size(),
+                        moves.valueStream()
+                                .mapToLong(each -> each.path("messages-left").asLong(0))
+                                .sum());
+    }
+
     private static Table offsets(JsonNode partitions) {
-        int columns = partitions.path(0).has("leader") ? 5 : 4;
-        String[] headers = {"PARTITION", "START", "END", "BYTES", "LEADER"};
+        int columns = partitions.path(0).has("slot") ? 6 : partitions.path(0).has("leader") ? 5 : 4;
+        String[] headers = {"PARTITION", "START", "END", "BYTES", "LEADER", "SLOT"};
         Table table = new Table(Arrays.copyOf(headers, columns));
         partitions.forEach(
                 each ->
                         table.add(
                                 Arrays.copyOf(
-                                        cells(each, "partition", "start", "end", "bytes", "leader"),
+                                        cells(
+                                                each,
+                                                "partition",
+                                                "start",
+                                                "end",
+                                                "bytes",
+                                                "leader",
+                                                "slot"),
                                         columns)));
         return table;
     }

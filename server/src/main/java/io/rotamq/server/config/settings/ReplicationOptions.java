@@ -54,9 +54,9 @@ final class ReplicationOptions {
                     "cluster.replication.slots",
                     NumericTypes.integer(1, 256),
                     "6",
-                    "How many Raft groups share the partitions of all streams, and so how many"
-                            + " nodes can lead partitions. Fixed when the cluster gets its first"
-                            + " stream.");
+                    "How many Raft groups may share the partitions of all streams, and so how many"
+                        + " nodes can lead partitions. Each is created when a stream first uses it."
+                        + " It can be raised later, but not lowered.");
     static final Setting<Duration> REBUILD_DELAY =
             Setting.of(
                             "cluster.replication.rebuild-delay",

@@ -101,8 +101,9 @@ public final class StreamOptions {
                     "slots",
                     NumericTypes.integer(0, StreamDefinition.MAX_PARTITIONS),
                     "0",
-                    "Over how many slots of a cluster the partitions are spread. A change moves"
-                            + " them. 0: one for a new stream, otherwise as it is.");
+                    "Over how many [slots](../operations/sizing.md#slots) of a cluster the"
+                        + " partitions are spread. A change moves them. 0: one for a new stream,"
+                        + " otherwise as it is.");
     private static final Setting<RoutingKey> KEY =
             Setting.of(
                     "key",
