@@ -1,5 +1,6 @@
 package io.rotamq.compatibility;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.EnumSource.Mode.EXCLUDE;
 
 import io.rotamq.launcher.EtcdProcess;
@@ -62,6 +63,21 @@ class ReleasedClusterTest {
         release.unpack("replicated.zip", directory);
         try (SampleCluster cluster = new SampleCluster(directory)) {
             cluster.startFromFolder();
+
+            cluster.assertWhole("retained/kept", "retained/after-backup");
+        }
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @EnumSource(mode = EXCLUDE, names = "FIRST")
+    void aStreamIsWholeAfterItIsGatheredIntoOneSlot(Release release) throws Exception {
+        release.unpack("replicated.zip", directory);
+        try (EtcdProcess etcd = SampleCluster.restoreEtcd(directory);
+                SampleCluster cluster = new SampleCluster(directory)) {
+            cluster.start(etcd, HOST);
+
+            assertThat(cluster.gatherStream()).containsPattern("SLOT\\n(.* 0\\n){3}");
 
             cluster.assertWhole("retained/kept", "retained/after-backup");
         }

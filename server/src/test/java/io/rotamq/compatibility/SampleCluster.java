@@ -167,6 +167,12 @@ final class SampleCluster implements AutoCloseable {
         }
     }
 
+    /** Moves the stream's partitions into one slot; returns what the command prints. */
+    String gatherStream() throws IOException {
+        return Cli.output(
+                "streams", "update", "orders", "--slots=1", "--admin", nodes.getFirst().adminUrl());
+    }
+
     /** Consumes the state; each device resumes its session on another node than before. */
     void assertWhole(String... retained) throws IOException {
         publisher().publish("commands", "after", 2);

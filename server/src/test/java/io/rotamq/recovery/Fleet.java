@@ -41,7 +41,7 @@ final class Fleet implements AutoCloseable {
         this.devices = cluster.running.keySet().stream().map(node -> "device-" + node).toList();
         Shell.run(
                 """
-                rotamq streams create orders --topic orders --partitions 2 --admin "$ADMIN"
+                rotamq streams create orders --topic orders --partitions 2 --slots 2 --admin "$ADMIN"
                 rotamq streams subscribe orders billing --type key_shared --admin "$ADMIN"
                 """,
                 Map.of("ADMIN", cluster.url("n1")));

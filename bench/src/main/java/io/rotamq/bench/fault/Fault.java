@@ -40,6 +40,10 @@ enum Fault {
     LOST_MAJORITY,
     /** All disks are lost. The cluster is restored from the backup of one node, or of each. */
     RESTORE_BACKUP,
+    /**
+     * The stream gets another number of slots, and one node or all die while its partitions move.
+     */
+    MOVE_PARTITIONS,
     /** One bit flips in the Raft log of a stopped node. */
     LOG_DAMAGE,
     /** Another program takes every free byte of one node's disk for a while. */

@@ -66,6 +66,7 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
                                     ALL_DISKS_FULL,
                                     CLOCK_JUMP ->
                                     List.of();
+                            case MOVE_PARTITIONS -> movedUnder();
                             case KILL, WIPE, LOG_DAMAGE, REPEATED_HAND_OVER -> List.of(victim);
                             case ETCD_OUTAGE, ETCD_WIPE -> List.of(Testbed.ETCD);
                             case ETCD_AND_DISK_WIPE -> List.of(victim, Testbed.ETCD);
@@ -83,6 +84,11 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
         return fault == Fault.KILL_ALL_ETCD_WIPE || fault == Fault.KILL_ALL_ETCD_AND_DISK_WIPE
                 ? plan.withLate(random.nextInt(Testbed.NODES), hold)
                 : plan;
+    }
+
+    /** The nodes that die during a move. */
+    private List<Integer> movedUnder() {
+        return seed % 4 == 0 ? List.of(0, 1, 2) : List.of(victim);
     }
 
     String describe() {
@@ -148,6 +154,9 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
                     testbed.node(victim)::recover);
         }
         testbed.nodes().forEach(Node::awaitReady);
+        if (fault == Fault.MOVE_PARTITIONS) {
+            new PartitionMove(testbed, clients).awaitEnd();
+        }
         clients.verify();
         testbed.awaitHealthy();
         return paged;
@@ -233,6 +242,14 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
             }
             case DISK_FULL, ALL_DISKS_FULL -> maintain(testbed, Duration.ZERO);
             case CLOCK_JUMP -> moveClock(testbed, clients, random);
+            case MOVE_PARTITIONS -> {
+                new PartitionMove(testbed, clients).begin(random);
+                stopOrKill(
+                        testbed,
+                        movedUnder().stream().map(testbed::node).toList(),
+                        clients,
+                        random);
+            }
             case REPEATED_HAND_OVER -> {
                 new RepeatedHandOver(testbed, clients).begin();
                 stopOrKill(testbed, List.of(node), clients, random);

@@ -13,6 +13,7 @@ import io.rotamq.bench.table.stream.BacklogTable;
 import io.rotamq.bench.table.stream.DurableTable;
 import io.rotamq.bench.table.stream.FailoverTable;
 import io.rotamq.bench.table.stream.GateTables;
+import io.rotamq.bench.table.stream.IdleClusterTable;
 import io.rotamq.bench.table.stream.MakeDurableTable;
 import io.rotamq.bench.table.stream.PartitionsTable;
 import io.rotamq.bench.table.stream.ReplicatedFleetTable;
@@ -52,6 +53,8 @@ final class Tables implements Iterable<String> {
         manual = List.copyOf(tables.keySet());
 
         add("speed", new SpeedTable(), USUAL);
+        add("warm-up", new WarmUpTable(), Plan.of(21, 4));
+        add("idle-cluster", new IdleClusterTable(), Plan.of(45, 5));
         add("tls", new TlsTable(), USUAL);
         add("connections", new ConnectionsTable(), USUAL);
         add("limits", AccessTables::limits, USUAL);

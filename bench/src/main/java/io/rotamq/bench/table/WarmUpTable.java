@@ -9,8 +9,8 @@ import io.rotamq.tools.bench.load.Phase;
 import io.rotamq.tools.bench.load.ProcessUsage;
 import io.rotamq.tools.bench.load.RunListener;
 import io.rotamq.tools.bench.report.MessageResult;
-import java.util.ArrayList;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 
 /** A saturated share group on a new node, soon after its first publish and once it is warm. */
@@ -43,15 +43,18 @@ final class WarmUpTable implements Table {
 
     private static double earlyCpu(Harness harness, Node node) throws IOException {
         List<Double> seconds = new ArrayList<>();
-        RunListener meter = new RunListener() {
-            @Override
-            public void entering(Phase phase) {
-                if (phase == Phase.MEASURING || phase == Phase.MEASURED) {
-                    seconds.add(ProcessUsage.of(node.pids()).cpuSeconds());
-                }
-            }
-        };
-        String load = "%s --warmup %dms --duration %dms".formatted(LOAD, harness.scaled(3_000), harness.scaled(4_000));
+        RunListener meter =
+                new RunListener() {
+                    @Override
+                    public void entering(Phase phase) {
+                        if (phase == Phase.MEASURING || phase == Phase.MEASURED) {
+                            seconds.add(ProcessUsage.of(node.pids()).cpuSeconds());
+                        }
+                    }
+                };
+        String load =
+                "%s --warmup %dms --duration %dms"
+                        .formatted(LOAD, harness.scaled(3_000), harness.scaled(4_000));
         harness.progress(node.name() + ": " + load);
         MessageResult result = (MessageResult) harness.run(node, load, meter);
         return (seconds.getLast() - seconds.getFirst()) * 1e6 / result.throughput().delivered();

@@ -3,14 +3,14 @@ package io.rotamq.bench.table.stream;
 import io.rotamq.bench.measure.Build;
 import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Table;
-import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Folder;
-import io.rotamq.launcher.Wait;
+import io.rotamq.bench.process.Node;
 import io.rotamq.launcher.FreePort;
+import io.rotamq.launcher.Wait;
 import io.rotamq.tools.bench.load.ProcessUsage;
-import java.util.ArrayList;
-import java.time.Duration;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /** An idle cluster from a folder, with each node's etcd: with a new stream, and with it spread. */
@@ -22,8 +22,13 @@ public final class IdleClusterTable implements Table {
     public void measure(Harness harness) throws IOException {
         harness.header("Stream", "Per node, % of a core", "Of which etcd");
         Build build = harness.build();
-        Folder folder = Folder.create(build.workspace(), build.launcher(),
-                NAMES.stream().map(name -> name + "=127.0.0.1:" + FreePort.takeRange(8)).toList());
+        Folder folder =
+                Folder.create(
+                        build.workspace(),
+                        build.launcher(),
+                        NAMES.stream()
+                                .map(name -> name + "=127.0.0.1:" + FreePort.takeRange(8))
+                                .toList());
         List<Node> nodes = new ArrayList<>();
         for (String name : NAMES) {
             nodes.add(build.prepare(name, folder.settingsFor(name)));
@@ -31,7 +36,12 @@ public final class IdleClusterTable implements Table {
         }
         nodes.forEach(Node::awaitReady);
         Node first = nodes.getFirst();
-        harness.run(first, StreamSetup.declare(first, "t", PARTITIONS, "key_shared") + " --messages " + harness.scaled(10_000), Harness.SILENT);
+        harness.run(
+                first,
+                StreamSetup.declare(first, "t", PARTITIONS, "key_shared")
+                        + " --messages "
+                        + harness.scaled(10_000),
+                Harness.SILENT);
         row(harness, "One slot", nodes);
         if (harness.wants("Six slots")) {
             StreamSetup.spread(first, "t", PARTITIONS);
@@ -44,7 +54,11 @@ public final class IdleClusterTable implements Table {
         harness.progress(label + ": idle");
         Wait.pause(Duration.ofMillis(Math.round(1_000 * harness.warmupSeconds())));
         List<Long> brokers = nodes.stream().map(node -> node.process().pid()).toList();
-        List<Long> etcd = nodes.stream().flatMap(node -> node.process().handle().descendants()).map(ProcessHandle::pid).toList();
+        List<Long> etcd =
+                nodes.stream()
+                        .flatMap(node -> node.process().handle().descendants())
+                        .map(ProcessHandle::pid)
+                        .toList();
         long start = System.nanoTime();
         double brokersBefore = cpuSeconds(brokers);
         double etcdBefore = cpuSeconds(etcd);

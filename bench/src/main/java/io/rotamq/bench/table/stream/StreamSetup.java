@@ -58,7 +58,9 @@ final class StreamSetup {
         Node node = broker.nodes().getFirst();
         String path = "/api/v1/streams/" + name;
         node.request("PATCH", path, "{\"slots\": " + slots + "}");
-        Wait.until("the partitions to move", () -> node.request("GET", path, null).path("moves").isEmpty());
+        Wait.until(
+                "the partitions to move",
+                () -> node.request("GET", path, null).path("moves").isEmpty());
     }
 
     /** A table with the columns that {@link #addRival} fills. */
