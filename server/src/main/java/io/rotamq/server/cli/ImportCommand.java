@@ -27,7 +27,7 @@ record ImportCommand(CommandContext context) {
             name = "mosquitto",
             description = {
                 "Writes rotamq.yaml and users from a mosquitto.conf with its password and ACL"
-                        + " files.",
+                        + " files and its bridges.",
                 "Lists each line that is not carried over. A listener that would become more open"
                         + " is disabled."
             })
@@ -93,9 +93,7 @@ record ImportCommand(CommandContext context) {
 
     private void write(MosquittoImport imported, Path yaml, boolean force) throws IOException {
         Map<Path, String> files = new LinkedHashMap<>();
-        if (imported.users() != null) {
-            files.put(yaml.resolveSibling(MosquittoImport.USERS_FILE), imported.users());
-        }
+        imported.secrets().forEach((name, text) -> files.put(yaml.resolveSibling(name), text));
         files.put(yaml, imported.yaml());
         for (Path file : files.keySet()) {
             if (!force && Files.exists(file)) {

@@ -9,11 +9,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A {@code mosquitto.conf} with its includes, sorted into global and listener options. Mosquitto
- * keeps a current listener per file: each file starts at the default listener, and an included file
- * does not change that of the main file.
+ * A {@code mosquitto.conf} with its includes, sorted into global, listener and bridge options.
+ * Mosquitto keeps a current listener and bridge per file: each file starts at the default listener,
+ * and an included file does not change that of the main file.
  */
 final class MosquittoConf {
     private static final String NO_LISTENER =
@@ -28,7 +29,9 @@ final class MosquittoConf {
     private final Options global;
     private final Options defaultListener;
     private final List<Options> listeners = new ArrayList<>();
+    private final List<MosquittoBridge> bridges = new ArrayList<>();
     private Options currentListener;
+    private @Nullable MosquittoBridge currentBridge;
     private boolean perListener;
 
     private MosquittoConf(PathResolver paths, Report report) {
@@ -68,15 +71,22 @@ final class MosquittoConf {
                 .toList();
     }
 
+    List<MosquittoBridge> bridges() {
+        return bridges;
+    }
+
     private void include(Directive line) throws IOException {
         Options outer = currentListener;
+        MosquittoBridge outerBridge = currentBridge;
         for (Path file : includedFiles(line)) {
             currentListener = defaultListener;
+            currentBridge = null;
             for (Directive inner : Directive.read(file)) {
                 add(inner);
             }
         }
         currentListener = outer;
+        currentBridge = outerBridge;
     }
 
     private List<Path> includedFiles(Directive line) throws IOException {
@@ -137,8 +147,7 @@ final class MosquittoConf {
                     put(global, line);
                 }
             }
-            case BRIDGE ->
-                    report.add(line, "RotaMQ opens no bridges; have the other broker open it");
+            case BRIDGE -> putInCurrentBridge(line);
             case LOG ->
                     report.add(
                             line, "the log goes to standard error; see log.level and log.format");
@@ -159,8 +168,22 @@ final class MosquittoConf {
         }
     }
 
+    private void putInCurrentBridge(Directive line) {
+        if (line.key().equals("connection")) {
+            currentBridge = new MosquittoBridge(line, paths);
+            bridges.add(currentBridge);
+        } else if (currentBridge == null) {
+            report.add(line, "no connection line precedes it in this file");
+        } else {
+            reportSuperseded(currentBridge.add(line), line);
+        }
+    }
+
     private void put(Options scope, Directive line) {
-        Directive earlier = scope.put(line);
+        reportSuperseded(scope.put(line), line);
+    }
+
+    private void reportSuperseded(@Nullable Directive earlier, Directive line) {
         if (earlier != null && !earlier.text().equals(line.text())) {
             report.add(earlier, "superseded by " + line.location());
         }

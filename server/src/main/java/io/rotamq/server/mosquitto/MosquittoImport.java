@@ -21,18 +21,18 @@ import org.jspecify.annotations.Nullable;
  * A translated Mosquitto configuration.
  *
  * @param yaml the text of {@code rotamq.yaml}
- * @param users the text of {@link #USERS_FILE} beside it; null if none is needed
+ * @param secrets the texts of the files beside it, by name: the users, and the bridges' passwords
  * @param notes one for each line that was left out or changed in meaning
  * @param listening whether any listener is enabled
  * @param missingFiles one message for each certificate or key that the result needs and lacks
  */
 public record MosquittoImport(
         String yaml,
-        @Nullable String users,
+        Map<String, String> secrets,
         List<String> notes,
         boolean listening,
         List<String> missingFiles) {
-    public static final String USERS_FILE = "users";
+    private static final String USERS_FILE = "users";
 
     private static final String HEADER =
             """
@@ -80,6 +80,7 @@ public record MosquittoImport(
             settings.put("security.filter-deliveries", "true");
         }
 
+        BridgeImport bridges = new BridgeImport(conf.bridges(), report);
         List<String> notes = new ArrayList<>(report.lines());
         if (byCertificate
                 && passwordFile == null
@@ -92,28 +93,39 @@ public record MosquittoImport(
                             + ": no password_file: a client with a user name is refused until"
                             + " rotamq passwd adds it");
         }
-        StringBuilder users = new StringBuilder();
-        hashes.forEach((name, hash) -> users.append(name).append(':').append(hash).append('\n'));
+        Map<String, String> secrets = new LinkedHashMap<>(bridges.passwordFiles());
+        if (verifiesUsers) {
+            secrets.put(USERS_FILE, usersFile(hashes));
+        }
         return new MosquittoImport(
-                toYaml(settings, acl),
-                verifiesUsers ? users.toString() : null,
+                toYaml(settings, acl) + bridges.yaml(),
+                secrets,
                 notes,
                 !listeners.enabled().isEmpty(),
-                missingFiles(listeners.enabled(), paths));
+                missingFiles(listeners.enabled(), bridges, paths));
     }
 
-    private static List<String> missingFiles(List<MosquittoListener> listeners, PathResolver paths)
+    private static String usersFile(Map<String, String> hashes) {
+        StringBuilder users = new StringBuilder();
+        hashes.forEach((name, hash) -> users.append(name).append(':').append(hash).append('\n'));
+        return users.toString();
+    }
+
+    private static List<String> missingFiles(
+            List<MosquittoListener> listeners, BridgeImport bridges, PathResolver paths)
             throws IOException {
-        List<String> missing = new ArrayList<>();
+        List<Directive> lines = new ArrayList<>();
         for (MosquittoListener listener : listeners) {
-            for (Directive line : listener.tlsFiles()) {
-                Path file = paths.resolve(line);
-                if (Files.notExists(file)) {
-                    missing.add(
-                            "%s: %s %s: there is no such file%s"
-                                    .formatted(
-                                            line.location(), line.key(), file, paths.hint(line)));
-                }
+            lines.addAll(listener.tlsFiles());
+        }
+        lines.addAll(bridges.tlsFiles());
+        List<String> missing = new ArrayList<>();
+        for (Directive line : lines) {
+            Path file = paths.resolve(line);
+            if (Files.notExists(file)) {
+                missing.add(
+                        "%s: %s %s: there is no such file%s"
+                                .formatted(line.location(), line.key(), file, paths.hint(line)));
             }
         }
         return missing;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The options of one scope: the broker or a listener. The last line with a key wins. */
+/** The options of one scope: the broker, a listener or a bridge. The last line with a key wins. */
 final class Options {
     private final PathResolver paths;
     private final Map<String, Directive> byKey = new LinkedHashMap<>();
@@ -20,7 +20,12 @@ final class Options {
 
     /** Returns the line that this one overrides. */
     @Nullable Directive put(Directive line) {
-        return byKey.put(line.key(), line);
+        return put(line.key(), line);
+    }
+
+    /** The same for an option that has several names. */
+    @Nullable Directive put(String key, Directive line) {
+        return byKey.put(key, line);
     }
 
     /** Records a line that Mosquitto may or may not apply to this scope. */
