@@ -27,7 +27,7 @@ def run(*command: object, stdin: str = "") -> str:
 
 
 def eventually(what: str, condition: Callable[[], object]) -> None:
-    deadline = time.monotonic() + 180
+    deadline = time.monotonic() + 300
     failure = None
     while time.monotonic() < deadline:
         try:
@@ -35,7 +35,7 @@ def eventually(what: str, condition: Callable[[], object]) -> None:
                 return
         except subprocess.CalledProcessError as error:
             failure = error.stderr
-        time.sleep(0.5)
+        time.sleep(1)
     raise TimeoutError(f"{what}: {failure}")
 
 

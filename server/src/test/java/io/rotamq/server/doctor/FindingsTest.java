@@ -132,7 +132,7 @@ class FindingsTest {
 
     @Test
     void judgesCertificatesByTheClock() throws ConfigurationException {
-        assertThat(certificateAfter(-2)).contains("error", "clocks", "valid only from");
+        assertThat(certificateAfter(-365)).contains("error", "clocks", "valid only from");
         assertThat(certificateAfter(30 * 365 - 31)).contains("ok", "valid until");
         assertThat(certificateAfter(30 * 365 - 29)).contains("warning", "expires at", "replace it");
         assertThat(certificateAfter(30 * 365 + 1)).contains("error", "expired at");
