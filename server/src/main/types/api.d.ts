@@ -40,6 +40,7 @@ declare namespace Api {
     version: string;
     "uptime-seconds": number;
     health: string;
+    resources?: Record<`${"cpu" | "memory" | "disk"}-${"used" | "total"}`, number | null> | null;
   }
   interface Loss {
     reason: string;
@@ -376,6 +377,7 @@ declare namespace Api {
   }
 
   interface Cluster {
+    down: { node: string; since: string | null }[];
     enabled: boolean;
     node?: string;
     nodes: Node[];
