@@ -50,6 +50,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Subscription $share/{{ $labels.share }}/{{ $labels.filter }} has new dead letters.
+      - alert: RotaMQKeysStopped
+        expr: sum by (job, stream) (rotamq_stream_gate_stopped_keys) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Stream {{ $labels.stream }} has stopped {{ $value }} keys at a gap. See rotamq streams gaps.
       - alert: RotaMQGroupLagging
         expr: >-
           max by (job, share, filter) (rotamq_share_group_oldest_job_seconds) > 300

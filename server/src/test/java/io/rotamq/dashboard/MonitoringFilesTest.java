@@ -42,7 +42,10 @@ class MonitoringFilesTest {
         try (TestBroker broker =
                 TestBroker.durable(
                         directory.resolve("standalone"), "admin.enabled=true", "admin.port=0")) {
-            post(broker, "", "{\"name\": \"s\", \"topics\": [\"s/#\"]}");
+            post(
+                    broker,
+                    "",
+                    "{\"name\": \"s\", \"topics\": [\"s/#\"], \"sequence.number\": \"json:n\"}");
             post(broker, "/s/subscriptions", "{\"share\": \"g\", \"filter\": \"s/#\"}");
             broker.v5().subscribe("$share/g/jobs", 1);
             lines.addAll(Scrape.of(broker).lines());

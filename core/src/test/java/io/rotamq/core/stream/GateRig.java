@@ -39,7 +39,7 @@ record GateRig(StreamWorld world) {
 
     static GateRig clusterWithLittleMemory(Random random) {
         return new GateRig(
-                new StreamCluster(random) {
+                new MovingCluster(random) {
                     @Override
                     CoreSettings settings(int shards) {
                         return littleMemory(shards);

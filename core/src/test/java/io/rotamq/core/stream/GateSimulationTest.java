@@ -3,8 +3,10 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.MemoryLog;
+import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.GateFigure;
 import io.rotamq.core.stream.model.GateOptions.OnGap;
+import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,9 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Publishes shuffled, repeated and missing records through crashes, failed writes and elections,
- * with so little memory that checkpoints leave it. Even seeds run standalone, odd ones on a
- * cluster.
+ * Publishes shuffled, repeated and missing records through crashes, failed writes, elections and
+ * moves between slots, with so little memory that checkpoints leave it. Even seeds run standalone,
+ * odd ones on a cluster.
  */
 class GateSimulationTest {
     private static final int SEEDS =
@@ -134,7 +136,7 @@ class GateSimulationTest {
         }
 
         private void fail(StreamCluster cluster, String node, int slot) {
-            int lot = random.nextInt(12);
+            int lot = random.nextInt(14);
             if (lot < 2) {
                 cluster.network.breakStream(node, pick(StreamCluster.NAMES));
             } else if (lot < 4 || !cluster.slots.hasStarted(node)) {
@@ -148,8 +150,18 @@ class GateSimulationTest {
                 cluster.start(node);
             } else if (lot < 11) {
                 cluster.isolate(node);
-            } else {
+            } else if (lot < 12) {
                 cluster.heal();
+            } else {
+                move(MovingCluster.spread(StreamWorld.STREAM, 1 + random.nextInt(partitions)));
+            }
+        }
+
+        private void move(Streams.Change change) {
+            try {
+                world.node.streams().change(change, Callback.of(_ -> {}, _ -> {}));
+            } catch (StreamException e) {
+                throw new AssertionError(e);
             }
         }
 
@@ -159,6 +171,9 @@ class GateSimulationTest {
                 cluster.slots.tellDeposed();
             }
             world.pass(12_000);
+            if (world instanceof MovingCluster cluster) {
+                world.await(cluster::isInPlace);
+            }
         }
 
         private void publish() {

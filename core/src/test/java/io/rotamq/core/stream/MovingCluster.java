@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Random;
 
 /** A {@link StreamCluster} whose stream moves between slots. */
-final class MovingCluster extends StreamCluster {
+class MovingCluster extends StreamCluster {
     MovingCluster() {}
 
     MovingCluster(Random random) {

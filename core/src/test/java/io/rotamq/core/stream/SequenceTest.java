@@ -1,17 +1,28 @@
 package io.rotamq.core.stream;
 
 import static io.rotamq.core.stream.GateRig.MINUTE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.MemoryLog;
 import io.rotamq.core.stream.gate.GapRequest;
+import io.rotamq.core.stream.gate.GateBudget;
+import io.rotamq.core.stream.gate.StreamGates;
 import io.rotamq.core.stream.gate.WaitingKey;
+import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.log.RowTable;
 import io.rotamq.core.stream.model.GateFigure;
+import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.GateOptions.OnGap;
 import io.rotamq.core.stream.model.GateOptions.Sequence;
+import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.topic.TopicName;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -237,6 +248,43 @@ class SequenceTest {
         }
         assertThat(stored()).hasSize(6);
         assertThat(rig.waiting(0).getFirst().stopped()).isTrue();
+    }
+
+    @Test
+    void refusesWhatWouldBeParkedOrRejectedAtAPartitionsLimitAndTakesWhatIsNext() {
+        EventLoop loop = world.node.streams().host().loop(0);
+        StreamDefinition stream =
+                StreamWorld.stream(1, Retention.FOREVER)
+                        .with(new GateOptions(null, GateRig.numbers(MINUTE, OnGap.SKIP, 10)));
+        Partition partition =
+                new OwnedPartitions(stream, world.node.streams().nextShard())
+                        .partition(0, world.logs.computeIfAbsent("own", _ -> new MemoryLog()));
+        new StreamGates(
+                        stream,
+                        loop,
+                        new GateBudget(1 << 20, 100),
+                        () -> world.node.streams().host().deadLetters(0))
+                .add(partition);
+        world.call(partition::open);
+
+        List<Boolean> accepted = new ArrayList<>();
+        for (int number : new int[] {2, 3, 4, -1, 1, 5}) {
+            Publish publish =
+                    new Publish(
+                            TopicName.of("orders/a"),
+                            ("{\"seq\":" + number + "}").getBytes(UTF_8),
+                            1,
+                            false,
+                            false,
+                            0,
+                            -1,
+                            Publish.NO_PROPERTIES);
+            partition.append(StreamRecord.encode(publish, "d", "a", 0), accepted::add);
+        }
+        world.settle();
+
+        assertThat(accepted).containsExactly(true, true, false, false, true, true);
+        assertThat(partition.end()).isEqualTo(3);
     }
 
     @Test

@@ -64,8 +64,11 @@ public final class GateViews {
             found.add(
                     new Problem(
                             "ids_missing",
-                            "Stream %s drops no repeats, because its messages have no id in %s"
-                                    .formatted(name, deduplicate.id()),
+                            "Stream %s remembers no id, and has had %d messages without one in %s"
+                                    .formatted(
+                                            name,
+                                            get(stream, GateFigure.WITHOUT_ID),
+                                            deduplicate.id()),
                             "Send an id, or correct the source with rotamq streams update %s --deduplicate SOURCE"
                                     .formatted(name)));
         }

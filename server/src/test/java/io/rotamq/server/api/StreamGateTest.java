@@ -162,7 +162,7 @@ class StreamGateTest {
                 .contains(
                         "Deduplicate: id json:id, window 1h",
                         "gap-timeout 1h, on-gap skip, max-parked 5",
-                        "its messages have no id in json:id");
+                        "has had 2 messages without one in json:id");
         assertThat(api.send("DELETE", "/api/v1/streams/edit-rejected", "").body())
                 .contains("holds the rejected messages of stream edit");
 
