@@ -10,6 +10,7 @@ import io.rotamq.bench.table.cluster.NodeFailureTable;
 import io.rotamq.bench.table.cluster.ReplicatedSessionsTable;
 import io.rotamq.bench.table.cluster.SubscriptionsTable;
 import io.rotamq.bench.table.stream.BacklogTable;
+import io.rotamq.bench.table.stream.DelayedTable;
 import io.rotamq.bench.table.stream.DurableTable;
 import io.rotamq.bench.table.stream.FailoverTable;
 import io.rotamq.bench.table.stream.GateTables;
@@ -69,6 +70,7 @@ final class Tables implements Iterable<String> {
         add("backlog", new BacklogTable(), USUAL);
         add("gate", GateTables::cpu, Plan.of(10, 3));
         add("gate-keys", GateTables::keys, USUAL);
+        add("delayed", new DelayedTable(), USUAL);
         add("make-durable", new MakeDurableTable(), USUAL);
         add("slow-member", new SlowMemberTable(), USUAL);
         add("settlement", new SettlementTable(), USUAL);

@@ -2,6 +2,7 @@ package io.rotamq.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.stream.delay.DelayedId;
 import io.rotamq.core.stream.delay.DelayedReply;
 import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.model.StreamRecord;
@@ -107,16 +108,27 @@ class DelayedSimulationTest {
             world.pass(4_000);
             world.await(() -> totals().messages() == 0);
             verify(world.read(StreamWorld.STREAM, 0));
+            assertThat(everStored()).as("rows ever stored").isLessThanOrEqualTo(due.size());
+        }
+
+        /** A release may repeat, so only the sequence shows a publish that was stored twice. */
+        private long everStored() {
+            StreamClient last = world.connect("last", 1, 0);
+            last.publish("$delayed/600/last", "last", 1, -1);
+            world.await(() -> !last.confirmed.isEmpty());
+            return ask(new DelayedRequest(DelayedRequest.Action.LIST, DelayedId.FIRST, null, 1))
+                    .listed()
+                    .getFirst()
+                    .id()
+                    .sequence();
+        }
+
+        private DelayedReply ask(DelayedRequest request) {
+            return world.call(then -> world.node.streams().delayed().request(request, then));
         }
 
         private DelayedReply.Totals totals() {
-            return world.<DelayedReply>call(
-                            then ->
-                                    world.node
-                                            .streams()
-                                            .delayed()
-                                            .request(DelayedRequest.TOTALS, then))
-                    .totals();
+            return ask(DelayedRequest.TOTALS).totals();
         }
 
         private void act(int lot) {
