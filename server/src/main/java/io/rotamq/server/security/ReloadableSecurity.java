@@ -194,7 +194,7 @@ public final class ReloadableSecurity
             BooleanSupplier wanted,
             Consumer<@Nullable Result> then) {
         CompletableFuture<Boolean> caughtUp = store.caughtUp();
-        if (caughtUp.isDone()) {
+        if (caughtUp.isDone() || (store.records().size() == 0 && !settings().verifiesUsers())) {
             return current.logins().begin(connect, info, wanted, then);
         }
         // The user may have been removed while this node was cut off.

@@ -19,10 +19,21 @@ import java.util.regex.Pattern;
 final class NameList {
     private static final int MAX_MEBIBYTES = 64;
     private static final Set<String> HEADERS =
-            Set.of("name", "names", "user", "users", "username", "usernames");
+            Set.of(
+                    "name",
+                    "names",
+                    "user",
+                    "users",
+                    "username",
+                    "usernames",
+                    "device",
+                    "deviceid",
+                    "id");
     private static final Pattern OUTER_SEPARATORS = Pattern.compile("^[,;\t]+|[,;\t]+$");
     private static final Pattern SEPARATOR = Pattern.compile("[,;|\\h]");
-    private static final Pattern SEPARATOR_HINT = Pattern.compile("(?i)sep=.?");
+
+    /** A comment, a spreadsheet's hint at its separator, or a Markdown fence. */
+    private static final Pattern NO_NAME = Pattern.compile("(?i)#.*|sep=.?|```\\w*");
 
     private NameList() {}
 
@@ -42,7 +53,7 @@ final class NameList {
                     Tokens.strip(
                             OUTER_SEPARATORS.matcher(Tokens.strip(lines.get(i))).replaceAll(""));
             String name = Tokens.unquote(cell);
-            if (name.isEmpty() || cell.startsWith("#") || SEPARATOR_HINT.matcher(cell).matches()) {
+            if (name.isEmpty() || NO_NAME.matcher(cell).matches()) {
                 continue;
             }
             if (names.isEmpty() && HEADERS.contains(Tokens.fold(name))) {

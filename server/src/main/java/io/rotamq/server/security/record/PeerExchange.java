@@ -158,7 +158,7 @@ final class PeerExchange implements Channels.Listener {
         }
         boolean wasCutOff = linked.isEmpty();
         linked.add(node);
-        if (wasCutOff && records.size() > 0) {
+        if (wasCutOff) {
             CompletableFuture<Boolean> done = new CompletableFuture<>();
             caughtUp = done.completeOnTimeout(false, TRANSFER.toMillis(), TimeUnit.MILLISECONDS);
             Thread.ofVirtual().name("rotamq-access-catch-up").start(() -> catchUp(node, done));

@@ -25,6 +25,7 @@ class NameListTest {
                 "pump-1\npümp:2",
                 "\uFEFFpump-1\r\n\r\npümp:2\r\n",
                 "# the fleet\n  pump-1\u00a0\n\"pümp:2\"\npump-1\n",
+                "```csv\ndevice_id\npump-1\npümp:2\n```",
                 "sep=;\nUser Name;;\npump-1;;\n;;\npümp:2;;\n"
             })
     void readsOneNamePerLine(String text) throws IOException {
