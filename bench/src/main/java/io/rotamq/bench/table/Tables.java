@@ -68,7 +68,7 @@ final class Tables implements Iterable<String> {
         add("offline-grace", OfflineSessionTables::grace, USUAL);
         add("streams", new DurableTable(), USUAL.withRows("^(?!Three replicas)"));
         add("backlog", new BacklogTable(), USUAL);
-        add("gate", GateTables::cpu, Plan.of(10, 3));
+        add("gate", GateTables::cpu, Plan.of(12, 6));
         add("gate-keys", GateTables::keys, USUAL);
         add("delayed", new DelayedTable(), USUAL);
         add("make-durable", new MakeDurableTable(), USUAL);
