@@ -129,6 +129,18 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The heap of {{ $labels.instance }} stays above 90%.
+      - alert: RotaMQBridgeDown
+        expr: sum by (job, bridge) (rotamq_bridge_up + rotamq_bridge_paused) == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Bridge {{ $labels.bridge }} is down or has a problem. `rotamq bridges show` says why.
+      - alert: RotaMQBridgeLagging
+        expr: max by (job, bridge) (rotamq_bridge_oldest_queued_seconds) > 3600
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: The queue of bridge {{ $labels.bridge }} is {{ $value | humanizeDuration }} behind.
   - name: rotamq-cluster
     rules:
       - alert: RotaMQEtcdUnavailable

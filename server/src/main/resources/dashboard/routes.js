@@ -2,6 +2,7 @@
 /** @import { Page } from "./lib/page.js" */
 import { bansView } from "./views/bans.js";
 import { certificatesView } from "./views/certificates.js";
+import { bridgeView, bridgesView } from "./views/bridges.js";
 import { clientView, clientsView } from "./views/clients.js";
 import { clusterView } from "./views/cluster.js";
 import { delayedView } from "./views/delayed.js";
@@ -48,6 +49,11 @@ export const SECTIONS = [
   },
   { label: "Bans", icon: "M4 12a8 8 0 1 0 16 0 8 8 0 1 0-16 0M6.5 6.5l11 11", views: { bans: bansView } },
   { label: "Delayed", icon: "M4 12a8 8 0 1 0 16 0 8 8 0 1 0-16 0M12 8v4l3 2", views: { delayed: delayedView } },
+  {
+    label: "Bridges",
+    icon: "M2 9h20M5 9v10M19 9v10M5 19c1-9 13-9 14 0",
+    views: { bridges: bridgesView, bridge: bridgeView },
+  },
   { label: "Cluster", icon: "M4 4h16v6H4zM4 14h16v6H4zM8 7h.1M8 17h.1", views: { cluster: clusterView } },
   { label: "Explain", icon: "M4 10a6 6 0 1 0 12 0 6 6 0 1 0-12 0M15 15l5 5", views: { explain: explainView } },
   { label: "Trace", icon: "M4 6h8M8 12h9M13 18h7", views: { traces: tracesView, trace: traceView } },

@@ -104,3 +104,26 @@ tests:
               summary: "Acknowledged messages lost: 2000000."
               description: Why. How. `rotamq status` names the groups and clients.
       - {eval_time: 8m, alertname: RotaMQMessagesLost}
+  - name: a bridge is down only if no node has it up or paused
+    interval: 1m
+    input_series:
+      - {series: 'rotamq_bridge_up{job="mqtt", instance="a", bridge="down"}', values: 0x10}
+      - {series: 'rotamq_bridge_paused{job="mqtt", instance="a", bridge="down"}', values: 0x10}
+      - {series: 'rotamq_bridge_up{job="mqtt", instance="a", bridge="elsewhere"}', values: 0x10}
+      - {series: 'rotamq_bridge_paused{job="mqtt", instance="a", bridge="elsewhere"}', values: 0x10}
+      - {series: 'rotamq_bridge_up{job="mqtt", instance="b", bridge="elsewhere"}', values: 1x10}
+      - {series: 'rotamq_bridge_paused{job="mqtt", instance="b", bridge="elsewhere"}', values: 0x10}
+      - {series: 'rotamq_bridge_up{job="mqtt", instance="a", bridge="paused"}', values: 0x10}
+      - {series: 'rotamq_bridge_paused{job="mqtt", instance="a", bridge="paused"}', values: 1x10}
+      - {series: 'rotamq_bridge_oldest_queued_seconds{job="mqtt", instance="a", bridge="paused"}', values: 7200x10}
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: RotaMQBridgeDown
+        exp_alerts:
+          - exp_labels: {job: mqtt, bridge: down, severity: warning}
+            exp_annotations: {summary: "Bridge down is down or has a problem. `rotamq bridges show` says why."}
+      - eval_time: 8m
+        alertname: RotaMQBridgeLagging
+        exp_alerts:
+          - exp_labels: {job: mqtt, bridge: paused, severity: critical}
+            exp_annotations: {summary: The queue of bridge paused is 2h 0m 0s behind.}

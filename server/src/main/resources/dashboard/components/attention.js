@@ -2,6 +2,7 @@
 /** @import { Get } from "../lib/page.js" */
 import { h } from "../lib/dom.js";
 import { dateTime, plural } from "../lib/format.js";
+import { bridgeRows } from "./bridge-state.js";
 import { dismissButton, lossRow } from "./losses.js";
 import { groupLink, groupProblems, growthProblem, problemBadge, urgency } from "./problems.js";
 import { table } from "./table.js";
@@ -19,11 +20,12 @@ const MAX_GROUPS = 8;
  * @param {() => void} refresh
  */
 export async function attention(get, largest, overview, refresh) {
-  /** @type {[Api.Cluster, Api.GroupList, { items: Api.GrowingGroup[] }]} */
-  const [cluster, troubled, growing] = await Promise.all([
+  /** @type {[Api.Cluster, Api.GroupList, { items: Api.GrowingGroup[] }, { items: Api.Bridge[] }]} */
+  const [cluster, troubled, growing, bridges] = await Promise.all([
     get("/cluster"),
     get("/groups", { problems: "true", sort: "backlog", limit: MAX_GROUPS }),
     get("/history/growing"),
+    get("/bridges"),
   ]);
   const problems = [
     ...[...troubled.items, ...largest].flatMap((group) => groupProblems(group).map((problem) => ({ group, problem }))),
@@ -38,7 +40,12 @@ export async function attention(get, largest, overview, refresh) {
     where: group ? groupLink(group) : link("Settings", "settings"),
   }));
   /** @type {Row[]} */
-  const all = [...clusterRows(cluster), ...overview.losses.map(lossRow), ...groupRows];
+  const all = [
+    ...clusterRows(cluster),
+    ...overview.losses.map(lossRow),
+    ...bridges.items.flatMap(bridgeRows),
+    ...groupRows,
+  ];
   const rows = [...new Map(all.map((row) => [row.key, row])).values()];
   if (!rows.length) return notice("good", "Nothing needs attention.");
   return card(

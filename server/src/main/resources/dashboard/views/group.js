@@ -38,7 +38,10 @@ export function groupView(page) {
   const members = new PagedList(page, "Members");
   const deliveries = new Chart("Deliveries per second", page.signal);
   const backlog = new Chart("Backlog", page.signal);
-  const deadLetters = new DeadLetters(page);
+  const deadLetters = new DeadLetters(page, {
+    failedAt: "Worker",
+    none: "Jobs that run out of attempts wait here for a decision.",
+  });
   const [top, bottom] = [h("div.stack", heading(share, link("All groups", "groups"))), h("div.stack")];
 
   page.poll(1000, async (get) => {
@@ -77,7 +80,8 @@ export function groupView(page) {
     };
     const none = noMembers(group);
     members.show({ ...group, items: group.members }, (items) => membersTable(items, shareBar, rate), none);
-    await deadLetters.update(group, get);
+    const { waiting, stream, kept = stream !== null } = group["dead-letters"];
+    await deadLetters.update({ path: "/group/dead-letters", query: groupId(group), waiting, kept }, get);
   });
 
   return [top, members.element, h("div.columns", deliveries.element, backlog.element), deadLetters.element, bottom];

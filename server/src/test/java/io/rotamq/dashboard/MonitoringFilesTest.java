@@ -39,6 +39,18 @@ class MonitoringFilesTest {
     @BeforeAll
     static void scrapeAStandaloneAndAReplicatedBroker(@TempDir Path directory) throws Exception {
         List<String> lines = new ArrayList<>();
+        Path bridged =
+                Files.writeString(
+                        directory.resolve("bridged.yaml"),
+                        "bridges: [{name: b, addresses: '127.0.0.1:%d', topics: [{pattern: a}]}]"
+                                .formatted(FreePort.take()));
+        try (TestBroker broker =
+                TestBroker.configured(bridged, "admin.enabled=true", "admin.port=0")) {
+            lines.addAll(
+                    Scrape.of(broker).lines().stream()
+                            .filter(line -> line.startsWith("rotamq_bridge_"))
+                            .toList());
+        }
         try (TestBroker broker =
                 TestBroker.durable(
                         directory.resolve("standalone"), "admin.enabled=true", "admin.port=0")) {

@@ -160,8 +160,8 @@ public final class BridgeTables {
         remote.processes().getFirst().signal("STOP");
         harness.fill(source, TOPICS, messages);
         mark(source);
-        remote.processes().getFirst().signal("CONT");
         long start = System.nanoTime();
+        remote.processes().getFirst().signal("CONT");
         awaitMark(watcher);
         double rate = messages / Wait.secondsSince(start);
         harness.progress("  %s: %.0f/s".formatted(source.name(), rate));

@@ -1,0 +1,47 @@
+// Started by BridgeDashboardTest, whose broker has a bridge that works and one to a broker that is down.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { connect } from "./support/broker.js";
+import {
+  card,
+  checkLayout,
+  column,
+  confirm,
+  eventually,
+  link,
+  open,
+  page,
+  property,
+  see,
+  stat,
+} from "./support/page.js";
+
+test("shows why a bridge is down, and what it has queued", async (t) => {
+  const sensor = await connect(t, "sensor");
+  for (let i = 0; i < 12; i++) await sensor.publishAsync("sensors/a", String(i), { qos: 1 });
+  await sensor.publishAsync("sensors/<b>large", "x".repeat(2000), { qos: 1 });
+  await page.goto(process.env.ADMIN_URL);
+  await see("nothing listens at this address", card("Needs attention"));
+
+  await open("bridges");
+  await eventually(() => column("State"), ["Connecting", "Connected"]);
+  await eventually(() => column("Queued"), ["13", "0"]);
+  await checkLayout("bridges");
+  await link("backup").click();
+  await eventually(() => stat("Queued"), "13");
+  assert.match(await property("Last error"), /nothing listens/);
+  await checkLayout("bridge-down");
+});
+
+test("pauses a bridge, and discards its dead letter", async () => {
+  await open("bridge", { bridge: "far" });
+  await see("exceed the Maximum Packet Size", card("Dead letters"));
+  assert.equal(await page.locator("main b").count(), 0);
+  await checkLayout("bridge");
+  await confirm("Discard all");
+  await see("No dead letters");
+  await confirm("Pause");
+  await eventually(() => property("Connected"), "No");
+  await confirm("Resume");
+  await see("with MQTT 5.0");
+});

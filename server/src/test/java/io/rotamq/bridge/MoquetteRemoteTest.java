@@ -1,0 +1,76 @@
+package io.rotamq.bridge;
+
+import static io.rotamq.bridge.Site.bridge;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moquette.broker.Server;
+import io.rotamq.cluster.TcpRelay;
+import io.rotamq.launcher.FreePort;
+import io.rotamq.testkit.ConnectPacket;
+import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.Received;
+import java.nio.file.Path;
+import java.util.Properties;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A bridge to Moquette, which has neither MQTT 5 nor the bridge bit. */
+@Timeout(120)
+class MoquetteRemoteTest {
+
+    @Test
+    void fallsBackToPlain311AndCarriesBothWaysThroughACutWithoutAnEcho(@TempDir Path directory)
+            throws Exception {
+        int port = FreePort.take();
+        Server moquette = start(port, directory);
+        try (TcpRelay line = TcpRelay.to(port);
+                Site site =
+                        new Site(
+                                directory,
+                                bridge(line.port(), "{pattern: 'a/#', direction: both}"));
+                RawClient farSubscriber = RawClient.connect(port);
+                RawClient far = RawClient.connect(port)) {
+            site.await("/connection/protocol", "3.1.1");
+            farSubscriber.connect(ConnectPacket.v4("subscriber"));
+            farSubscriber.subscribe("a/up", 1);
+            far.connect(ConnectPacket.v4("publisher"));
+            RawClient near = site.subscriber("a/up");
+            Series down = new Series(site.subscriber("a/down"));
+            Series up = new Series(farSubscriber);
+
+            Series.publish(site.client(), "a/up", 0, 20);
+            up.receiveUntil(20).assertNoRepeats();
+            far.publish("a/up", "from afar", 1);
+            assertThat(near.receive(21))
+                    .map(Received::text)
+                    .doesNotHaveDuplicates()
+                    .endsWith("from afar");
+            assertThat(farSubscriber.receive().text()).isEqualTo("from afar");
+
+            line.refuse(true);
+            site.await("/state", "connecting");
+            Series.publish(site.client(), "a/up", 20, 100);
+            Series.publish(far, "a/down", 0, 100);
+            line.refuse(false);
+            up.receiveUntil(100);
+            down.receiveUntil(100);
+        } finally {
+            moquette.stopServer();
+        }
+    }
+
+    private static Server start(int port, Path directory) throws Exception {
+        Properties settings = new Properties();
+        settings.setProperty("host", "127.0.0.1");
+        settings.setProperty("port", Integer.toString(port));
+        settings.setProperty("websocket_port", "disabled");
+        settings.setProperty("persistence_enabled", "false");
+        settings.setProperty("data_path", directory.resolve("moquette").toString());
+        // It would otherwise report its start to its makers.
+        settings.setProperty("telemetry_enabled", "false");
+        Server server = new Server();
+        server.startServer(settings);
+        return server;
+    }
+}

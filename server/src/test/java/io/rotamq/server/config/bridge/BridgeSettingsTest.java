@@ -1,0 +1,95 @@
+package io.rotamq.server.config.bridge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.mqtt.topic.TopicName;
+import io.rotamq.server.cli.Cli;
+import io.rotamq.server.config.Configurations;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What {@code config check} says about bridges, and how topics are mapped. */
+class BridgeSettingsTest {
+    @TempDir Path directory;
+
+    private Cli check(String address, String topic, String more) throws IOException {
+        String file =
+                "bridges: [{name: b, addresses: [\"%s\"], topics: [{%s}], %s}]"
+                        .formatted(address, topic, more);
+        return Cli.run("config", "check", Configurations.write(directory, file).toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    mqtt://u:sesame@h | pattern: a | keep-alive: 9 | use username and password-file
+                    wss://h/?token=sesame | pattern: a | keep-alive: 9 | has a query
+                    http://h | pattern: a | keep-alive: 9 | unknown scheme
+                    h:70000 | pattern: a | keep-alive: 9 | the port must be
+                    mqtt://h/mqtt | pattern: a | keep-alive: 9 | only ws and wss
+                    h | pattern: 'a/#/b' | keep-alive: 9 | is not a topic filter
+                    h | pattern: '#', remote-prefix: site | keep-alive: 9 | end the prefix with /
+                    h | pattern: a, local-prefix: '+/' | keep-alive: 9 | has a wildcard
+                    h | local-prefix: a | keep-alive: 9 | pattern is required
+                    h | pattern: a, share: pool | keep-alive: 9 | needs direction: in
+                    h | pattern: a, direction: in, share: a/b | keep-alive: 9 | is not a share name
+                    h | pattern: $share/g/a, direction: in | keep-alive: 9 | use share
+                    h | pattern: '$SYS/#', direction: in | keep-alive: 9 | set another local-prefix
+                    h | pattern: a | password: sesame | name that in password-file
+                    h | pattern: a | username: u, password-file: none | is not a readable file
+                    h | pattern: a | tls.ca: ca.pem | no address uses TLS
+                    mqtts://h | pattern: a | tls.ca: ca.pem | no such file
+                    mqtts://h | pattern: a | tls.certificate: c.pem | must be set together
+                    h | pattern: a | reconnect: {min-delay: 9s, max-delay: 2s} | is more than
+                    """)
+    void refusesWithTheCauseAndWithoutASecret(
+            String address, String topic, String more, String error) throws IOException {
+        Cli result = check(address, topic, more);
+
+        assertThat(result.status()).isEqualTo(2);
+        assertThat(result.err()).contains(error).doesNotContain("sesame");
+    }
+
+    @Test
+    void warnsThatQos2BecomesQos1() throws IOException {
+        Cli result = check("h", "pattern: a, qos: 2", "");
+
+        assertThat(result.status()).isZero();
+        assertThat(result.err()).contains("bridges[1].topics[1].qos", "carries QoS 2 as QoS 1");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    pattern: '#', local-prefix: l/, remote-prefix: r/ | l/a/b | r/a/b
+                    pattern: '#', local-prefix: l/, remote-prefix: r/ | l | r
+                    pattern: a/+, remote-prefix: x- | a/b | x-a/b
+                    local-prefix: here, remote-prefix: there/it | here | there/it
+                    """)
+    void swapsThePrefixes(String topic, String local, String remote) throws Exception {
+        TopicMapping mapping =
+                Configurations.ofFile(
+                                directory,
+                                "bridges: [{name: b, addresses: h, topics: [{%s}]}]"
+                                        .formatted(topic))
+                        .bridges()
+                        .getFirst()
+                        .topics()
+                        .getFirst();
+
+        assertThat(mapping.local().translate(TopicName.of(local), mapping.remote()))
+                .hasToString(remote);
+        assertThat(mapping.remote().translate(TopicName.of(remote), mapping.local()))
+                .hasToString(local);
+    }
+}
