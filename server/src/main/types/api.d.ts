@@ -382,7 +382,7 @@ declare namespace Api {
     node?: string;
     nodes: Node[];
     unreachable: string[];
-    etcd?: { serving: boolean; revision: number };
+    etcd?: { serving: boolean; revision: number; members?: { node: string; state: string }[] };
     peers?: Peer[];
     replication?: Replication;
   }

@@ -8,6 +8,7 @@ import io.rotamq.server.cli.access.UsersCommand;
 import io.rotamq.server.cli.bridge.BridgesCommand;
 import io.rotamq.server.cli.delayed.DelayedCommand;
 import io.rotamq.server.cli.inspect.DoctorCommand;
+import io.rotamq.server.cli.inspect.OpenApiCommand;
 import io.rotamq.server.cli.inspect.SubscribeCommand;
 import io.rotamq.server.cli.remote.RemoteCommands;
 import io.rotamq.server.cli.terminal.CommandContext;
@@ -147,6 +148,7 @@ public final class Main implements Callable<Integer> {
                                 ((CommandLine) remote.get())
                                         .addSubcommand(new RecoverCommand(context)));
         commands.put("bridges", () -> BridgesCommand.commandLine(context));
+        commands.put("openapi", () -> new OpenApiCommand(context));
         commands.put("subscribe", () -> new SubscribeCommand(context));
         commands.put("doctor", () -> new DoctorCommand(context));
         commands.put("delayed", () -> DelayedCommand.commandLine(context));

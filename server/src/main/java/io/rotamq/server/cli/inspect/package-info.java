@@ -1,4 +1,4 @@
-/** Commands that diagnose a broker: {@code doctor} and {@code subscribe}. */
+/** Commands that inspect a broker: {@code doctor}, {@code subscribe} and {@code openapi}. */
 @NullMarked
 package io.rotamq.server.cli.inspect;
 

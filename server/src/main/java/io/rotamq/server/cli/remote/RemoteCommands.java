@@ -23,7 +23,6 @@ public final class RemoteCommands {
         commands.put("cluster", () -> ClusterCommand.commandLine(context));
         commands.put("explain", () -> new ExplainCommand(context));
         commands.put("trace", () -> new TraceCommand(context));
-        commands.put("openapi", () -> new OpenApiCommand(context));
         commands.put("backup", () -> new BackupCommand(context));
         return commands;
     }

@@ -1,28 +1,34 @@
-package io.rotamq.server.cli.remote;
+package io.rotamq.server.cli.inspect;
 
+import io.rotamq.mqtt.Internal;
+import io.rotamq.server.cli.remote.RemoteCommand;
 import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.Table;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import tools.jackson.databind.JsonNode;
 
 /** {@code rotamq openapi}. */
 @Command(
         name = "openapi",
         description = "Lists a broker's API routes; --json prints the OpenAPI document.")
-final class OpenApiCommand extends GroupsCommand.JsonApiCommand {
-    OpenApiCommand(CommandContext context) {
+@Internal
+public final class OpenApiCommand extends RemoteCommand implements Callable<Integer> {
+    @Mixin private JsonOptions options = new JsonOptions();
+
+    public OpenApiCommand(CommandContext context) {
         super(context);
     }
 
     @Override
-    void execute(AdminClient broker) throws AdminClient.Failed {
-        print(broker.get("/api/v1/openapi.json", Map.of()));
+    public Integer call() {
+        return run(options, broker -> broker.get("/api/v1/openapi.json", Map.of()), this::table);
     }
 
-    @Override
-    void table(JsonNode answer) {
+    private void table(JsonNode answer) {
         Table table = new Table("METHOD", "PATH", "ROLE", "SUMMARY");
         for (var path : answer.path("paths").properties()) {
             for (var method : path.getValue().properties()) {
