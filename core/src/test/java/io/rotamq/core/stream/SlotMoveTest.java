@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.core.cluster.SimRegistries;
+import io.rotamq.core.port.MemoryStore;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
+import io.rotamq.core.stream.catalog.CatalogVersion;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
@@ -171,6 +173,52 @@ class SlotMoveTest {
         }
     }
 
+    /** The copy of the target is from the beginning of the move, or from its middle. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 14})
+    void servesNoPartitionFromACopyOlderThanItsMoveUntilTheRightOneIsRestored(int steps) {
+        beginMove();
+        advance(steps, false, null);
+        Runnable before = world.slots.backUp(1);
+        world.await(world::isInPlace);
+        Runnable after = world.slots.backUp(1);
+
+        restore(before);
+        assertThat(leaders()).containsExactly("n1");
+
+        restore(after);
+        world.publish(1, KEYS);
+        assertWhole(4, "after the second restore");
+    }
+
+    @Test
+    void goesOnWithoutAMissingPartitionOnceItsSlotsAreChanged() {
+        beginMove();
+        Runnable before = world.slots.backUp(1);
+        world.await(world::isInPlace);
+        restore(before);
+
+        world.change(MovingCluster.spread(STREAM, 1));
+        world.await(world::isInPlace);
+        world.crash();
+
+        world.publish(1, KEYS);
+        assertThat(leaders()).hasSize(2);
+    }
+
+    @Test
+    void tellsABackupOfAMoveBeforeTheSourceDeletesItsCopy() {
+        beginMove();
+        MemoryStore disk = world.instances.get("n3").disk;
+        CatalogVersion before = CatalogVersion.stored(disk);
+        assertThat(CatalogVersion.stored(disk).releasedSince(before)).isEmpty();
+
+        world.await(() -> !CatalogVersion.stored(disk).releasedSince(before).isEmpty());
+
+        assertThat(CatalogVersion.stored(disk).releasedSince(before)).containsExactly(STREAM);
+        assertThat(world.places(STREAM).get(1).source()).isZero();
+    }
+
     @Test
     void handsAPartitionOverWhileEtcdIsDown() {
         beginMove();
@@ -253,6 +301,21 @@ class SlotMoveTest {
             }
         }
         return world.isInPlace();
+    }
+
+    private void restore(Runnable copy) {
+        StreamCluster.NAMES.forEach(world::kill);
+        copy.run();
+        StreamCluster.NAMES.forEach(world::start);
+        world.at("n1").pass(10_000);
+    }
+
+    /** Of the partitions that have one. */
+    private List<String> leaders() {
+        return world.streamStatus().partitions().stream()
+                .map(StreamStatus.PartitionStatus::leader)
+                .filter(leader -> leader != null && !leader.isEmpty())
+                .toList();
     }
 
     private void assertWhole(int rounds, String when) {

@@ -262,6 +262,10 @@ final class PartitionLeaders {
         return places.get(partition);
     }
 
+    int wantedSlots() {
+        return definition.slots().wanted();
+    }
+
     boolean isDeleted() {
         return deleted;
     }

@@ -55,6 +55,7 @@ final class PartitionTerm implements MoveSource.Owner, MoveTarget.Source {
     private @Nullable ServedPartition served;
     private boolean ownsUntiered;
     private int releasedAfter;
+    private int slotsWhenMissed = -1;
     private boolean busy;
     private boolean recording;
     private boolean over;
@@ -105,13 +106,36 @@ final class PartitionTerm implements MoveSource.Owner, MoveTarget.Source {
     }
 
     private void hold(Logs open, MoveMark known, Place place) {
-        if (!known.hasLeft(place.moves())) {
+        if (known.precedes(place.moves())) {
+            missing(open.untiered(), place);
+        } else if (!known.hasLeft(place.moves())) {
             serve(open.whole(), place.moves());
         } else if (known.moves() == place.moves() && !ownsUntiered) {
             takeOver(open.untiered());
         } else if (known.moves() == place.moves() && place.target() == Place.NO_SLOT) {
             // This node's catalog is outdated, or is of a backup that began before the move.
             record(place, place.movingTo(known.target()));
+        }
+    }
+
+    /**
+     * The slot was restored from before the partition arrived, or was given up. Other backups may
+     * have its messages, so it waits until an operator accepts the loss by changing {@code slots}.
+     */
+    private void missing(OwnedLog log, Place place) {
+        if (slotsWhenMissed < 0) {
+            slotsWhenMissed = leaders.wantedSlots();
+        }
+        MoveMark accepted = new MoveMark(MoveMark.State.ARRIVED, place.moves(), 0, 0);
+        Callback<Long> then = step(_ -> mark = accepted);
+        if (slotsWhenMissed == leaders.wantedSlots()) {
+            then.failed(
+                    StreamException.unavailable(
+                            "slot %d is older than the partition's move there: restore backups that are all from before or all from after it, or change the stream's slots to accept the loss"
+                                    .formatted(place.slot())));
+        } else {
+            report("slots has changed, so it goes on without what its slot lacks");
+            log.takeover(then.after(_ -> log.changeRows(List.of(accepted.row()), then)));
         }
     }
 
@@ -325,12 +349,16 @@ final class PartitionTerm implements MoveSource.Owner, MoveTarget.Source {
         failingSince = Math.min(failingSince, loop.now());
         boolean moving = !leaders.place(index).isSettled();
         if (!over && loop.now() - failingSince >= (moving ? QUIET_MILLIS : REPORT_MILLIS)) {
-            loop.meter()
-                    .event(
-                            STORAGE_FAILED,
-                            LogSubject.of("stream", leaders.name()),
-                            "partition " + index + ": " + problem.getMessage());
+            report(problem.getMessage());
         }
         advance();
+    }
+
+    private void report(@Nullable String detail) {
+        loop.meter()
+                .event(
+                        STORAGE_FAILED,
+                        LogSubject.of("stream", leaders.name()),
+                        "partition " + index + ": " + detail);
     }
 }

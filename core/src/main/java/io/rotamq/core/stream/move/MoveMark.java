@@ -61,6 +61,11 @@ public record MoveMark(State state, int moves, int target, long seal) {
         return state == expected && moves == afterMoves;
     }
 
+    /** Whether the log is older than the move that began the stay after that many moves. */
+    public boolean precedes(int afterMoves) {
+        return afterMoves > 0 && (moves < afterMoves || is(State.RECEIVING, afterMoves));
+    }
+
     /** Whether the stay after that many moves has ended. */
     public boolean hasLeft(int afterMoves) {
         return moves > afterMoves || is(State.SEALED, afterMoves);
