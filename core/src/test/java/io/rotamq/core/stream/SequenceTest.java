@@ -377,6 +377,25 @@ class SequenceTest {
     }
 
     @Test
+    void busyKeysKeepOnlyTheirLatestCheckpointsAndStillKnowTheirRepeats() {
+        declare(MINUTE, OnGap.SKIP, 10);
+        for (int number = 1; number <= 40; number++) {
+            publish("a", number);
+            publish("b", number);
+        }
+        assertThat(log(StreamWorld.STREAM).rows(RowTable.GATE.all()))
+                .as("the totals, and one row per key")
+                .hasSize(3);
+
+        crash();
+        publish("a", 9, 40, 41);
+        publish("b", 8);
+        world.pass(500);
+        assertThat(stored()).hasSize(81).endsWith("a41");
+        assertThat(rejected()).containsExactly("late {\"seq\":8}");
+    }
+
+    @Test
     void checkpointsThatLeftTheMemoryAreReadBack() {
         declare(MINUTE, OnGap.STOP, 10);
         for (int number : new int[] {1, 3, 1, 2}) {

@@ -20,7 +20,7 @@ final class Checkpoint {
 
     private static final int WAITS = 1;
     private static final int STOPPED = 2;
-    private static final int FIXED_BYTES = 1 + Long.BYTES + Integer.BYTES + HISTORY * Integer.BYTES;
+    private static final int FIXED_BYTES = 1 + Long.BYTES + Integer.BYTES;
     private static final int WAIT_BYTES = 2 * Long.BYTES + Integer.BYTES;
     private static final int PARKED_BYTES = Long.BYTES + Integer.BYTES;
     private static final int HEAP_BYTES = 320;
@@ -191,21 +191,28 @@ final class Checkpoint {
     }
 
     int encodedBytes() {
-        return FIXED_BYTES + (waits() ? WAIT_BYTES + PARKED_BYTES * parked.size() : 0);
+        return FIXED_BYTES
+                + Integer.bitCount(known) * Integer.BYTES
+                + (waits() ? WAIT_BYTES + PARKED_BYTES * parked.size() : 0);
     }
 
     ByteBuffer write(ByteBuffer out) {
         out.put((byte) ((waits() ? WAITS : 0) | (stopped ? STOPPED : 0)))
                 .putLong(next)
                 .putInt(known);
-        for (int digest : digests) {
-            out.putInt(digest);
+        for (int left = known; left != 0; left &= left - 1) {
+            out.putInt(digests[slotOfNewest(left)]);
         }
         if (waits()) {
             out.putLong(since).putLong(gap).putInt(parked.size());
             parked.forEach((number, digest) -> out.putLong(number).putInt(digest));
         }
         return out;
+    }
+
+    /** Where {@link #digests} has the highest number among these bits of {@link #known}. */
+    private int slotOfNewest(int bits) {
+        return (int) (next - 1 - Integer.numberOfTrailingZeros(bits)) & (HISTORY - 1);
     }
 
     /** Replaces its state with what {@link #write} wrote. */
@@ -215,8 +222,8 @@ final class Checkpoint {
         stopped = (flags & STOPPED) != 0;
         next = in.getLong();
         known = in.getInt();
-        for (int i = 0; i < HISTORY; i++) {
-            digests[i] = in.getInt();
+        for (int left = known; left != 0; left &= left - 1) {
+            digests[slotOfNewest(left)] = in.getInt();
         }
         since = waits ? in.getLong() : 0;
         gap = waits ? in.getLong() : 0;

@@ -37,7 +37,15 @@ final class Checkpoints {
     private long nextSerial;
     private long heapBytes;
 
-    private record JournalRow(long serial, List<Checkpoint> checkpoints, long heapBytes) {}
+    private record JournalRow(long serial, List<Checkpoint> checkpoints, long heapBytes) {
+        /** Whether all have later entries. Forgets those that it passes, to look at each once. */
+        boolean isSuperseded() {
+            while (!checkpoints.isEmpty() && checkpoints.getLast().journal != serial) {
+                checkpoints.removeLast();
+            }
+            return checkpoints.isEmpty();
+        }
+    }
 
     Checkpoints(OwnedLog log, GateBudget budget) {
         this.log = log;
@@ -119,6 +127,10 @@ final class Checkpoints {
         }
         batch.change(new Log.Row(journalKey(nextSerial), out.array()));
         long allowance = 2 * endRow() + CATCH_UP_BYTES;
+        // A row that is deleted soon need not reach the store's files.
+        while (journal.element().isSuperseded()) {
+            removeOldest(batch);
+        }
         long limit = budget.journalBytes();
         while (allowance > 0 && (heapBytes > limit || journal.size() > MAX_JOURNAL_ROWS)) {
             allowance -= removeOldest(batch);
