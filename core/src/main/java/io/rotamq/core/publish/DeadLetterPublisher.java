@@ -25,7 +25,7 @@ public final class DeadLetterPublisher implements DeadLetterSink {
     private static final EventType PUBLISHED = EventType.warning("dead_lettered");
     private static final EventType REFUSED = EventType.warning("dead_letter_refused");
 
-    private final Publisher publisher = new Publisher(DeadLetter.CLIENT_ID);
+    private final Publisher publisher = Publisher.exempt(DeadLetter.CLIENT_ID);
     private final PublishPipeline pipeline;
     private final DeadLetterStore store;
     private final int shard;
@@ -84,7 +84,7 @@ public final class DeadLetterPublisher implements DeadLetterSink {
 
     @Override
     public void route(Publish publish, String from, Consumer<Outcome> done) {
-        report(pipeline.publish(publish, new Publisher(from)), done);
+        report(pipeline.publish(publish, Publisher.exempt(from)), done);
     }
 
     @Override

@@ -45,9 +45,13 @@ public final class DelayedPublisher implements DelayedSink {
     }
 
     private Publisher publisherOf(DelayedMessage delayed) {
-        Publisher publisher =
-                publishers.computeIfAbsent(delayed.record().publisher(), Publisher::new);
-        publishers.putLast(publisher.clientId(), publisher);
+        String clientId = delayed.record().publisher();
+        boolean exempt = delayed.record().isExempt();
+        Publisher publisher = publishers.get(clientId);
+        if (publisher == null || publisher.isExempt() != exempt) {
+            publisher = exempt ? Publisher.exempt(clientId) : new Publisher(clientId);
+        }
+        publishers.putLast(clientId, publisher);
         if (publishers.size() > MAX_PUBLISHERS) {
             publishers.pollFirstEntry();
         }

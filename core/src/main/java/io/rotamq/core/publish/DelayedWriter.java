@@ -4,6 +4,7 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.publish.PublishResult.Refused;
+import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.stream.DelayedStore;
 import io.rotamq.core.stream.delay.DelayedReply;
 import io.rotamq.core.stream.delay.DelayedTopic;
@@ -61,8 +62,11 @@ final class DelayedWriter {
      * @param delivered a subscription of the {@code $delayed} topic has it, so no limit refuses it
      */
     void append(
-            Publish publish, String clientId, @Nullable PendingCommit commit, boolean delivered) {
-        Write write = new Write(publish, clientId, commit, delivered);
+            Publish publish, Publisher from, @Nullable PendingCommit commit, boolean delivered) {
+        Write write = new Write(publish, from.clientId(), commit, delivered);
+        if (from.isExempt()) {
+            StreamRecord.exempt(write.record);
+        }
         store.uncommittedBytes().addAndGet(write.cost());
         if (waiting.isEmpty() && store.append(write.record, loop.index(), write)) {
             return;

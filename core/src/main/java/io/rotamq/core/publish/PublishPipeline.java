@@ -109,7 +109,7 @@ public final class PublishPipeline {
                                 matches.match(publish.topic()), publish, publisher, Source.DELAYED)
                         : admitUnrouted(sequence.next(publish, publisher, loop.now()));
         if (result instanceof Accepted accepted) {
-            delayed.append(publish, publisher.clientId(), accepted.commit(), alsoAtOnce);
+            delayed.append(publish, publisher, accepted.commit(), alsoAtOnce);
         }
         return result;
     }

@@ -1,5 +1,6 @@
 package io.rotamq.core.strategy;
 
+import io.rotamq.mqtt.Internal;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ public final class Publisher {
     private final String clientId;
     private final long hash;
     private final @Nullable String node;
+    private final boolean exempt;
     private final ConcurrentMap<Strategy, PublisherCursor> cursors = new ConcurrentHashMap<>(2);
 
     /** The cursor used last, since most publishers feed one group. Races are harmless. */
@@ -33,9 +35,25 @@ public final class Publisher {
 
     /** A publisher on another node. */
     public Publisher(String clientId, @Nullable String node) {
+        this(clientId, node, false);
+    }
+
+    private Publisher(String clientId, @Nullable String node, boolean exempt) {
+        this.exempt = exempt;
         this.node = node;
         this.clientId = clientId;
         this.hash = Rendezvous.hash(clientId);
+    }
+
+    /** The broker under a name that a client could also have; no stream's gate checks it. */
+    @Internal
+    public static Publisher exempt(String clientId) {
+        return new Publisher(clientId, null, true);
+    }
+
+    @Internal
+    public boolean isExempt() {
+        return exempt;
     }
 
     /** Empty for the broker itself. */

@@ -77,10 +77,13 @@ public final class DeadLetterStore {
             return;
         }
         String key = letter.subscription();
+        byte[] record =
+                StreamRecord.encode(
+                        letter.toPublish(DefaultDeadLetters.TOPIC), DeadLetter.CLIENT_ID, key, 0);
+        StreamRecord.exempt(record);
         stream.append(
                 key,
-                StreamRecord.encode(
-                        letter.toPublish(DefaultDeadLetters.TOPIC), DeadLetter.CLIENT_ID, key, 0),
+                record,
                 shard,
                 stored -> done.accept(stored ? Outcome.PUBLISHED : Outcome.REFUSED));
     }

@@ -165,11 +165,11 @@ public final class Stream {
             int from,
             @Nullable AppendListener listener) {
         String key = keys.keyOf(message);
-        append(
-                key,
-                StreamRecord.encode(publish, message.publisher().clientId(), key, target),
-                from,
-                listener);
+        byte[] record = StreamRecord.encode(publish, message.publisher().clientId(), key, target);
+        if (message.publisher().isExempt()) {
+            StreamRecord.exempt(record);
+        }
+        append(key, record, from, listener);
     }
 
     EventLoop loop() {

@@ -2,6 +2,7 @@ package io.rotamq.core.stream;
 
 import static io.rotamq.core.stream.GateRig.MINUTE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.Log;
@@ -13,7 +14,10 @@ import io.rotamq.core.stream.model.GateOptions.OnGap;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The stream option {@code deduplicate}. */
 class DeduplicateTest {
@@ -159,6 +163,41 @@ class DeduplicateTest {
         assertThat(stored()).containsExactly("a:1", "a:1", "a:2", "a:2");
         assertThat(rows()).isEmpty();
         assertThat(world.streamStatus().gate()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"$rejected", "$dead-letter"})
+    void aClientWithOneOfTheBrokersNamesIsCheckedLikeAnyOther(String clientId) {
+        rig.declare(1, GateRig.ids(MINUTE), null);
+        device = world.connect(clientId, 1, 0);
+        publish("a", 1, 1);
+
+        assertThat(stored()).containsExactly("a:1");
+    }
+
+    @Test
+    void aDelayedMessageIsCheckedAtItsRelease() {
+        rig.declare(1, GateRig.ids(MINUTE), null);
+        world.node.streams().delayed().releasing(true);
+        for (int id : List.of(1, 2, 2)) {
+            device.publish("$delayed/2/orders/a", "{\"id\":\"" + id + "\"}", 1, -1);
+        }
+        publish("a", 1);
+        world.pass(3_000);
+
+        assertThat(stored()).containsExactly("a:1", "a:2");
+        assertThat(rig.figure(GateFigure.REPEATS)).isEqualTo(2);
+    }
+
+    @Test
+    void isRefusedWhileAnOlderNodeIsRegistered() {
+        StreamCluster cluster = new StreamCluster(new Random(1));
+        cluster.instances.get("n3").registry.registerOlderNode(1);
+        cluster.pass(500);
+
+        assertThatThrownBy(() -> new GateRig(cluster).declare(1, GateRig.ids(MINUTE), null))
+                .hasMessageContaining("deduplicate and sequence need a newer RotaMQ on every node");
+        assertThat(cluster.node.streams().catalog().streams()).isEmpty();
     }
 
     @Test

@@ -83,6 +83,24 @@ class StreamGateTest {
     }
 
     @Test
+    void aBackupHasCheckpointsAndParkedMessages(@TempDir Path directory) {
+        rotamq("streams create saved --topic saved/# --sequence json:n" + " --gap-timeout 1h");
+        publish(api.client("saver"), "saved/a", 1, 3);
+        Path backup = directory.resolve("backup");
+        assertThat(api.send("POST", "/backup", "{'directory':'" + backup + "'}").statusCode())
+                .isBetween(200, 299);
+        Path data = directory.resolve("restored");
+        Cli.output("restore", backup.toString(), "--data", data.toString());
+
+        try (ApiBroker restored = new ApiBroker("storage.enabled=true", "node.data=" + data)) {
+            publish(restored.client("saver"), "saved/a", 1, 2);
+
+            assertThat(restored.get("/streams/saved/messages").findValuesAsString("payload"))
+                    .containsExactly("{\"n\":1}", "{\"n\":2}", "{\"n\":3}");
+        }
+    }
+
+    @Test
     void anOperatorSeesAStoppedKeyAndSkipsItsGap() {
         String create =
                 "groups create billing stop/# --key topic-level:2 --sequence json:n"

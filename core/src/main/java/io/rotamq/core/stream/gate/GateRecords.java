@@ -2,7 +2,6 @@ package io.rotamq.core.stream.gate;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.core.retry.DeadLetter;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GateOptions.Reason;
 import io.rotamq.core.stream.model.GateOptions.Sequence;
@@ -19,14 +18,12 @@ final class GateRecords {
     private static final String GAP = "gap";
     private static final String REASON = "rejected-reason";
     private static final String ORIGINAL_STREAM = "original-stream";
-    private static final byte[] REJECTIONS = CLIENT_ID.getBytes(UTF_8);
-    private static final byte[] DEAD_LETTERS = DeadLetter.CLIENT_ID.getBytes(UTF_8);
 
     private GateRecords() {}
 
     /** What was given up, sent back or queued earlier has an id and a number that are used up. */
     static boolean bypasses(StreamRecord record) {
-        return record.target() > 0 || record.isFrom(DEAD_LETTERS) || record.isFrom(REJECTIONS);
+        return record.target() > 0 || record.isExempt();
     }
 
     /** A copy to be stamped anew; the time that it was parked counts against its expiry. */

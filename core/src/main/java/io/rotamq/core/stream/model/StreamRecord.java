@@ -23,6 +23,7 @@ public final class StreamRecord {
     private static final int RETAIN = 4;
     private static final int EXPIRES = 8;
     private static final int TARGETED = 16;
+    private static final int EXEMPT = 32;
     private static final int TIME_AT = 2;
     private static final int POSITION_AT = 10;
     private static final int HEADER = 18;
@@ -78,6 +79,12 @@ public final class StreamRecord {
         out.putShort((short) publisherBytes.length).put(publisherBytes);
         out.putInt(publish.properties().length).put(publish.properties()).put(publish.payload());
         return encoded;
+    }
+
+    /** Has a stream's gate pass an encoded record unchecked. */
+    @Internal
+    public static void exempt(byte[] encoded) {
+        encoded[1] |= EXEMPT;
     }
 
     public static void stamp(byte[] encoded, long time, long position) {
@@ -142,11 +149,10 @@ public final class StreamRecord {
                 : ByteBuffer.wrap(bytes).getLong(topicField() - Long.BYTES);
     }
 
-    /** Whether its publisher has this client identifier, in UTF-8. */
+    /** Whether it has been made {@link #exempt}. */
     @Internal
-    public boolean isFrom(byte[] publisher) {
-        int at = fieldEnd(keyField());
-        return Arrays.equals(bytes, at + Short.BYTES, fieldEnd(at), publisher, 0, publisher.length);
+    public boolean isExempt() {
+        return (bytes[1] & EXEMPT) != 0;
     }
 
     public TopicName topic() {
