@@ -54,14 +54,12 @@ record ReadyHandler(
     }
 
     private String text(Phase now, Durability.Health health) {
+        String ofCluster = membership.status().map(Membership.Status::problem).orElse("");
         if (now == Phase.READY && !health.serves()) {
-            return "failed: " + health.problem();
+            // A store without a majority knows neither the cause nor the remedy.
+            return "failed: " + health.problem() + (ofCluster.isEmpty() ? "" : "; " + ofCluster);
         }
-        Stream<String> builtIn =
-                Stream.of(
-                        health.problem(),
-                        membership.status().map(Membership.Status::problem).orElse(""),
-                        sharing.problem());
+        Stream<String> builtIn = Stream.of(health.problem(), ofCluster, sharing.problem());
         String problems =
                 Stream.concat(builtIn, checks.stream().map(HealthCheck::problem))
                         .filter(problem -> !problem.isEmpty())
