@@ -3,6 +3,7 @@ package io.rotamq.replication;
 import io.rotamq.core.registry.RecordFields;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.replication.placement.ClusterIdentity;
+import io.rotamq.replication.placement.GroupName;
 import io.rotamq.replication.placement.GroupRecord;
 import io.rotamq.replication.placement.RecordSet;
 import io.rotamq.replication.placement.Topology;
@@ -92,6 +93,26 @@ public final class MajorityRecovery {
                     requestFile(store) + " is not from rotamq cluster recover: remove it");
         }
         return store.resolveSibling(name);
+    }
+
+    /**
+     * Comes before a start with one replica, which a single peer implies. It would serve without
+     * the other nodes' sessions, and acknowledge the messages for them.
+     */
+    public static void refuseWithoutReplication(Path store) throws IOException {
+        for (Path directory :
+                List.of(
+                        store.resolve(Backup.SLOTS),
+                        DataDirectory.rootOf(store).resolve("seeds"))) {
+            ReplicaBackup backup = ReplicaBackup.read(directory);
+            if (backup.records().values().containsKey(ClusterIdentity.RECOVERED_KEY)
+                    && backup.copies().keySet().stream()
+                            .anyMatch(GroupName.NodeStore.class::isInstance)) {
+                throw new IOException(
+                        "with one replica, the recovery would leave out the sessions of the lost"
+                            + " nodes: set cluster.replicas to 3, also if this is the only peer");
+            }
+        }
     }
 
     /** Carries out a request, if there is one, while nothing is open. Repeatable after a crash. */

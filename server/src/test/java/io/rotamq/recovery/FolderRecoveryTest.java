@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.Await;
+import io.rotamq.testkit.BrokerProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -111,6 +112,9 @@ class FolderRecoveryTest {
 
         cluster.unlist("n1", "n2");
         Cli.output("cluster", "recover", "--force", "--data", cluster.data("n3").toString());
+        assertThat(BrokerProcess.refused(cluster.data("n3"), cluster.settingsOf("n3")).complaint())
+                .contains("set cluster.replicas to 3");
+        cluster.settings.add("cluster.replicas=3");
         cluster.start("n3");
         fleet.publishAtEveryNode();
 
@@ -118,7 +122,9 @@ class FolderRecoveryTest {
         cluster.stop("n3");
         cluster.start("n3", "n4", "n5");
         cluster.awaitReplicated();
-        assertThat(servingMembers("n3")).containsExactly("n3", "n4", "n5");
+        eventually()
+                .untilAsserted(
+                        () -> assertThat(servingMembers("n3")).containsExactly("n3", "n4", "n5"));
         fleet.assertNothingLost();
     }
 

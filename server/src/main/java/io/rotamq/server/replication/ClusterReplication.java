@@ -107,6 +107,7 @@ public final class ClusterReplication implements AutoCloseable {
 
     private RocksDbStore openUnreplicated(
             StorageSettings settings, Supplier<RocksDbStore> unreplicated) throws IOException {
+        MajorityRecovery.refuseWithoutReplication(settings.directory());
         RocksDbStore local = unreplicated.get();
         try {
             if (DataDirectory.hasReplicas(settings.directory())) {
