@@ -71,7 +71,7 @@ class ThreeCommandsTest {
             "--config",
             file.toString(),
             "--admin",
-            "https://127.0.0.1:" + port(0, "admin")
+            "127.0.0.1:" + port(0, "admin")
         };
         await().atMost(Duration.ofMinutes(2))
                 .untilAsserted(

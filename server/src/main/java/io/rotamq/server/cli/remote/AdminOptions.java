@@ -106,18 +106,20 @@ public final class AdminOptions {
     /** The base URL, without a trailing slash. */
     URI base(Map<String, String> environment) throws BadAddress {
         if (url != null) {
-            return parse("--admin", url);
+            boolean bare = !url.contains("://");
+            return parse(
+                    "--admin", url, bare && ownAuthority(environment) != null ? "https" : "http");
         }
         if (file != null) {
             return configured(file, environment);
         }
         String variable = Tokens.strip(environment.getOrDefault("ROTAMQ_ADMIN", ""));
-        return variable.isEmpty() ? URI.create(DEFAULT) : parse("ROTAMQ_ADMIN", variable);
+        return variable.isEmpty() ? URI.create(DEFAULT) : parse("ROTAMQ_ADMIN", variable, "http");
     }
 
-    private static URI parse(String source, String text) throws BadAddress {
+    private static URI parse(String source, String text, String scheme) throws BadAddress {
         try {
-            URI uri = new URI(asUrl(Tokens.unquote(text)).replaceFirst("/+$", ""));
+            URI uri = new URI(asUrl(Tokens.unquote(text), scheme).replaceFirst("/+$", ""));
             if (String.valueOf(uri.getScheme()).matches("(?i)https?")
                     && uri.getHost() != null
                     && uri.getPort() <= 65_535) {
@@ -132,13 +134,13 @@ public final class AdminOptions {
     /**
      * Completes {@code host:port}, {@code host}, {@code :port} and {@code port} with the defaults.
      */
-    private static String asUrl(String address) {
+    private static String asUrl(String address, String scheme) {
         if (address.contains("://")) {
             return address;
         }
         String authority =
                 address.replaceFirst("/+$", "").replaceFirst("^:?(\\d+)$", "127.0.0.1:$1");
-        return "http://" + authority + (authority.matches(".*(:\\d+|/.*)") ? "" : ":8080");
+        return scheme + "://" + authority + (authority.matches(".*(:\\d+|/.*)") ? "" : ":8080");
     }
 
     private static URI configured(Path file, Map<String, String> environment) throws BadAddress {
