@@ -29,6 +29,7 @@ import io.rotamq.server.group.GroupMetrics;
 import io.rotamq.server.group.GroupRoutes;
 import io.rotamq.server.group.PoolRoutes;
 import io.rotamq.server.group.SharingRoutes;
+import io.rotamq.server.group.WorkerCommand;
 import io.rotamq.server.history.HistoryRoutes;
 import io.rotamq.server.loss.LossMetrics;
 import io.rotamq.server.loss.LossRoutes;
@@ -177,7 +178,7 @@ final class AdminWiring {
         all.add(new DashboardRoutes());
         all.add(new HistoryRoutes(node, nodes));
         all.add(new GroupRoutes(groups, nodes));
-        all.add(new PoolRoutes(groups));
+        all.add(new PoolRoutes(groups, new WorkerCommand(configuration)));
         all.add(new GapRoutes(node.streams(), Objects.requireNonNull(services.streams())));
         all.add(new ClientRoutes(node.admin(), nodes));
         all.add(new SubscriptionRoutes(node, nodes));

@@ -34,10 +34,12 @@ public final class PoolRoutes implements ApiModule {
 
     private final GroupDirectory groups;
     private final Pools pools;
+    private final WorkerCommand worker;
 
     record Deleted(String deleted, @Nullable String deletedStream, List<String> warnings) {}
 
-    public PoolRoutes(GroupDirectory groups) {
+    public PoolRoutes(GroupDirectory groups, WorkerCommand worker) {
+        this.worker = worker;
         this.groups = groups;
         this.pools = new Pools(groups.node().streams(), groups.streams());
     }
@@ -88,7 +90,7 @@ public final class PoolRoutes implements ApiModule {
         view.put("subscription", StreamOptions.describe(pool.subscription()));
         view.put("stream-created", pool.streamCreated());
         view.put("stream", StreamOptions.describe(pool.stream()));
-        view.put("command", "rotamq work " + name.argument() + " -- COMMAND");
+        view.put("command", worker.of(name));
         view.put("warnings", warnings);
         ImportProgress progress = groups.streams().importProgress(name.subscription());
         if (!progress.isDone()) {

@@ -13,6 +13,7 @@ import io.rotamq.server.config.LoadedConfiguration;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.settings.ClusterSettings;
 import io.rotamq.server.config.settings.Configuration;
+import io.rotamq.server.group.WorkerCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,6 +83,16 @@ class ClusterFolderTest {
                                     Files.getPosixFilePermissions(folder.resolve(secret))))
                     .isEqualTo("rw-------");
         }
+    }
+
+    @Test
+    void theCommandForAWorkerNamesThePeersTheCaAndALogin() throws Exception {
+        assertThat(new WorkerCommand(read("cluster.node=n1").configuration()).options())
+                .isEqualTo(
+                        " --broker 'one.example:8883,two.example:8883,[2001:db8::3]:8883' --ca-file"
+                                + " "
+                                + folder.resolve("client-ca.pem")
+                                + " --username USER --password-file FILE");
     }
 
     @Test
