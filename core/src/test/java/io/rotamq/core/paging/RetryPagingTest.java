@@ -118,6 +118,8 @@ class RetryPagingTest {
         rig.broker.crash();
         connectWorker();
 
+        assertThat(work(_ -> false)).as("before its delay has passed").isEmpty();
+        rig.passSeconds(1);
         assertThat(work(_ -> false)).isEqualTo(range(POISON, 200));
         rig.assertEmpty();
     }
