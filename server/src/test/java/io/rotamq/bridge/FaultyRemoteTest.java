@@ -7,8 +7,10 @@ import static org.awaitility.Awaitility.await;
 import io.rotamq.bridge.ScriptedBroker.Frame;
 import io.rotamq.bridge.ScriptedBroker.Peer;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.testkit.Bytes;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.Received;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -171,16 +173,40 @@ class FaultyRemoteTest {
         }
     }
 
+    private Site siteWithShortBacklogs() throws Exception {
+        return new Site(
+                directory,
+                bridge(remote.port(), TOPICS),
+                "sharing.backlog.max-messages=1",
+                "sharing.backlog.overflow=reject_new",
+                "session.max-inflight=1");
+    }
+
+    @Test
+    void noInboundMessageOvertakesOneThatThisBrokerRefusesForNow() throws Exception {
+        try (Site site = siteWithShortBacklogs()) {
+            RawClient worker = site.subscriber("$share/pool/down/job");
+            RawClient watcher = site.subscriber("down/#");
+            Bytes burst = new Bytes();
+            for (int id = 1; id <= 5; id++) {
+                String topic = id < 5 ? "down/job" : "down/done";
+                burst.raw(PublishPacket.of(topic, Integer.toString(id)).qos(1, id).encode(5));
+            }
+
+            remote.next().accept("").send(burst.toArray());
+            site.awaitText("/problem", "the backlog of a share group is full");
+
+            assertThat(worker.receive(4)).map(Received::text).containsExactly("1", "2", "3", "4");
+            assertThat(watcher.receive(5))
+                    .map(Received::text)
+                    .containsExactly("1", "2", "3", "4", "5");
+        }
+    }
+
     @Tag("full")
     @Test
     void aBrokerThatFloodsIsNotReadWhileThisOneRefuses() throws Exception {
-        try (Site site =
-                new Site(
-                        directory,
-                        bridge(remote.port(), TOPICS),
-                        "sharing.backlog.max-messages=1",
-                        "sharing.backlog.overflow=reject_new",
-                        "session.max-inflight=1")) {
+        try (Site site = siteWithShortBacklogs()) {
             site.subscriber("$share/stuck/down/#");
             Peer peer = remote.next().accept("");
             AtomicLong sent = new AtomicLong();

@@ -1,5 +1,6 @@
 package io.rotamq.core.connection;
 
+import io.rotamq.core.client.LoginMethod;
 import io.rotamq.core.job.ConnectionJobs;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.CoreSettings;
@@ -57,6 +58,12 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
     /** QoS 1 and 2 publishes that count against the Receive Maximum. */
     private int unfinished;
 
+    /**
+     * Why a publish of this broker's own bridge was refused for now. Those behind it would overtake
+     * it, so they are refused too, until the bridge repeats it with DUP.
+     */
+    private @Nullable String unrepeatedRefusal;
+
     PublishHandler(
             ClientConnection client,
             ConnectionState peer,
@@ -86,6 +93,13 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
         if (publish.qos() == 2 && peer.session().state().awaitsPubrel(publish.packetId())) {
             repeated(publish);
             return false;
+        }
+        if (unrepeatedRefusal != null && publish.qos() > 0) {
+            if (!publish.dup()) {
+                reject(publish, ReasonCode.QUOTA_EXCEEDED, unrepeatedRefusal);
+                return false;
+            }
+            unrepeatedRefusal = null;
         }
         if (ConnectionJobs.isSettleTopic(publish.topic())) {
             return settle(publish);
@@ -319,6 +333,10 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
     private void reject(Publish publish, ReasonCode code, String reason) {
         if (publish.qos() == 0) {
             return;
+        }
+        if (peer.identity.grant().method() == LoginMethod.BRIDGE
+                && (code == ReasonCode.QUOTA_EXCEEDED || code == ReasonCode.UNSPECIFIED_ERROR)) {
+            unrepeatedRefusal = reason;
         }
         if (peer.isV5()) {
             acks.acknowledge(reply(publish, code, Details.reason(reason)), Accepted.COMPLETE);

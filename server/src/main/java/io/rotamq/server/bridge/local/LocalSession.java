@@ -81,6 +81,10 @@ public final class LocalSession implements Receiver, LocalConnection.Listener {
     private @Nullable Limits limits;
     private boolean needsPings;
     private boolean closing;
+
+    /** After a refusal for now, the broker takes no QoS 1 message until one has DUP. */
+    private boolean repeating;
+
     private @Nullable String refusal;
     private Disconnect end = Disconnect.of(ReasonCode.UNSPECIFIED_ERROR, Details.NONE);
 
@@ -131,8 +135,10 @@ public final class LocalSession implements Receiver, LocalConnection.Listener {
         switch (packet) {
             case Publish message when early != null -> early.add(message);
             case Publish message when !closing -> deliver(message);
-            case Puback(var id, var code, var details) ->
-                    owner.answered(id, code.code(), code.isError() ? text(code, details) : null);
+            case Puback(var id, var code, var details) -> {
+                repeating |= code.isError() && !Relay.isPermanent(code.code());
+                owner.answered(id, code.code(), code.isError() ? text(code, details) : null);
+            }
             case Connack connack -> answered(connack);
             case Suback suback -> {
                 refusal =
@@ -296,7 +302,21 @@ public final class LocalSession implements Receiver, LocalConnection.Listener {
 
     @Override
     public void publish(Publish message) {
-        add(Transfer.bytes(message), to -> to.receive(message));
+        Publish packet = repeating && message.qos() > 0 ? withDup(message) : message;
+        repeating &= message.qos() == 0;
+        add(Transfer.bytes(packet), to -> to.receive(packet));
+    }
+
+    private static Publish withDup(Publish message) {
+        return new Publish(
+                message.topic(),
+                message.payload(),
+                message.qos(),
+                message.retain(),
+                true,
+                message.packetId(),
+                message.messageExpiry(),
+                message.properties());
     }
 
     private void send(Packet packet) {
