@@ -5,6 +5,9 @@ import io.rotamq.core.port.GroupSettings.Settle;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.model.TopicFilters;
+import io.rotamq.mqtt.topic.TopicFilter;
+import io.rotamq.server.config.bridge.BridgeDefinition;
 import io.rotamq.server.config.bridge.BridgeSettings;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.Glob;
@@ -154,6 +157,27 @@ public final class Lint {
                     "the session.max-queued limits bound their queues too, so a long outage loses"
                             + " messages");
         }
+        for (StreamDefinition stream : configuration.streams().declared()) {
+            if (stream.gate().isOn() && stream.key().equals(RoutingKey.BY_CLIENT_ID)) {
+                configuration.bridges().forEach(bridge -> bridgeIntoGate(bridge, stream));
+            }
+        }
+    }
+
+    private void bridgeIntoGate(BridgeDefinition bridge, StreamDefinition stream) {
+        if (bridge.inbound().stream().anyMatch(each -> captures(stream, each.local().filter()))) {
+            values.warn(
+                    StreamSettings.STREAMS,
+                    stream.name()
+                            + ": all messages of bridge "
+                            + bridge.name()
+                            + " have one key, so equal ids or numbers of different devices count"
+                            + " as repeats; take the key from the topic or a user property");
+        }
+    }
+
+    private static boolean captures(StreamDefinition stream, TopicFilter filter) {
+        return stream.topics().stream().anyMatch(each -> TopicFilters.overlap(each, filter));
     }
 
     private void rules() throws ConfigurationException {

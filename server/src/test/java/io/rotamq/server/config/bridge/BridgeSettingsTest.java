@@ -66,6 +66,23 @@ class BridgeSettingsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"in, client-id, true", "in, topic, false", "out, client-id, false"})
+    void warnsOfAGateThatTakesABridgeForOnePublisher(String direction, String key, boolean warns)
+            throws IOException {
+        String file =
+                """
+                bridges: [{name: b, addresses: h, topics: [{pattern: 'm/#', direction: %s}]}]
+                streams: [{name: s, topics: [m/+], key: %s, deduplicate: {id: 'json:id'}}]
+                """
+                        .formatted(direction, key);
+
+        Cli result = Cli.run("config", "check", Configurations.write(directory, file).toString());
+
+        assertThat(result.status()).as(result.err()).isZero();
+        assertThat(result.err().contains("all messages of bridge b have one key")).isEqualTo(warns);
+    }
+
+    @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             quoteCharacter = '`',
