@@ -121,20 +121,23 @@ class ClusterBridgeTest {
                         .path("node")
                         .asString();
         String survivor = runner.equals("n1") ? "n2" : "n1";
-        Series up = new Series(r2.subscriber("up"));
+        // Persistent, so that its queue grows while the test waits for the takeover.
+        RawClient sink = r2.api().client(ConnectPacket.v5("sink").lasting(600));
+        sink.subscribe("up", 1);
+        Series up = new Series(sink);
         RawClient consumer = client(survivor, ConnectPacket.v5("consumer").lasting(600));
         consumer.subscribe("down", 1);
         RawClient publisher = client(survivor, ConnectPacket.v5(Fresh.id()));
         RawClient far = r2.client();
-        Series.publish(publisher, "up", 0, 100);
+        Series.publishInBulk(publisher, "up", 0, 100);
         up.receiveUntil(100).assertNoRepeats();
 
         line.hold(true);
-        Series.publish(publisher, "up", 100, 1_500);
-        Series.publish(far, "down", 0, 200);
+        Series.publishInBulk(publisher, "up", 100, 1_500);
+        Series.publishInBulk(far, "down", 0, 200);
         requireNonNull(processes.remove(runner)).kill();
         line.refuse(true);
-        Series.publish(publisher, "up", 1_500, 1_600);
+        Series.publishInBulk(publisher, "up", 1_500, 1_600);
 
         JsonNode after =
                 awaitStatus(

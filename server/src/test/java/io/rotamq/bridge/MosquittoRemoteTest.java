@@ -158,7 +158,7 @@ class MosquittoRemoteTest {
             remote.stop();
             site.awaitText("/problem", "nothing listens at this address");
 
-            Series.publish(site.client(), "up", 0, 1_500);
+            Series.publishInBulk(site.client(), "up", 0, 1_500);
             site.await("/queue/messages", 1_500);
             remote.start();
 
@@ -281,10 +281,10 @@ class MosquittoRemoteTest {
             try (BrokerProcess broker = BrokerProcess.start(directory.resolve("data"), file);
                     RawClient near = RawClient.connect(broker.port())) {
                 near.connect(consumer);
-                Series.publish(near, "up", 0, 100);
+                Series.publishInBulk(near, "up", 0, 100);
                 up.receiveUntil(100);
                 line.hold(true);
-                Series.publish(near, "up", 100, 2_000);
+                Series.publishInBulk(near, "up", 100, 2_000);
                 near.subscribe("down", 1);
                 Series.publish(remote.client(), "down", 0, 500);
                 line.hold(false);

@@ -6,10 +6,8 @@ import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Type;
 
-/** Numbered messages at QoS 1, for brokers that take no more than a few at once. */
+/** Numbered messages at QoS 1. */
 final class Series {
-    private static final int WINDOW = 2;
-
     private final RawClient subscriber;
     private int next;
     private int repeats;
@@ -18,9 +16,19 @@ final class Series {
         this.subscriber = subscriber;
     }
 
+    /** For any broker, also one that takes no more than a few at once. */
     static void publish(RawClient publisher, String topic, int first, int end) {
-        for (int i = first; i < end + WINDOW; i++) {
-            if (i >= first + WINDOW) {
+        publish(publisher, topic, first, end, 2);
+    }
+
+    /** With RotaMQ's default Receive Maximum, so that many messages share a commit. */
+    static void publishInBulk(RawClient publisher, String topic, int first, int end) {
+        publish(publisher, topic, first, end, 100);
+    }
+
+    private static void publish(RawClient publisher, String topic, int first, int end, int window) {
+        for (int i = first; i < end + window; i++) {
+            if (i >= first + window) {
                 assertThat(publisher.expect(Type.PUBACK).codes()).allMatch(code -> code < 0x80);
             }
             if (i < end) {
