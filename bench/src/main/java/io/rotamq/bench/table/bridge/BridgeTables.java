@@ -24,6 +24,18 @@ public final class BridgeTables {
     private static final int TOPICS = 100;
     private static final Duration ROUND_TRIP = Duration.ofMillis(50);
     private static final String END = "t/end";
+    private static final int WIDE_WINDOW = 10_000;
+
+    /**
+     * @param wide whether all brokers allow a window that the round trip does not limit
+     */
+    private record Line(String label, boolean delayed, boolean wide, int messages) {}
+
+    private static final List<Line> LINES =
+            List.of(
+                    new Line("loopback", false, false, 100_000),
+                    new Line("50 ms round trip", true, false, 5_000),
+                    new Line("50 ms round trip, wide window", true, true, 50_000));
 
     private BridgeTables() {}
 
@@ -31,30 +43,37 @@ public final class BridgeTables {
     public static void rate(Harness harness) throws IOException {
         harness.header("Messages/s", "RotaMQ", "Mosquitto");
         for (String version : List.of("5", "3.1.1")) {
-            for (boolean delayed : List.of(false, true)) {
-                String label = "MQTT " + version + (delayed ? ", 50 ms round trip" : ", loopback");
+            for (Line line : LINES) {
+                String label = "MQTT " + version + ", " + line.label();
                 if (harness.wants(label)) {
-                    compare(harness, label, version, delayed);
+                    compare(harness, label, version, line);
                 }
             }
         }
         harness.note(
-                "Both Mosquittos allow 100 messages in flight. MQTT 3.1.1 cannot tell that to"
-                        + " RotaMQ, which sends 500.");
+                "RotaMQ's queue is on disk, Mosquitto's in memory. Both Mosquittos are set to 100"
+                        + " messages in flight. MQTT 3.1.1 cannot tell that to RotaMQ, which sends"
+                        + " 500. The wide window is 10,000 on all three. With the round trip, a"
+                        + " window of 100 allows about 2,000 messages a second; a sender far above"
+                        + " that exceeds its window.");
     }
 
-    private static void compare(Harness harness, String label, String version, boolean delayed)
+    private static void compare(Harness harness, String label, String version, Line line)
             throws IOException {
-        int messages = harness.scaled(delayed ? 5_000 : 100_000);
-        try (Rival remote = remote(harness);
-                DelayLine line = new DelayLine(remote.address().port(), ROUND_TRIP);
+        int messages = harness.scaled(line.messages());
+        String window = "max_inflight_messages " + (line.wide() ? WIDE_WINDOW : 100);
+        try (Rival remote = harness.rivals().mosquitto("set_tcp_nodelay true", window);
+                DelayLine delay = new DelayLine(remote.address().port(), ROUND_TRIP);
                 Probe watcher = watcher(remote)) {
-            int port = delayed ? line.port() : remote.address().port();
-            Node ours = node(harness, harness.build(), port, version);
+            int port = line.delayed() ? delay.port() : remote.address().port();
+            String options =
+                    "protocol: " + version + (line.wide() ? ", max-inflight: " + WIDE_WINDOW : "");
+            Node ours = node(harness, harness.build(), port, options);
             try (Rival theirs =
                     harness.rivals()
                             .mosquitto(
                                     "set_tcp_nodelay true",
+                                    window,
                                     "connection far",
                                     "address 127.0.0.1:" + port,
                                     "topic t/# out 1",
@@ -63,12 +82,8 @@ public final class BridgeTables {
                                             + (version.equals("5") ? "mqttv50" : "mqttv311"))) {
                 awaitRoute(ours, watcher);
                 awaitRoute(theirs, watcher);
-                drain(
-                        harness,
-                        ours,
-                        remote,
-                        watcher,
-                        delayed ? messages : 3 * messages); // warms the JVM up
+                int warmUp = line.delayed() && !line.wide() ? messages : 3 * messages;
+                drain(harness, ours, remote, watcher, warmUp);
                 List<double[]> runs = new ArrayList<>();
                 for (int run = 0; run < harness.runs(); run++) {
                     runs.add(
@@ -89,9 +104,9 @@ public final class BridgeTables {
     /** Five million messages under a heap of 256 MiB, counted at the far end. */
     public static void queue(Harness harness) throws IOException {
         int messages = harness.scaled(5_000_000);
-        try (Rival remote = remote(harness)) {
-            Node node =
-                    node(harness, harness.build().withHeap("256m"), remote.address().port(), "5");
+        try (Rival remote = harness.rivals().mosquitto("set_tcp_nodelay true", "sys_interval 1")) {
+            Build small = harness.build().withHeap("256m");
+            Node node = node(harness, small, remote.address().port(), "protocol: 5");
             node.request("POST", "/api/v1/bridges/far/pause", "{}");
             long start = System.nanoTime();
             for (int part = 0; part < 10; part++) {
@@ -111,25 +126,30 @@ public final class BridgeTables {
                                 harness.progress(left + " queued");
                                 return left == 0;
                             });
-            try (Probe counter = Probe.connect(remote.address(), "counter", 0)) {
-                counter.subscribe(List.of("$SYS/broker/publish/messages/received"));
-                Wait.until(
-                        "Mosquitto to have counted " + messages,
-                        () ->
-                                Long.toString(messages)
-                                        .equals(counter.receive(Duration.ofSeconds(1))));
+            long arrived = received(remote);
+            harness.header(
+                    "Queued", "Arrived", "Fill, messages/s", "Heap, MiB", "Drain, messages/s");
+            harness.row(queued, arrived, fillRate, heap, messages / seconds);
+            if (arrived < messages) {
+                throw new IOException("only " + arrived + " of " + messages + " have arrived");
             }
-            harness.header("Queued", "Fill, messages/s", "Heap, MiB", "Drain, messages/s");
-            harness.row(queued, fillRate, heap, messages / seconds);
+        }
+    }
+
+    /** Mosquitto publishes its count, in intervals, for as long as that changes. */
+    private static long received(Rival remote) throws IOException {
+        try (Probe counter = Probe.connect(remote.address(), "counter", 0)) {
+            counter.subscribe(List.of("$SYS/broker/publish/messages/received"));
+            long count = 0;
+            for (String next; (next = counter.receive(Duration.ofSeconds(5))) != null; ) {
+                count = Long.parseLong(next);
+            }
+            return count;
         }
     }
 
     private static long queued(Node node) throws IOException {
         return node.request("GET", "/api/v1/bridges/far", null).at("/queue/messages").asLong();
-    }
-
-    private static Rival remote(Harness harness) throws IOException {
-        return harness.rivals().mosquitto("set_tcp_nodelay true", "sys_interval 1");
     }
 
     private static Probe watcher(Rival remote) throws IOException {
@@ -138,13 +158,13 @@ public final class BridgeTables {
         return watcher;
     }
 
-    private static Node node(Harness harness, Build build, int port, String version)
+    private static Node node(Harness harness, Build build, int port, String options)
             throws IOException {
         Path file =
                 Files.writeString(
                         harness.directory().resolve("bridge.yaml"),
-                        "bridges: [{name: far, addresses: '127.0.0.1:%d', protocol: %s, ack-timeout: 10m, topics: [{pattern: 't/#'}]}]"
-                                .formatted(port, version));
+                        "bridges: [{name: far, addresses: '127.0.0.1:%d', %s, ack-timeout: 10m, topics: [{pattern: 't/#'}]}]"
+                                .formatted(port, options));
         return build.node("--config=" + file);
     }
 
