@@ -9,12 +9,14 @@ import io.rotamq.core.migration.MigrationRouter;
 import io.rotamq.core.migration.SessionSnapshots;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.retained.RetainedStore;
+import io.rotamq.core.session.SessionInsight;
 import io.rotamq.core.share.Group;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** What a simulation in another package may see of a node. */
@@ -66,6 +68,14 @@ public final class NodeInternals {
             }
         }
         return true;
+    }
+
+    /** Whether a session that moved to a node still waits for the end of its forwarding. */
+    public static boolean awaitsForwarding(Node node) {
+        return IntStream.range(0, node.shards())
+                .mapToObj(i -> node.shard(i).lifecycle().all())
+                .flatMap(List::stream)
+                .anyMatch(entry -> SessionInsight.awaitsForwarding(entry.session()));
     }
 
     /** To how many other nodes a message goes for plain subscribers. */

@@ -1,5 +1,6 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.migration.snapshot.HeldMessages;
 import io.rotamq.core.share.Group;
 import io.rotamq.mqtt.Publish;
 import java.util.function.Predicate;
@@ -7,6 +8,12 @@ import java.util.function.Predicate;
 /** What a simulation cannot see on the wire. */
 public final class SessionInsight {
     private SessionInsight() {}
+
+    /** Whether the session holds messages back for its previous node, or would hold a new one. */
+    public static boolean awaitsForwarding(Session session) {
+        HeldMessages held = session.outbox.held;
+        return held != null && (held.size() > 0 || !held.isOverdue(session.port.now()));
+    }
 
     /** Whether the session has begun a group's QoS 2 delivery of a matching message. */
     public static boolean hasQos2InFlight(

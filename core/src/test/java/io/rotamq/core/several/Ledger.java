@@ -86,6 +86,11 @@ final class Ledger implements Account, Bystander {
         excluded = true;
     }
 
+    /** Whether a node may have left the cluster abruptly since all was at rest. */
+    boolean isExcluded() {
+        return excluded;
+    }
+
     /** Whether members of a group have several QoS. */
     void mixed(boolean several) {
         mixed = several;

@@ -212,6 +212,10 @@ final class Life {
             if (!NodeInternals.isAtRest(host.node())) {
                 return "sessions on their way from " + host;
             }
+            // Only a node that was lost may fail to report the end; the session then times out.
+            if (ledger.isExcluded() && NodeInternals.awaitsForwarding(host.node())) {
+                return "sessions at " + host + " wait for their previous node";
+            }
             String[] waiting = new String[1];
             host.node()
                     .forEachGroup(
