@@ -7,11 +7,14 @@ import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.server.cli.Cli;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** What a release's replicated cluster stored ({@link SampleCluster}) opens whole. */
 @Timeout(300)
@@ -20,8 +23,14 @@ class ReleasedClusterTest {
 
     @TempDir Path directory;
 
+    /** The fast check opens the latest only: each takes a cluster of processes. */
+    static List<Release> releases() {
+        List<Release> replicated = List.copyOf(EnumSet.complementOf(EnumSet.of(Release.FIRST)));
+        return Boolean.getBoolean("rotamq.full") ? replicated : List.of(replicated.getLast());
+    }
+
     @ParameterizedTest
-    @EnumSource(mode = EXCLUDE, names = "FIRST")
+    @MethodSource("releases")
     void dataDirectoriesOpenWholeWithTheReleasesRecordsInEtcd(Release release) throws Exception {
         release.unpack("replicated.zip", directory);
         try (EtcdProcess etcd = SampleCluster.restoreEtcd(directory);

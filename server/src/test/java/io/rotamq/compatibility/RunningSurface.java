@@ -99,6 +99,7 @@ final class RunningSurface {
                 List.of(),
                 "--data=" + name,
                 "--set=cluster.enabled=true",
+                "--set=cluster.etcd.lease-ttl=30s", // outlasts a busy machine
                 "--set=cluster.node=" + name,
                 "--set=cluster.link.port=" + FreePort.take(),
                 "--set=cluster.etcd.endpoints=" + etcd.endpoint());

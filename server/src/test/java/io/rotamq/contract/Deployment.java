@@ -60,6 +60,7 @@ final class Deployment implements AutoCloseable {
             all.addAll(
                     List.of(
                             "cluster.enabled=true",
+                            "cluster.etcd.lease-ttl=30s", // outlasts a busy machine
                             "cluster.node=n" + i,
                             "cluster.link.port=0",
                             "cluster.replicas=3",

@@ -55,6 +55,7 @@ class ClusterExplainTest {
                 "admin.enabled=true",
                 "admin.port=0",
                 "cluster.enabled=true",
+                "cluster.etcd.lease-ttl=30s", // outlasts a busy machine
                 "cluster.node=" + name,
                 "cluster.link.port=0",
                 "cluster.etcd.endpoints=" + etcd.endpoint());

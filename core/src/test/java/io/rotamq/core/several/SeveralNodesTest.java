@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Several nodes under seeds (docs/internals/simulation.md). A failure names its seed; {@code
@@ -18,6 +19,7 @@ class SeveralNodesTest {
     private static final int STEPS = Integer.getInteger("sim.steps", 500);
 
     @Test
+    @Timeout(900)
     void keepTheirPromisesWhateverHappensInWhateverOrder() {
         Long only = Long.getLong("sim.seed");
         long first = only == null ? FIRST : only;

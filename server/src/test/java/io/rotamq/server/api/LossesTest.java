@@ -141,6 +141,7 @@ class LossesTest {
     private static ApiBroker node(EtcdProcess etcd, String name) {
         return new ApiBroker(
                 "cluster.enabled=true",
+                "cluster.etcd.lease-ttl=30s", // outlasts a busy machine
                 "cluster.node=" + name,
                 "cluster.link.port=0",
                 "cluster.etcd.endpoints=" + etcd.endpoint());

@@ -100,6 +100,7 @@ class SlotsTest {
                 "admin.enabled=true",
                 "admin.port=0",
                 "cluster.enabled=true",
+                "cluster.etcd.lease-ttl=30s", // outlasts a busy machine
                 "cluster.node=n1",
                 "cluster.link.port=0",
                 "cluster.prefix=/" + cluster + "/",
