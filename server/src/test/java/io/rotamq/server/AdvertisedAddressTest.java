@@ -6,6 +6,7 @@ import io.rotamq.server.config.Assignment;
 import io.rotamq.server.config.ConfigurationReader;
 import io.rotamq.server.config.LoadedConfiguration;
 import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.server.folder.NodeServices;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -39,8 +40,9 @@ class AdvertisedAddressTest {
     @Test
     void aNodeAdvertisesAnAddressOfItsMachine() throws Exception {
         LoadedConfiguration loaded = read("cluster.link.advertise=0.0.0.0", "cluster.link.port=0");
-        try (ClusterMembership membership =
-                ClusterMembership.open(loaded.configuration(), "test")) {
+        try (NodeServices _ = NodeServices.open(loaded.configuration());
+                ClusterMembership membership =
+                        ClusterMembership.open(loaded.configuration(), "test")) {
             String host = membership.ports().address().replaceFirst(":\\d+$", "");
             assertThat(InetAddress.ofLiteral(host)).isIn(AdvertisedAddress.localAddresses());
         }
