@@ -165,6 +165,7 @@ class SettingsTest {
                     entry("session.memory", "64MiB"),
                     entry("subscriptions.overlap", "separate"),
                     entry("sharing.enabled", "false"),
+                    entry("sharing.client-options", "false"),
                     entry("sharing.default-strategy", "sticky"),
                     entry("sharing.initial-pick", "hash_topic"),
                     entry("sharing.key", "topic-level:2"),
