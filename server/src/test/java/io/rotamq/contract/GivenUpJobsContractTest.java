@@ -222,16 +222,7 @@ class GivenUpJobsContractTest extends GroupCases {
 
                     await().untilAsserted(
                                     () ->
-                                            assertThat(
-                                                            group.brokers
-                                                                    .call(0, "GET", trace, null)
-                                                                    .path("events")
-                                                                    .valueStream()
-                                                                    .map(
-                                                                            event ->
-                                                                                    event.path(
-                                                                                                    "text")
-                                                                                            .asString()))
+                                            assertThat(ownEvents(group, trace))
                                                     .last()
                                                     .asString()
                                                     .startsWith(
@@ -241,6 +232,17 @@ class GivenUpJobsContractTest extends GroupCases {
                                                                     + " (rejected by "));
                     group.brokers.call(0, "DELETE", trace, null);
                 });
+    }
+
+    /** A drop without a topic is in every trace, so those of the other cases are left out. */
+    private static List<String> ownEvents(TestGroup group, String trace) {
+        return group.brokers
+                .call(0, "GET", trace, null)
+                .path("events")
+                .valueStream()
+                .map(event -> event.path("text").asString())
+                .filter(text -> !text.startsWith("dropped ") || text.contains(group.name + "/"))
+                .toList();
     }
 
     /** The trace's path; empty if a node has missed its start. */
