@@ -27,6 +27,12 @@ import org.rocksdb.WALRecoveryMode;
 final class RocksDbOptions implements AutoCloseable {
     private static final long MIB = 1 << 20;
 
+    /**
+     * Few threads read. A shard must hold a large file's whole filter, or every point read loads
+     * that filter again.
+     */
+    private static final int CACHE_SHARD_BITS = 1;
+
     /** Kinds whose entries are usually deleted soon after they are written. */
     private static final Set<Kind> QUEUES =
             EnumSet.of(
@@ -55,7 +61,7 @@ final class RocksDbOptions implements AutoCloseable {
     private final ColumnFamilyOptions table;
 
     RocksDbOptions(StorageSettings settings) {
-        cache = new LRUCache(settings.blockCache());
+        cache = new LRUCache(settings.blockCache(), CACHE_SHARD_BITS);
         database = database(settings);
         queue = tuned(queues(1), settings);
         deliveries = tuned(queues(Long.BYTES), settings); // by session
