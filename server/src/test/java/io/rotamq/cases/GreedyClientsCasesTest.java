@@ -99,10 +99,15 @@ class GreedyClientsCasesTest {
             RawClient publisher = small.v5();
             byte[] large = new byte[100_000];
             for (int greedy = 0; greedy < 4; greedy++) {
-                small.v5().subscribe(topic + greedy, 1);
+                RawClient subscriber = small.v5();
+                subscriber.subscribe(topic + greedy, 1);
                 for (int id = 1; id <= 60; id++) {
                     PublishPacket packet = PublishPacket.of(topic + greedy, "");
                     assertThat(publisher.publish(packet.payload(large).qos(1, id)).code()).isZero();
+                    // Every shard takes part in eviction; a publisher that outruns it is refused.
+                    subscriber.ping();
+                    await().pollInterval(Duration.ofMillis(1))
+                            .until(() -> small.memoryUsed() <= memory + memory / 4);
                 }
             }
             assertThat(small.memoryUsed()).isBetween(memory / 2, 2 * memory);
