@@ -36,12 +36,23 @@ public final class DelayedPublisher implements DelayedSink {
     }
 
     @Override
-    public void publish(DelayedMessage delayed, Consumer<Boolean> settled) {
-        switch (pipeline.publish(delayed.toPublish(), publisherOf(delayed))) {
-            case Refused _ -> settled.accept(false);
+    public void publish(DelayedMessage delayed, boolean streamOnly, Consumer<Outcome> settled) {
+        PublishResult result =
+                streamOnly
+                        ? pipeline.publishToStream(delayed.toPublish(), publisherOf(delayed))
+                        : pipeline.publish(delayed.toPublish(), publisherOf(delayed));
+        switch (result) {
+            case Refused _ -> settled.accept(Outcome.FAILED);
             case Accepted accepted ->
-                    accepted.whenSettled(() -> settled.accept(!accepted.hasFailed()));
+                    accepted.whenSettled(() -> settled.accept(outcomeOf(accepted)));
         }
+    }
+
+    private static Outcome outcomeOf(Accepted accepted) {
+        if (!accepted.hasFailed()) {
+            return Outcome.COMMITTED;
+        }
+        return accepted.hasFailedOnlyInStream() ? Outcome.STREAM_FAILED : Outcome.FAILED;
     }
 
     private Publisher publisherOf(DelayedMessage delayed) {

@@ -36,7 +36,7 @@ public final class PendingCommit {
     private @Nullable Refused refusal;
     private boolean written;
     private boolean settled;
-    private boolean failed;
+    private boolean storeFailed;
 
     /** Waits for the shards in the bit set {@code participants}. */
     PendingCommit(
@@ -119,7 +119,11 @@ public final class PendingCommit {
     }
 
     public boolean hasFailed() {
-        return failed;
+        return storeFailed || (settled && appendFailed);
+    }
+
+    boolean hasFailedOnlyInStream() {
+        return hasFailed() && !storeFailed;
     }
 
     /** Replaces the listener. */
@@ -205,7 +209,7 @@ public final class PendingCommit {
 
     private void settle(boolean failure) {
         settled = true;
-        failed = failure || appendFailed;
+        storeFailed = failure;
         if (origin != null) {
             origin.settled(packetId, this);
         }

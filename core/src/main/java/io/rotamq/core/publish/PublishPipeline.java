@@ -123,6 +123,29 @@ public final class PublishPipeline {
                 true, List.of(), message.qos() == 0 ? null : persistence.begin(message, 0), null);
     }
 
+    /**
+     * Repeats a publish that has failed only in its stream, without delivering or retaining it
+     * again. If no stream captures it now, its groups are plain, and it is published as usual.
+     */
+    PublishResult publishToStream(Publish publish, Publisher publisher) {
+        Stream stream = streams.match(publish.topic());
+        if (stream == null) {
+            return publish(publish, publisher);
+        }
+        Message message = sequence.next(publish, publisher, loop.now());
+        Refused refused = admit(NO_ROUTES, message, stream, true);
+        if (refused != null) {
+            return refused;
+        }
+        PendingCommit commit = persistence.begin(message, 0);
+        stream.append(
+                message,
+                NO_ROUTES,
+                loop.index(),
+                commit == null ? null : commit.awaitAppend(Refused.STREAM_FULL));
+        return Accepted.of(true, List.of(), commit, null);
+    }
+
     /** Publishes a dead letter, which must not return to the group that gave it up. */
     PublishResult publishExcept(String group, Publish publish, Publisher publisher) {
         return publish(

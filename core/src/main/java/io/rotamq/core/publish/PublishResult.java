@@ -73,6 +73,13 @@ public sealed interface PublishResult {
                     || (remoteAcks != null && remoteAcks.hasFailed());
         }
 
+        /** Whether every receiver but its stream has the message. */
+        boolean hasFailedOnlyInStream() {
+            return commit != null
+                    && commit.hasFailedOnlyInStream()
+                    && (remoteAcks == null || !remoteAcks.hasFailed());
+        }
+
         /** Why it {@linkplain #hasFailed has failed}; null if it has not. */
         @Nullable Refused failure() {
             if (!hasFailed()) {

@@ -16,9 +16,12 @@ import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.delay.DelayedRequest.Action;
 import io.rotamq.core.stream.log.RowTable;
 import io.rotamq.core.stream.model.DelayedStream;
+import io.rotamq.core.stream.model.GateFigure;
+import io.rotamq.core.stream.model.GateOptions.OnGap;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.mqtt.Publish;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -309,6 +312,7 @@ class DelayedPublishTest {
         world.declare(SubscriptionType.SHARED, 1);
         MemoryLog orders = world.logs.values().iterator().next();
         StreamClient subscriber = subscriber("other");
+        StreamClient ordinary = subscriber("orders/#");
         orders.fail("no disk");
         publish("$delayed/1/orders/k", "m:0");
         world.pass(500);
@@ -323,7 +327,32 @@ class DelayedPublishTest {
         assertThat(world.read(StreamWorld.STREAM, 0))
                 .map(StreamWorld::payload)
                 .containsExactly(numbered(3));
+        assertThat(ordinary.payloads()).containsExactly(numbered(3));
         assertThat(totals().messages()).isZero();
+    }
+
+    @Test
+    void onlyTheStreamGetsAMessageAgainThatItsGateHasRefused() {
+        GateRig rig = new GateRig(world);
+        rig.declare(1, null, GateRig.numbers(HOUR, OnGap.STOP, 1));
+        publish("orders/k", "{\"seq\":2}");
+        StreamClient subscriber = subscriber("orders/#");
+        StreamClient member = subscriber("$share/audit/orders/#");
+        publisher.publish("$delayed/1/orders/k", "{\"seq\":3}", 1, -1, true, Publish.NO_PROPERTIES);
+        world.pass(5_000);
+        assertThat(rig.figure(GateFigure.REFUSED)).isGreaterThan(2);
+        assertThat(subscriber.payloads()).containsExactly("{\"seq\":3}");
+        assertThat(member.payloads()).containsExactly("{\"seq\":3}");
+
+        publisher.publish("orders/k", "newer", 1, -1, true, Publish.NO_PROPERTIES);
+        rig.skip(0, "k");
+        world.pass(1_500);
+        assertThat(rig.all(StreamWorld.STREAM)).map(GateRig::number).containsExactly(2L, 3L);
+        assertThat(totals().messages()).isZero();
+        assertThat(subscriber.payloads()).containsExactly("{\"seq\":3}", "newer");
+        StreamClient late = subscriber("orders/k");
+        world.settle();
+        assertThat(late.payloads()).as("retained").containsExactly("newer");
     }
 
     @ParameterizedTest

@@ -146,6 +146,11 @@ final class StreamClient implements Connection {
     }
 
     void publish(String topic, String payload, int qos, long expiry) {
+        publish(topic, payload, qos, expiry, false, Publish.NO_PROPERTIES);
+    }
+
+    void publish(
+            String topic, String payload, int qos, long expiry, boolean retain, byte[] properties) {
         lastId = lastId % 65_535 + 1;
         if (qos > 0) {
             unconfirmed.put(lastId, payload);
@@ -155,11 +160,11 @@ final class StreamClient implements Connection {
                         TopicName.of(topic),
                         payload.getBytes(UTF_8),
                         qos,
-                        false,
+                        retain,
                         false,
                         qos == 0 ? 0 : lastId,
                         expiry,
-                        Publish.NO_PROPERTIES));
+                        properties));
     }
 
     StreamClient work() {

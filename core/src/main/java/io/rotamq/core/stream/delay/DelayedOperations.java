@@ -73,6 +73,7 @@ final class DelayedOperations {
                 chosen,
                 then.after(
                         _ -> {
+                            chosen.forEach(releaser::cancelled);
                             meter.add(Counter.DELAYED_CANCELLED, chosen.size());
                             for (int i = 0; i < chosen.size() && meter.tracer().isOn(); i++) {
                                 chosen.get(i).trace(meter.tracer(), Step.CANCEL, "by an operator");

@@ -4,6 +4,16 @@ import java.util.function.Consumer;
 
 /** Publishes the messages that are due. Used on one shard. */
 public interface DelayedSink {
+    /** How a publish has ended. */
+    enum Outcome {
+        COMMITTED,
+        /**
+         * Subscribers and plain groups have the message, but the stream that captures it has not.
+         */
+        STREAM_FAILED,
+        FAILED
+    }
+
     /**
      * False if the publish would be refused or slowed now.
      *
@@ -11,6 +21,10 @@ public interface DelayedSink {
      */
     boolean isReady(DelayedMessage message, boolean needsSubscriber);
 
-    /** Passes on, perhaps at once, whether the publish is committed. */
-    void publish(DelayedMessage message, Consumer<Boolean> settled);
+    /**
+     * Passes the outcome on, perhaps at once.
+     *
+     * @param streamOnly whether an earlier try has ended with {@link Outcome#STREAM_FAILED}
+     */
+    void publish(DelayedMessage message, boolean streamOnly, Consumer<Outcome> settled);
 }

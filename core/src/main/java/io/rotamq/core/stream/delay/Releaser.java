@@ -2,6 +2,7 @@ package io.rotamq.core.stream.delay;
 
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Counter;
+import io.rotamq.core.stream.delay.DelayedSink.Outcome;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.trace.TraceEvent.Step;
 import io.rotamq.core.trace.Tracer;
@@ -31,6 +32,9 @@ final class Releaser {
     private static final long MAX_UNDELETED_BYTES = 16 << 20;
     private static final int MESSAGE_OVERHEAD = 256;
 
+    /** With so many, other messages wait, since forgetting one would repeat it. */
+    private static final int MAX_STREAM_ONLY = 100_000;
+
     private final DelayedRows rows;
     private final DelayedQueue.Host host;
     private final DelayedSink sink;
@@ -41,6 +45,9 @@ final class Releaser {
 
     /** The sequences of messages that are published, and whose rows still exist. */
     private final Set<Long> undeleted = new HashSet<>();
+
+    /** The sequences of messages that every receiver has but their stream. */
+    private final Set<Long> streamOnly = new HashSet<>();
 
     private final List<DelayedMessage> deletable = new ArrayList<>();
     private final Runnable onDeletable;
@@ -169,7 +176,10 @@ final class Releaser {
         }
         boolean needsSubscriber =
                 message.id().sequence() < inheritedBefore && loop.now() < reconnectedAt;
-        if (deferred.holdsBack(message) || !sink.isReady(message, needsSubscriber)) {
+        boolean onlyToStream = streamOnly.contains(message.id().sequence());
+        if (deferred.holdsBack(message)
+                || (!onlyToStream && streamOnly.size() >= MAX_STREAM_ONLY)
+                || !sink.isReady(message, needsSubscriber)) {
             deferred.add(message);
             return;
         }
@@ -181,15 +191,19 @@ final class Releaser {
             long late = rows.clock().now() - message.id().due();
             message.trace(tracer, Step.RELEASE, late + " ms after it was due");
         }
-        sink.publish(message, committed -> settled(message, committed));
+        sink.publish(message, onlyToStream, outcome -> settled(message, outcome));
     }
 
-    private void settled(DelayedMessage message, boolean committed) {
-        if (committed) {
+    private void settled(DelayedMessage message, Outcome outcome) {
+        if (outcome == Outcome.COMMITTED) {
+            streamOnly.remove(message.id().sequence());
             loop.meter().count(Counter.DELAYED_RELEASED);
             deletable.add(message);
             onDeletable.run();
             return;
+        }
+        if (outcome == Outcome.STREAM_FAILED) {
+            streamOnly.add(message.id().sequence());
         }
         forget(message);
         due.deferred.add(message);
@@ -209,6 +223,10 @@ final class Releaser {
                             batch.forEach(this::forget);
                             then.done(end);
                         }));
+    }
+
+    void cancelled(DelayedMessage message) {
+        streamOnly.remove(message.id().sequence());
     }
 
     private void forget(DelayedMessage message) {
