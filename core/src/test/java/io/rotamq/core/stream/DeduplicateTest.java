@@ -13,6 +13,7 @@ import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.GateOptions.OnGap;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.mqtt.Publish;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -173,6 +174,22 @@ class DeduplicateTest {
         publish("a", 1, 1);
 
         assertThat(stored()).containsExactly("a:1");
+    }
+
+    /** MQTT-3.3.1-5 holds on a captured topic too. */
+    @Test
+    void aRepeatIsRetainedAsOrdinarySubscribersSawIt() {
+        rig.declare(1, GateRig.ids(MINUTE), null);
+        for (int id : List.of(1, 2, 1)) {
+            device.publish("orders/a", "{\"id\":" + id + "}", 1, -1, true, Publish.NO_PROPERTIES);
+        }
+        world.settle();
+        StreamClient late = world.connect("late", 10, 0);
+        late.subscribe("orders/a", 1);
+        world.settle();
+
+        assertThat(stored()).containsExactly("a:1", "a:2");
+        assertThat(late.payloads()).containsExactly("{\"id\":1}");
     }
 
     @Test
