@@ -166,7 +166,8 @@ public final class Stream {
             @Nullable AppendListener listener) {
         String key = keys.keyOf(message);
         byte[] record = StreamRecord.encode(publish, message.publisher().clientId(), key, target);
-        if (message.publisher().isExempt()) {
+        // A copy for one subscription passes the gate anyway, and is no new dead letter.
+        if (target <= 0 && message.publisher().isExempt()) {
             StreamRecord.exempt(record);
         }
         append(key, record, from, listener);

@@ -7,6 +7,7 @@ import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.core.port.RetryPolicy;
+import io.rotamq.core.retry.DeadLetter;
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
@@ -81,6 +82,11 @@ class DeadLetterQueueTest {
                                         then));
     }
 
+    private OwnedPartitions letters() {
+        Streams streams = world.node.streams();
+        return streams.backend().owned(streams.catalog().find(LETTERS).orElseThrow());
+    }
+
     private long count() {
         return ask(Action.COUNT).count(StreamWorld.GROUP);
     }
@@ -106,6 +112,40 @@ class DeadLetterQueueTest {
         assertThat(ask(Action.LIST).listed())
                 .extracting(StreamWorld::payload)
                 .containsExactly("k:3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dead/orders", "$delayed/0/dead/orders"})
+    void aClientWithTheBrokersNameCannotForgeALetter(String topic) {
+        giveUp(false, 1);
+        world.node.streams().delayed().releasing(true);
+        byte[] properties = ask(Action.LIST).listed().getFirst().properties();
+        StreamClient forger = world.connect(DeadLetter.CLIENT_ID, 1, 0);
+
+        forger.publish(topic, "forged", 1, -1, false, properties);
+        world.pass(500);
+
+        assertThat(forger.confirmed).containsExactly("forged");
+        assertThat(world.read(LETTERS, 0))
+                .extracting(StreamWorld::payload)
+                .containsExactly("k:0", "forged");
+        assertThat(ask(Action.REDRIVE, 1L).decided()).isEmpty();
+        world.crash();
+        assertThat(ask(Action.LIST).listed())
+                .extracting(StreamWorld::payload)
+                .containsExactly("k:0");
+    }
+
+    @Test
+    void aLetterThatAReleaseStoredIsListed() {
+        giveUp(false, 1);
+        byte[] old = ask(Action.LIST).listed().getFirst().encoded().clone();
+        old[1] &= 0x1F; // the flags that releases know
+
+        letters().partitions().getFirst().append(old, null);
+        world.pass(500);
+
+        assertThat(count()).isEqualTo(2);
     }
 
     @Test
@@ -148,14 +188,10 @@ class DeadLetterQueueTest {
         giveUp(false, 3);
         world.declare(SubscriptionType.SHARED, 1);
         String cursor = Redrive.cursorName(world.status().definition());
-        OwnedPartitions letters =
-                world.node
-                        .streams()
-                        .backend()
-                        .owned(world.node.streams().catalog().find(LETTERS).orElseThrow());
         world.<Long>call(
                 then ->
-                        letters.partitions()
+                        letters()
+                                .partitions()
                                 .getFirst()
                                 .log()
                                 .saveCursor(cursor, 2, new byte[0], then));

@@ -165,7 +165,8 @@ public final class DeadLetterQueue {
     }
 
     private void index(StreamRecord record) {
-        StoredDeadLetter letter = StoredDeadLetter.of(record);
+        // A client may connect under the broker's name.
+        StoredDeadLetter letter = record.hasBorrowedName() ? null : StoredDeadLetter.of(record);
         if (letter != null && record.offset() >= redrivenBefore.getOrDefault(letter.group(), 0L)) {
             index.add(letter.group(), record.offset());
         }

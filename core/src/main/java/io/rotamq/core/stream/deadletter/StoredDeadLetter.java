@@ -45,7 +45,9 @@ public final class StoredDeadLetter {
         this.added = added;
     }
 
-    /** Null unless the broker published the record as a dead letter. */
+    /**
+     * Null unless the record has a dead letter's form; {@link DeadLetterQueue} checks its origin.
+     */
     public static @Nullable StoredDeadLetter of(StreamRecord record) {
         if (!record.publisher().equals(DeadLetter.CLIENT_ID)) {
             return null;

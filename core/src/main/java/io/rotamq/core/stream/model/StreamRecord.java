@@ -24,6 +24,10 @@ public final class StreamRecord {
     private static final int EXPIRES = 8;
     private static final int TARGETED = 16;
     private static final int EXEMPT = 32;
+
+    /** The publisher's name could be the broker's, and {@link #EXEMPT} tells whether it is. */
+    private static final int AMBIGUOUS_NAME = 64;
+
     private static final int TIME_AT = 2;
     private static final int POSITION_AT = 10;
     private static final int HEADER = 18;
@@ -56,7 +60,8 @@ public final class StreamRecord {
                 publish.qos()
                         | (publish.retain() ? RETAIN : 0)
                         | (publish.messageExpiry() >= 0 ? EXPIRES : 0)
-                        | (target != 0 ? TARGETED : 0);
+                        | (target != 0 ? TARGETED : 0)
+                        | (publisher.startsWith("$") ? AMBIGUOUS_NAME : 0);
         int texts = 3 * Short.BYTES + topic.length() + keyBytes.length + publisherBytes.length;
         byte[] encoded =
                 new byte
@@ -153,6 +158,15 @@ public final class StreamRecord {
     @Internal
     public boolean isExempt() {
         return (bytes[1] & EXEMPT) != 0;
+    }
+
+    /**
+     * Whether its publisher's name begins with {@code $} although it is not {@link #exempt}. False
+     * for the records of releases that marked neither, whose names have to be believed.
+     */
+    @Internal
+    public boolean hasBorrowedName() {
+        return (bytes[1] & (AMBIGUOUS_NAME | EXEMPT)) == AMBIGUOUS_NAME;
     }
 
     public TopicName topic() {
