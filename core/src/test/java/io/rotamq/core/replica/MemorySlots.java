@@ -86,9 +86,14 @@ public final class MemorySlots {
                     }
                 });
         return () -> {
-            logs.keySet().removeIf(name -> name.startsWith(slot + ":"));
+            wipe(slot);
             logs.putAll(copy);
         };
+    }
+
+    /** Empties a slot, as giving up its last replica does. */
+    public void wipe(int slot) {
+        logs.keySet().removeIf(name -> name.startsWith(slot + ":"));
     }
 
     /** Records and cursors in all logs. */

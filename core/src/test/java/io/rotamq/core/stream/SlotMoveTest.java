@@ -233,6 +233,47 @@ class SlotMoveTest {
                 .containsExactly("n1", "n2");
     }
 
+    /** Publishes reach the empty source before the target is back. */
+    @Test
+    void keepsAPartitionThatWasHandedOverWhenItsSourceIsGivenUp() {
+        beginMove();
+        world.etcd.halt();
+        world.pass(500);
+        world.publish(1, KEYS);
+        int keys = world.read(STREAM, 1).size() / 4;
+        StreamCluster.NAMES.forEach(world::kill);
+        world.slots.wipe(0);
+        world.etcd.advance(SimRegistries.LEASE);
+        world.etcd.resume();
+        List.of("n1", "n3").forEach(world::start);
+        world.at("n1").pass(1_000);
+        assertThat(world.places(STREAM).get(1).target()).isOne();
+        StreamClient publisher = world.connect("late", 1, 0);
+        List.of(KEYS).forEach(key -> publisher.publish("orders/" + key, world.next(key), 1, -1));
+        world.pass(500);
+
+        world.start("n2");
+        world.await(() -> world.isInPlace() && publisher.unconfirmed.isEmpty());
+
+        assertThat(world.read(STREAM, 1)).hasSize(5 * keys).isNotEmpty();
+    }
+
+    @Test
+    void movesAnEmptyPartitionWhoseLeaderRestarts() {
+        declare(1);
+        world.slots.quorum(false);
+        world.change(MovingCluster.spread(STREAM, 2));
+        world.kill("n1");
+        world.slots.quorum(true);
+        world.start("n1");
+        world.await(world::isInPlace);
+
+        world.publish(2, KEYS);
+
+        assertThat(slots(STREAM)).hasSize(2);
+        assertThat(world.worker("w").payloads()).hasSize(2 * KEYS.length);
+    }
+
     @Test
     void deletesBothCopiesOfAStreamThatIsDeletedWhileItMoves() {
         beginMove();

@@ -109,13 +109,41 @@ final class PartitionTerm implements MoveSource.Owner, MoveTarget.Source {
         if (known.precedes(place.moves())) {
             missing(open.untiered(), place);
         } else if (!known.hasLeft(place.moves())) {
-            serve(open.whole(), place.moves());
+            if (served == null && place.target() != Place.NO_SLOT) {
+                serveUnlessEmpty(open, place);
+            } else {
+                serve(open.whole(), place.moves());
+            }
         } else if (known.moves() == place.moves() && !ownsUntiered) {
             takeOver(open.untiered());
         } else if (known.moves() == place.moves() && place.target() == Place.NO_SLOT) {
             // This node's catalog is outdated, or is of a backup that began before the move.
             record(place, place.movingTo(known.target()));
         }
+    }
+
+    /**
+     * The slot may have been given up after the hand-over. A record here would then begin another
+     * history, for which the target would discard its complete copy.
+     */
+    private void serveUnlessEmpty(Logs open, Place place) {
+        open.untiered()
+                .takeover(
+                        step(
+                                end -> {
+                                    if (end == 0) {
+                                        sealEmpty(open.untiered(), place);
+                                    } else {
+                                        serve(open.whole(), place.moves());
+                                    }
+                                }));
+    }
+
+    private void sealEmpty(OwnedLog log, Place place) {
+        MoveMark sealed =
+                new MoveMark(
+                        MoveMark.State.SEALED, place.moves(), place.target(), MoveMark.EMPTY_SEAL);
+        log.changeRows(List.of(sealed.row()), step(_ -> mark = sealed));
     }
 
     /**

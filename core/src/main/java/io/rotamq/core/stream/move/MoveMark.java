@@ -21,6 +21,9 @@ public record MoveMark(State state, int moves, int target, long seal) {
     /** Of a log that has never moved. */
     public static final MoveMark NONE = new MoveMark(State.ARRIVED, -1, 0, 0);
 
+    /** The seal of a log that never had a record, and so contradicts no copy. */
+    public static final long EMPTY_SEAL = Long.MAX_VALUE;
+
     private static final byte[] KEY = RowTable.MOVE.key(0).array();
 
     /** Stored by position. */

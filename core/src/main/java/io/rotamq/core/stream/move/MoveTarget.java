@@ -70,7 +70,8 @@ public final class MoveTarget {
                 then.after(
                         in -> {
                             long seal = in.number();
-                            if (mark.is(MoveMark.State.ARRIVED, moves) && mark.seal() == seal) {
+                            if (mark.is(MoveMark.State.ARRIVED, moves)
+                                    && (seal == mark.seal() || seal == MoveMark.EMPTY_SEAL)) {
                                 then.done(mark);
                                 return;
                             }
