@@ -166,11 +166,18 @@ final class GroupBootstrap {
         }
         boolean interrupted =
                 group != null && !group.isEstablished() && group.leader().equals(local.id());
-        if (interrupted || (local.topology().isVacant(name) && isCreator.getAsBoolean())) {
+        if (!awaitsMajority(name)
+                && (interrupted || (local.topology().isVacant(name) && isCreator.getAsBoolean()))) {
             local.records().update(proposals.computeIfAbsent(name, _ -> propose(name, group)));
         } else {
             proposals.remove(name);
         }
+    }
+
+    private boolean awaitsMajority(GroupName name) {
+        return name instanceof GroupName.Slot slot
+                && !hasSeed(slot)
+                && !local.records().placement().mayCreate(slot);
     }
 
     private GroupRecord propose(GroupName name, @Nullable GroupRecord lost) {

@@ -96,6 +96,17 @@ public final class Placement {
     }
 
     /**
+     * Whether a majority of the nodes that should hold a slot is running. After etcd has lost its
+     * data, fewer may all have missed that the slot exists, and they could not form it anyway. A
+     * slot with one replica does not wait, since any node can form it.
+     */
+    public boolean mayCreate(GroupName.Slot slot) {
+        List<String> wanted = of(slot);
+        return wanted.size() <= 1
+                || 2 * wanted.stream().filter(topology.live()::contains).count() > wanted.size();
+    }
+
+    /**
      * Whether a peer fails to replicate its own store to a node that holds its lease. If others
      * succeed, the link between the two is broken, and that node's clients cannot reach its slots.
      */

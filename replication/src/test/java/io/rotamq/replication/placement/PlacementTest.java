@@ -117,6 +117,23 @@ class PlacementTest {
         assertThat(missesRunningNode(Set.of("n0_x", "n2_x"), ofThree(Set.of(), n1))).isFalse();
     }
 
+    @Test
+    void aMinorityThatMayHaveMissedASlotDoesNotCreateItAgain() {
+        assertThat(mayCreateSlot(3, Set.of("n2_x"))).isFalse();
+        assertThat(mayCreateSlot(3, Set.of("n1_x", "n2_x"))).isTrue();
+    }
+
+    @Test
+    void anyNodeCreatesASlotWithOneReplica() {
+        assertThat(List.of("n0_x", "n1_x", "n2_x")).allMatch(id -> mayCreateSlot(1, Set.of(id)));
+    }
+
+    private static boolean mayCreateSlot(int replicas, Set<String> live) {
+        Map<String, PeerRecord> peers = topology(3, replicas, 1, Set.of()).peers();
+        return new Placement(new Topology(1, peers, live, Set.of(), Set.of(), Map.of()))
+                .mayCreate(new GroupName.Slot(0));
+    }
+
     private static boolean missesRunningNode(Set<String> live, GroupRecord own) {
         Map<String, PeerRecord> peers = topology(3, 3, 0, Set.of()).peers();
         return new Placement(new Topology(0, peers, live, Set.of(), Set.of(), Map.of(STORE, own)))
