@@ -10,7 +10,6 @@ import io.rotamq.server.api.NodeQuery;
 import io.rotamq.server.api.Nodes;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,8 +40,7 @@ final class PeerExchange implements Channels.Listener {
     private final NodeQuery<Long, Digests> compare;
     private final NodeQuery<Buckets, Records> fetch;
     private final NodeQuery<Records, Boolean> push;
-    private final Set<String> linked = new HashSet<>(); // guarded by this
-    private volatile CompletableFuture<Boolean> caughtUp = CompletableFuture.completedFuture(true);
+    private final CatchUps catchUps = new CatchUps(this::startCatchUp);
 
     /** No buckets if the asking node has the same records. */
     record Digests(int size, List<Long> buckets) {}
@@ -143,7 +141,7 @@ final class PeerExchange implements Channels.Listener {
 
     /** Incomplete, for a few seconds at most, while a node that was cut off catches up. */
     CompletableFuture<Boolean> caughtUp() {
-        return caughtUp;
+        return catchUps.all();
     }
 
     @Override
@@ -152,17 +150,16 @@ final class PeerExchange implements Channels.Listener {
     }
 
     @Override
-    public synchronized void up(String node, long incarnation) {
-        if (!takesPart(node)) {
-            return;
+    public void up(String node, long incarnation) {
+        if (takesPart(node)) {
+            catchUps.up(node);
         }
-        boolean wasCutOff = linked.isEmpty();
-        linked.add(node);
-        if (wasCutOff) {
-            CompletableFuture<Boolean> done = new CompletableFuture<>();
-            caughtUp = done.completeOnTimeout(false, TRANSFER.toMillis(), TimeUnit.MILLISECONDS);
-            Thread.ofVirtual().name("rotamq-access-catch-up").start(() -> catchUp(node, done));
-        }
+    }
+
+    private CompletableFuture<Boolean> startCatchUp(String peer) {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        Thread.ofVirtual().name("rotamq-access-catch-up").start(() -> catchUp(peer, done));
+        return done.completeOnTimeout(false, TRANSFER.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Repeats the question, because the peer cannot answer until its own stream is up. */
@@ -181,7 +178,7 @@ final class PeerExchange implements Channels.Listener {
     }
 
     @Override
-    public synchronized void down(String node) {
-        linked.remove(node);
+    public void down(String node) {
+        catchUps.down(node);
     }
 }
