@@ -136,6 +136,7 @@ declare namespace Api {
     "strategy-origin"?: string | null;
     "key-origin"?: string | null;
     "lifted-limits": string[];
+    command: string;
     strategies: string[];
     "read-only": string | null;
     jobs: Job[];

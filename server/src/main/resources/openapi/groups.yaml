@@ -226,6 +226,7 @@ components:
         members: {type: array, items: {$ref: "#/components/schemas/GroupMember"}}
         jobs: {type: array, description: The oldest running jobs of a durable group, items: {$ref: "#/components/schemas/GroupJob"}}
         cursors: {type: array, items: {$ref: "#/components/schemas/PartitionCursor"}}
+        command: {type: string, description: Starts a worker}
         to: {type: string, description: After a seek}
         warnings: {type: array, description: After a change, items: {type: string}}
     GroupJob:

@@ -89,8 +89,7 @@ export function groupView(page) {
 
 /** @param {Api.Group} group */
 function noMembers(group) {
-  const command = `rotamq work '${groupName(group).replaceAll("'", "'\\''")}' -- COMMAND`;
-  return empty("No members", ["Workers join by subscribing to ", name(groupName(group))], command);
+  return empty("No members", ["Workers join by subscribing to ", name(groupName(group))], group.command);
 }
 
 /** @param {Api.Group} group @param {Page} page */

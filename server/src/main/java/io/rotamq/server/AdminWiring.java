@@ -18,6 +18,7 @@ import io.rotamq.server.api.resource.OverviewRoutes;
 import io.rotamq.server.api.resource.RetainedRoutes;
 import io.rotamq.server.clock.ClockMonitor;
 import io.rotamq.server.config.settings.Configuration;
+import io.rotamq.server.config.settings.SecuritySettings;
 import io.rotamq.server.dashboard.DashboardRoutes;
 import io.rotamq.server.doctor.DoctorRoutes;
 import io.rotamq.server.explain.ExplainRoutes;
@@ -106,7 +107,8 @@ final class AdminWiring {
             Supplier<Phase> phase,
             NodeSharing sharing,
             StreamService streams,
-            EventLog events) {
+            EventLog events,
+            Supplier<SecuritySettings> security) {
         if (server == null && membership == null) {
             return;
         }
@@ -125,6 +127,7 @@ final class AdminWiring {
                         nodes(services.membership()),
                         services,
                         groups,
+                        new WorkerCommand(configuration, security),
                         AdminServer.health(phase, sources, services));
         if (server != null) {
             server.serve(phase, sources, services, modules);
@@ -153,6 +156,7 @@ final class AdminWiring {
             Nodes nodes,
             AdminServer.Services services,
             GroupDirectory groups,
+            WorkerCommand worker,
             Supplier<String> health) {
         NodeMonitor monitor = new NodeMonitor(configuration, node.cluster(), services.membership());
         List<ApiModule> all = new ArrayList<>();
@@ -177,8 +181,8 @@ final class AdminWiring {
         all.add(new LossRoutes(node, nodes));
         all.add(new DashboardRoutes());
         all.add(new HistoryRoutes(node, nodes));
-        all.add(new GroupRoutes(groups, nodes));
-        all.add(new PoolRoutes(groups, new WorkerCommand(configuration)));
+        all.add(new GroupRoutes(groups, nodes, worker));
+        all.add(new PoolRoutes(groups, worker));
         all.add(new GapRoutes(node.streams(), Objects.requireNonNull(services.streams())));
         all.add(new ClientRoutes(node.admin(), nodes));
         all.add(new SubscriptionRoutes(node, nodes));

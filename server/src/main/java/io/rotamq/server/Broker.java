@@ -406,7 +406,13 @@ public final class Broker implements RunningBroker {
         Bridges running = Objects.requireNonNull(bridges);
         adminWiring.add(nodes -> new BridgeRoutes(running, nodes, streams.deadLetters()));
         adminWiring.measure(new BridgeMetrics(running));
-        adminWiring.start(admin, () -> phase, sharing, streams, events);
+        adminWiring.start(
+                admin,
+                () -> phase,
+                sharing,
+                streams,
+                events,
+                () -> inForce(configuration.security()));
         running.watchRemoved();
         if (admin != null) {
             bound.add(new Endpoint("admin", configuration.admin().host(), admin.port()));

@@ -55,6 +55,20 @@ class RuntimeUsersTest {
     }
 
     @Test
+    void aGroupsWorkerCommandHasALoginOnceAUserHasClosedTheBroker() throws Exception {
+        try (ConfiguredBroker broker = new ConfiguredBroker(directory, STORED)) {
+            broker.run("groups create pool jobs/#");
+            assertThat(broker.json("groups show pool").path("command").asString())
+                    .isEqualTo("rotamq work '$share/pool/jobs/#' -- COMMAND");
+
+            broker.run("users add ann --generate --force");
+
+            assertThat(broker.json("groups show pool").path("command").asString())
+                    .endsWith("/#' --username USER --password-file FILE -- COMMAND");
+        }
+    }
+
+    @Test
     void anonymousClientsThatAreAllowedStayAndAreNamedInTheWarning() throws Exception {
         String yaml = "storage.enabled: false\nsecurity.allow-anonymous: true";
         try (ConfiguredBroker broker = new ConfiguredBroker(directory, yaml)) {

@@ -37,6 +37,7 @@ public final class GroupRoutes implements ApiModule {
     private static final Duration PURGE_TIMEOUT = Duration.ofSeconds(20);
 
     private final GroupDirectory groups;
+    private final WorkerCommand worker;
     private final GroupChanges changes;
     private final LocalGroups local;
     private final NodeQuery<LocalGroups.Selection, JsonNode> describe;
@@ -52,8 +53,9 @@ public final class GroupRoutes implements ApiModule {
                 throws ApiException, StreamException, IOException;
     }
 
-    public GroupRoutes(GroupDirectory groups, Nodes nodes) {
+    public GroupRoutes(GroupDirectory groups, Nodes nodes, WorkerCommand worker) {
         this.groups = groups;
+        this.worker = worker;
         this.changes = new GroupChanges(groups);
         this.local = new LocalGroups(groups, nodes.local());
         this.describe =
@@ -124,6 +126,7 @@ public final class GroupRoutes implements ApiModule {
                 .forEach(member -> page.add(member.clientId(), member));
         GroupReport report = report();
         return report.details(name, page.items())
+                .put("command", worker.of(name))
                 .put("total", page.total())
                 .put("next-cursor", page.nextCursor())
                 .putPOJO("unreachable", report.unreachable());

@@ -5,11 +5,17 @@ import io.rotamq.mqtt.Internal;
 import io.rotamq.server.config.peers.Authorities;
 import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.config.settings.Listener;
+import io.rotamq.server.config.settings.SecuritySettings;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** The command that starts a worker of a group at this broker. */
+/**
+ * The command that starts a worker of a group at this broker.
+ *
+ * @param security the settings in force, which a runtime user or a reload changes
+ */
 @Internal
-public record WorkerCommand(Configuration configuration) {
+public record WorkerCommand(Configuration configuration, Supplier<SecuritySettings> security) {
 
     String of(GroupName group) {
         return "rotamq work " + group.argument() + options() + " -- COMMAND";
@@ -18,7 +24,7 @@ public record WorkerCommand(Configuration configuration) {
     /** Where to connect and how to log in, each after a space; empty if the defaults do. */
     public String options() {
         return brokers()
-                + (configuration.security().acceptsAnonymous()
+                + (security.get().acceptsAnonymous()
                         ? ""
                         : " --username USER --password-file FILE");
     }

@@ -87,7 +87,8 @@ class ClusterFolderTest {
 
     @Test
     void theCommandForAWorkerNamesThePeersTheCaAndALogin() throws Exception {
-        assertThat(new WorkerCommand(read("cluster.node=n1").configuration()).options())
+        var configuration = read("cluster.node=n1").configuration();
+        assertThat(new WorkerCommand(configuration, configuration::security).options())
                 .isEqualTo(
                         " --broker 'one.example:8883,two.example:8883,[2001:db8::3]:8883' --ca-file"
                                 + " "
