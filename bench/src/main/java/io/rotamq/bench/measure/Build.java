@@ -1,12 +1,14 @@
 package io.rotamq.bench.measure;
 
 import io.rotamq.bench.process.Cluster;
+import io.rotamq.bench.process.Folder;
 import io.rotamq.bench.process.Jvm;
 import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Rivals;
 import io.rotamq.launcher.BrokerLauncher;
 import io.rotamq.launcher.Commands;
 import io.rotamq.launcher.EtcdProcess;
+import io.rotamq.launcher.FreePort;
 import io.rotamq.launcher.Workspace;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ public record Build(
         BrokerLauncher launcher,
         String javaOptions,
         List<String> overrides) {
+    private static final List<String> NODES = List.of("N1", "N2", "N3");
     private static final String DEFAULT_JAVA_OPTIONS =
             "-Xmx2g " + Jvm.GC_LOG + " " + Rivals.FIXED_COMPILER_THREADS;
 
@@ -44,10 +47,26 @@ public record Build(
     public Cluster prepareCluster(String... settings) throws IOException {
         EtcdProcess etcd = EtcdProcess.prepare(workspace, List.of(), "127.0.0.1").start();
         List<Node> nodes = new ArrayList<>();
-        for (String node : List.of("N1", "N2", "N3")) {
+        for (String node : NODES) {
             nodes.add(prepare(node, Commands.of(etcd.settingsFor(node), List.of(settings))));
         }
         return new Cluster(name, etcd, nodes);
+    }
+
+    /** Creates a cluster folder, and prepares its nodes N1, N2 and N3, which run their own etcd. */
+    public List<Node> prepareFromFolder() throws IOException {
+        Folder folder =
+                Folder.create(
+                        workspace,
+                        launcher,
+                        NODES.stream()
+                                .map(node -> node + "=127.0.0.1:" + FreePort.takeRange(8))
+                                .toList());
+        List<Node> nodes = new ArrayList<>();
+        for (String node : NODES) {
+            nodes.add(prepare(node, folder.settingsFor(node)));
+        }
+        return nodes;
     }
 
     /** A node that is not started yet. */

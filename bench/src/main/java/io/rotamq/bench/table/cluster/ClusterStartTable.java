@@ -1,39 +1,22 @@
 package io.rotamq.bench.table.cluster;
 
-import io.rotamq.bench.measure.Build;
 import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Table;
-import io.rotamq.bench.process.Folder;
 import io.rotamq.bench.process.Node;
-import io.rotamq.launcher.FreePort;
 import io.rotamq.launcher.Wait;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 
 /** How soon after its last node starts a cluster from a folder is ready. One trial each. */
 public final class ClusterStartTable implements Table {
-    private static final List<String> NAMES = List.of("N1", "N2", "N3");
-
     /** The time that an operator needs to reach the last machine. */
     private static final Duration HEAD_START = Duration.ofSeconds(5);
 
     @Override
     public void measure(Harness harness) throws IOException {
         harness.header("Start of the last node", "All accept clients, s", "All report ready, s");
-        Build build = harness.build();
-        Folder folder =
-                Folder.create(
-                        build.workspace(),
-                        build.launcher(),
-                        NAMES.stream()
-                                .map(name -> name + "=127.0.0.1:" + FreePort.takeRange(8))
-                                .toList());
-        List<Node> nodes = new ArrayList<>();
-        for (String name : NAMES) {
-            nodes.add(build.prepare(name, folder.settingsFor(name)));
-        }
+        List<Node> nodes = harness.build().prepareFromFolder();
         startAll(harness, "A new cluster", nodes);
         nodes.forEach(Node::kill);
         startAll(harness, "After SIGKILL of all nodes", nodes);

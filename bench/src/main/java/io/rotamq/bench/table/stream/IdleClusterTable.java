@@ -1,38 +1,24 @@
 package io.rotamq.bench.table.stream;
 
-import io.rotamq.bench.measure.Build;
 import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Table;
-import io.rotamq.bench.process.Folder;
 import io.rotamq.bench.process.Node;
-import io.rotamq.launcher.FreePort;
 import io.rotamq.launcher.Wait;
 import io.rotamq.tools.bench.load.ProcessUsage;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 
 /** An idle cluster from a folder, with each node's etcd: with a new stream, and with it spread. */
 public final class IdleClusterTable implements Table {
-    private static final List<String> NAMES = List.of("N1", "N2", "N3");
     private static final int PARTITIONS = 6;
 
     @Override
     public void measure(Harness harness) throws IOException {
         harness.header("Stream", "Per node, % of a core", "Of which etcd");
-        Build build = harness.build();
-        Folder folder =
-                Folder.create(
-                        build.workspace(),
-                        build.launcher(),
-                        NAMES.stream()
-                                .map(name -> name + "=127.0.0.1:" + FreePort.takeRange(8))
-                                .toList());
-        List<Node> nodes = new ArrayList<>();
-        for (String name : NAMES) {
-            nodes.add(build.prepare(name, folder.settingsFor(name)));
-            nodes.getLast().launch();
+        List<Node> nodes = harness.build().prepareFromFolder();
+        for (Node node : nodes) {
+            node.launch();
         }
         nodes.forEach(Node::awaitReady);
         Node first = nodes.getFirst();
