@@ -217,7 +217,7 @@ final class Bridge {
     /** Receives the events of one session, which may come after the next has begun. */
     private final class Attachment implements LocalSession.Owner {
         private final LocalSession local =
-                new LocalSession(context.local(), definition, context, this);
+                new LocalSession(context.local(), definition, context, context.loop(), this);
         private @Nullable Forwarder running;
 
         @Override

@@ -217,6 +217,18 @@ public final class Connection {
         channel.write(packet);
     }
 
+    /** Queues packets that are already encoded, and takes over the buffer. */
+    @Internal
+    public void write(ByteBuf packets) {
+        channel.write(packets);
+    }
+
+    /** A buffer for {@link #write(ByteBuf)}. */
+    @Internal
+    public ByteBuf buffer(int bytes) {
+        return channel.alloc().ioBuffer(bytes);
+    }
+
     /** Sends the queued packets. */
     @Internal
     public void flush() {

@@ -34,6 +34,7 @@ public final class BridgeTables {
     private static final List<Line> LINES =
             List.of(
                     new Line("loopback", false, false, 100_000),
+                    new Line("loopback, wide window", false, true, 100_000),
                     new Line("50 ms round trip", true, false, 5_000),
                     new Line("50 ms round trip, wide window", true, true, 50_000));
 
@@ -54,8 +55,9 @@ public final class BridgeTables {
                 "RotaMQ's queue is on disk, Mosquitto's in memory. Both Mosquittos are set to 100"
                         + " messages in flight. MQTT 3.1.1 cannot tell that to RotaMQ, which sends"
                         + " 500. The wide window is 10,000 on all three. With the round trip, a"
-                        + " window of 100 allows about 2,000 messages a second; a sender far above"
-                        + " that exceeds its window.");
+                        + " window of 100 allows at most 2,000 messages a second. The bridge of"
+                        + " Mosquitto 2.0.11 exceeds the remote Receive Maximum, and RotaMQ's keeps"
+                        + " to it, so only the wide lines compare like with like.");
     }
 
     private static void compare(Harness harness, String label, String version, Line line)

@@ -14,6 +14,7 @@ import io.rotamq.mqtt.ProtocolVersion;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.server.bridge.relay.Transfer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -58,6 +59,7 @@ final class LocalConnection implements Connection {
 
     // Owned by the shard.
     private final Deque<Consumer<LocalConnection>> steps = new ArrayDeque<>();
+    private List<Packet> outgoing = new ArrayList<>();
     private @Nullable Client client;
     private boolean reading = true;
     private boolean closed;
@@ -90,12 +92,14 @@ final class LocalConnection implements Connection {
                 .execute(
                         () -> {
                             steps.addAll(batch.steps());
-                            steps.add(
-                                    _ ->
-                                            bridgeThread.execute(
-                                                    () -> listener.handled(batch.bytes())));
+                            steps.add(_ -> handled(batch.bytes()));
                             runSteps();
                         });
+    }
+
+    private void handled(long bytes) {
+        handOver();
+        bridgeThread.execute(() -> listener.handled(bytes));
     }
 
     private void runSteps() {
@@ -169,9 +173,21 @@ final class LocalConnection implements Connection {
     public void established(
             ProtocolVersion version, long maximumPacketSize, int aliases, boolean problems) {}
 
+    /** The packets of one turn of the shard wake the bridges' thread once. */
     @Override
     public void send(Packet packet) {
-        bridgeThread.execute(() -> listener.received(packet));
+        if (outgoing.isEmpty()) {
+            executor().execute(this::handOver);
+        }
+        outgoing.add(packet);
+    }
+
+    private void handOver() {
+        List<Packet> packets = outgoing;
+        if (!packets.isEmpty()) {
+            outgoing = new ArrayList<>();
+            bridgeThread.execute(() -> packets.forEach(listener::received));
+        }
     }
 
     @Override
@@ -233,6 +249,7 @@ final class LocalConnection implements Connection {
                             () -> {
                                 open.closed();
                                 runSteps();
+                                handOver();
                                 bridgeThread.execute(listener::closed);
                             });
         }

@@ -32,6 +32,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +46,11 @@ public final class LocalSession implements Receiver, LocalConnection.Listener {
     private static final int REQUEST_ID = Relay.LAST_PACKET_ID + 1;
     private static final long MAX_UNHANDLED_BYTES = 256 << 10;
     private static final int STEP_BYTES = 64;
+
+    /**
+     * Acknowledgements wait up to a millisecond, or until they fill one such part of the window.
+     */
+    private static final int ACK_BATCHES = 8;
 
     /** The bridge. */
     public interface Owner {
@@ -64,6 +71,7 @@ public final class LocalSession implements Receiver, LocalConnection.Listener {
     private final LocalNode local;
     private final BridgeDefinition bridge;
     private final Executor thread;
+    private final ScheduledExecutorService timer;
     private final Owner owner;
     private final LocalConnection connection;
     private final Runnable flush = this::flush;
@@ -79,6 +87,8 @@ public final class LocalSession implements Receiver, LocalConnection.Listener {
     private long stepBytes;
     private long unhandledBytes;
     private @Nullable Limits limits;
+    private boolean flushScheduled;
+    private boolean timerSet;
     private boolean needsPings;
     private boolean closing;
 
@@ -88,10 +98,19 @@ public final class LocalSession implements Receiver, LocalConnection.Listener {
     private @Nullable String refusal;
     private Disconnect end = Disconnect.of(ReasonCode.UNSPECIFIED_ERROR, Details.NONE);
 
-    public LocalSession(LocalNode local, BridgeDefinition bridge, Executor thread, Owner owner) {
+    /**
+     * @param timer runs its tasks on {@code thread}
+     */
+    public LocalSession(
+            LocalNode local,
+            BridgeDefinition bridge,
+            Executor thread,
+            ScheduledExecutorService timer,
+            Owner owner) {
         this.local = local;
         this.bridge = bridge;
         this.thread = thread;
+        this.timer = timer;
         this.owner = owner;
         this.connection = new LocalConnection(local, clientId(), thread, this);
     }
@@ -197,9 +216,25 @@ public final class LocalSession implements Receiver, LocalConnection.Listener {
         int id = message.packetId();
         owner.received(
                 message,
-                message.qos() == 0
-                        ? () -> connection.release(message)
-                        : () -> add(0, to -> to.receivePuback(id)));
+                message.qos() == 0 ? () -> connection.release(message) : () -> acknowledge(id));
+    }
+
+    /** A broker's PUBACKs come a few at a time, and each batch costs a wake-up and a commit. */
+    private void acknowledge(int packetId) {
+        append(0, to -> to.receivePuback(packetId));
+        if (steps.size() >= bridge.flow().maxInflight() / ACK_BATCHES) {
+            flushSoon();
+        } else if (!timerSet) {
+            timerSet = true;
+            var _ =
+                    timer.schedule(
+                            () -> {
+                                timerSet = false;
+                                flushSoon();
+                            },
+                            1,
+                            TimeUnit.MILLISECONDS);
+        }
     }
 
     /**
@@ -323,17 +358,27 @@ public final class LocalSession implements Receiver, LocalConnection.Listener {
         add(0, to -> to.receive(packet));
     }
 
-    /** The steps of one turn of this thread wake the shard once. */
     private void add(long bytes, Consumer<LocalConnection> step) {
-        if (steps.isEmpty()) {
-            thread.execute(flush);
-        }
+        append(bytes, step);
+        flushSoon();
+    }
+
+    private void append(long bytes, Consumer<LocalConnection> step) {
         steps.add(step);
         stepBytes += bytes + STEP_BYTES;
         unhandledBytes += bytes + STEP_BYTES;
     }
 
+    /** The steps of one turn of this thread wake the shard once. */
+    private void flushSoon() {
+        if (!flushScheduled && !steps.isEmpty()) {
+            flushScheduled = true;
+            thread.execute(flush);
+        }
+    }
+
     private void flush() {
+        flushScheduled = false;
         connection.post(new LocalConnection.Batch(steps, stepBytes));
         steps = new ArrayList<>();
         stepBytes = 0;

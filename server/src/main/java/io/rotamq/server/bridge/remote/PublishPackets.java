@@ -4,79 +4,25 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
-import io.netty.handler.codec.mqtt.MqttFixedHeader;
-import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttProperties.BinaryProperty;
 import io.netty.handler.codec.mqtt.MqttProperties.IntegerProperty;
 import io.netty.handler.codec.mqtt.MqttProperties.StringPair;
 import io.netty.handler.codec.mqtt.MqttProperties.StringProperty;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
-import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
-import io.netty.handler.codec.mqtt.MqttQoS;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.codec.ForwardedProperties;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.tools.client.Packets;
-import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Converts between the broker's PUBLISH and the client library's. */
+/** Measures the broker's PUBLISH, and makes one of the client library's. */
 final class PublishPackets {
 
     private static final int EXPIRY_BYTES = 5;
 
     private PublishPackets() {}
-
-    static MqttPublishMessage encode(Publish message, boolean mqtt5) {
-        return new MqttPublishMessage(
-                new MqttFixedHeader(
-                        MqttMessageType.PUBLISH,
-                        message.dup(),
-                        MqttQoS.valueOf(message.qos()),
-                        message.retain(),
-                        0),
-                new MqttPublishVariableHeader(
-                        message.topic().toString(),
-                        message.packetId(),
-                        mqtt5 ? properties(message) : MqttProperties.NO_PROPERTIES),
-                Unpooled.wrappedBuffer(message.payload()));
-    }
-
-    private static MqttProperties properties(Publish message) {
-        MqttProperties all = new MqttProperties();
-        if (message.messageExpiry() >= 0) {
-            all.add(
-                    new IntegerProperty(
-                            MqttProperties.PUBLICATION_EXPIRY_INTERVAL,
-                            (int) message.messageExpiry()));
-        }
-        for (ByteBuffer in = ByteBuffer.wrap(message.properties()); in.hasRemaining(); ) {
-            int id = in.get();
-            all.add(
-                    switch (id) {
-                        case MqttProperties.PAYLOAD_FORMAT_INDICATOR ->
-                                new IntegerProperty(id, (int) in.get());
-                        case MqttProperties.CORRELATION_DATA -> new BinaryProperty(id, bytes(in));
-                        case MqttProperties.USER_PROPERTY ->
-                                new MqttProperties.UserProperty(text(in), text(in));
-                        default -> new StringProperty(id, text(in));
-                    });
-        }
-        return all;
-    }
-
-    private static byte[] bytes(ByteBuffer in) {
-        byte[] bytes = new byte[in.getChar()];
-        in.get(bytes);
-        return bytes;
-    }
-
-    private static String text(ByteBuffer in) {
-        return new String(bytes(in), UTF_8);
-    }
 
     /** The size of its MQTT 5 packet. */
     static long size(Publish message) {

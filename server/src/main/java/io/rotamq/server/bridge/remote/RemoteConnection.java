@@ -1,5 +1,6 @@
 package io.rotamq.server.bridge.remote;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.mqtt.MqttConnAckMessage;
 import io.netty.handler.codec.mqtt.MqttMessage;
@@ -9,6 +10,9 @@ import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttProperties.IntegerProperty;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttVersion;
+import io.rotamq.mqtt.ProtocolVersion;
+import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.codec.PacketEncoder;
 import io.rotamq.server.bridge.relay.Relay;
 import io.rotamq.server.bridge.relay.Relay.Blame;
 import io.rotamq.server.bridge.remote.Dialects.Dialect;
@@ -33,6 +37,8 @@ public final class RemoteConnection implements Connection.Listener {
     /** Beyond one packet. Only answers to a broker that sends without reading can reach it. */
     private static final long MAX_BACKLOG_BYTES = 8 << 20;
 
+    private static final int CHUNK_BYTES = 16 << 10;
+    private static final int[] NO_SUBSCRIPTION_IDS = {};
     private static final byte DISCONNECT_WITH_WILL = 0x04;
 
     /** How far a failed handshake had come. */
@@ -68,6 +74,11 @@ public final class RemoteConnection implements Connection.Listener {
     private final Dialer.Target target;
     private final Dialect dialect;
     private final Runnable flush = this::flush;
+    private final PacketEncoder encoder;
+
+    /** The messages of this turn that the connection has not been given yet. */
+    private @Nullable ByteBuf chunk;
+
     private @Nullable Connection connection;
     private @Nullable Handshake handshake;
     private @Nullable Listener listener;
@@ -84,6 +95,14 @@ public final class RemoteConnection implements Connection.Listener {
         this.login = login;
         this.target = target;
         this.dialect = dialect;
+        this.encoder =
+                new PacketEncoder(
+                        dialect == Dialect.MQTT_5
+                                ? ProtocolVersion.MQTT_5
+                                : ProtocolVersion.MQTT_3_1_1,
+                        Long.MAX_VALUE,
+                        0,
+                        false);
     }
 
     void open(Handshake outcome) {
@@ -289,16 +308,54 @@ public final class RemoteConnection implements Connection.Listener {
     /** The packets of one turn of the event loop share a system call. */
     void send(MqttMessage packet) {
         if (!ended) {
+            writeChunk();
             Objects.requireNonNull(connection).write(packet);
-            if (!flushScheduled) {
-                flushScheduled = true;
-                loop.execute(flush);
-            }
+            flushSoon();
+        }
+    }
+
+    /** The messages of one turn also share a buffer. */
+    void publish(Publish message) {
+        if (ended) {
+            return;
+        }
+        if (chunk == null) {
+            chunk = Objects.requireNonNull(connection).buffer(CHUNK_BYTES / 8);
+        }
+        encoder.publish(
+                chunk,
+                message,
+                message.packetId(),
+                message.qos(),
+                message.dup(),
+                message.retain(),
+                message.messageExpiry(),
+                NO_SUBSCRIPTION_IDS);
+        // A broker may apply its packet limit to a WebSocket frame.
+        if (chunk.readableBytes() >= CHUNK_BYTES || address().webSocketPath() != null) {
+            writeChunk();
+        }
+        flushSoon();
+    }
+
+    private void writeChunk() {
+        ByteBuf packets = chunk;
+        if (packets != null) {
+            chunk = null;
+            Objects.requireNonNull(connection).write(packets);
+        }
+    }
+
+    private void flushSoon() {
+        if (!flushScheduled) {
+            flushScheduled = true;
+            loop.execute(flush);
         }
     }
 
     private void flush() {
         flushScheduled = false;
+        writeChunk();
         Connection open = Objects.requireNonNull(connection);
         open.flush();
         if (open.backlog() > MAX_BACKLOG_BYTES + 2L * login.maxPacketBytes()) {
@@ -320,6 +377,7 @@ public final class RemoteConnection implements Connection.Listener {
         }
         ended = true;
         cancelTimer();
+        writeChunk();
         connection.flush();
         // Closing a socket with unread messages resets it, which can lose the last packets.
         connection.setReading(true);

@@ -291,7 +291,7 @@ public final class RemoteSession implements Receiver, RemoteConnection.Listener 
                                                         .matches(message.topic()))) {
             echoes.sent(message, clock.getAsLong());
         }
-        connection.send(PublishPackets.encode(message, connection.isMqtt5()));
+        connection.publish(message);
     }
 
     /** The answer to one inbound message. */
