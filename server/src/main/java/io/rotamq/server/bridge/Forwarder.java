@@ -36,6 +36,7 @@ final class Forwarder implements RemoteLink.Owner {
     private BridgeState state;
     private boolean stopping;
     private boolean connectedBefore;
+    private int subscribing;
     private long reviewAt;
 
     Forwarder(
@@ -74,8 +75,21 @@ final class Forwarder implements RemoteLink.Owner {
                                 Stream.concat(state.outbound().stream(), next.outbound().stream())
                                         .toList()));
         reviewAt = context.now() + REVIEW_MILLIS;
+        subscribing++;
         var _ = connect();
-        return CompletableFuture.allOf(saved, session.subscribe(next.outbound(), replay));
+        return CompletableFuture.allOf(
+                saved,
+                session.subscribe(next.outbound(), replay)
+                        .whenComplete(
+                                (_, _) -> {
+                                    subscribing--;
+                                    link.tick();
+                                }));
+    }
+
+    @Override
+    public boolean mayConnect() {
+        return subscribing == 0;
     }
 
     /** Completes with whether the change is stored, once a paused bridge has disconnected. */

@@ -33,6 +33,9 @@ final class RemoteLink implements RemoteSession.Owner {
 
     /** The bridge, while it has its session. */
     interface Owner {
+        /** False while this broker's retained messages may still be on their way to the bridge. */
+        boolean mayConnect();
+
         Set<TopicMapping> subscribed();
 
         void subscribed(Set<TopicMapping> mappings);
@@ -124,7 +127,11 @@ final class RemoteLink implements RemoteSession.Owner {
         } else if (session != null) {
             session.tick();
         }
-        if (session == null && dialer == null && login != null && now >= dialAt) {
+        if (session == null
+                && dialer == null
+                && login != null
+                && now >= dialAt
+                && owner.mayConnect()) {
             dialer = new Dialer(context.loop(), login, last, this::connected, this::failed);
             dialer.start();
         }
