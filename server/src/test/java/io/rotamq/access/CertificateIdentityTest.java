@@ -3,6 +3,7 @@ package io.rotamq.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rotamq.launcher.FreePort;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.SubscribePacket;
@@ -180,7 +181,7 @@ class CertificateIdentityTest {
                 security: {certificate-identity: cn, allow-anonymous: true, client-id: "%%u"}
                 """
                         .formatted(trusted);
-        int port = SystemServer.freePort();
+        int port = FreePort.take();
         try (ConfiguredBroker behind = new ConfiguredBroker(other, yaml);
                 var _ = haproxy(port, behind.port("mqtt"));
                 RawClient client = ca.open(port, certificate)) {

@@ -2,6 +2,7 @@ package io.rotamq.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.launcher.FreePort;
 import io.rotamq.server.Broker;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.server.config.Assignment;
@@ -183,7 +184,7 @@ class MosquittoIncludesTest {
             for (String line : file.getValue().split(";", -1)) {
                 text.append(line);
                 if (line.equals("listener")) {
-                    text.append(' ').append(SystemServer.freePort()).append(" 127.0.0.1");
+                    text.append(' ').append(FreePort.take()).append(" 127.0.0.1");
                 }
                 text.append('\n');
             }

@@ -6,6 +6,7 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.rotamq.clients.Certificate;
+import io.rotamq.launcher.FreePort;
 import io.rotamq.server.Broker;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.server.config.Assignment;
@@ -304,7 +305,7 @@ class MosquittoParityTest {
 
     /** Returns what both brokers did. */
     private List<String> compare(String options, Probe probe) throws Exception {
-        int port = SystemServer.freePort();
+        int port = FreePort.take();
         Path conf =
                 Files.writeString(
                         directory.resolve("mosquitto.conf"),

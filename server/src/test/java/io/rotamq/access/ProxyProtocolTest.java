@@ -3,6 +3,7 @@ package io.rotamq.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.clients.Certificate;
+import io.rotamq.launcher.FreePort;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.TestBroker;
@@ -57,7 +58,7 @@ class ProxyProtocolTest {
         "send-proxy-v2 proxy-v2-options crc32c, false"
     })
     void deliversAndLogsTheAddressOfTheProxysClient(String option, boolean tls) throws Exception {
-        int port = SystemServer.freePort();
+        int port = FreePort.take();
         try (var _ = haproxy(port, tls ? broker.tlsPort() : broker.port(), option);
                 Socket socket =
                         tls
@@ -81,7 +82,7 @@ class ProxyProtocolTest {
 
     @Test
     void aWebSocketOpensAfterTheHeader() throws Exception {
-        int port = SystemServer.freePort();
+        int port = FreePort.take();
         try (var _ = haproxy(port, broker.webSocketPort(), "send-proxy-v2");
                 WebSocketClient client = WebSocketClient.connect(port, "/mqtt", "mqtt")) {
             client.send(WebSocketClient.BINARY, ConnectPacket.v5("ws").encode());

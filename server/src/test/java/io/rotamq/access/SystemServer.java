@@ -4,8 +4,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.rotamq.testkit.RawClient;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,12 +36,6 @@ record SystemServer(Process process) implements AutoCloseable {
             throw new IOException(program + " did not start: " + Files.readString(log), e);
         }
         return new SystemServer(process);
-    }
-
-    static int freePort() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return free.getLocalPort();
-        }
     }
 
     @Override

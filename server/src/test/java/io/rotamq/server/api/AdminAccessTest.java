@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.rotamq.clients.Certificate;
+import io.rotamq.launcher.FreePort;
 import io.rotamq.server.Broker;
 import io.rotamq.server.api.access.AccessPolicy;
 import io.rotamq.server.api.access.TokensFile;
@@ -15,7 +16,6 @@ import io.rotamq.server.logging.AuditLog;
 import io.rotamq.storage.RocksDbStore;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -286,10 +286,7 @@ class AdminAccessTest {
 
     @Test
     void isLiveBeforeTheStoreOpens() throws Exception {
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = FreePort.take();
         List<Integer> statuses = new ArrayList<>();
         try (HttpClient http = HttpClient.newHttpClient()) {
             Broker.start(

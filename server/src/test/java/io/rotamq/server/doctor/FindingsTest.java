@@ -29,8 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Each fault of a folder or a machine is found, with its fix. */
 class FindingsTest {
-    /** Addresses of loopback that no other test listens on. */
-    private static final String PEERS = "n1=127.77.0.1:17883,n2=127.77.0.2:17883";
+    /** Addresses of loopback, and ports, that no other test listens on. */
+    private static final String PEERS = "n1=127.77.0.1:31883,n2=127.77.0.2:31883";
 
     private final List<Finding> findings = new ArrayList<>();
     @TempDir private Path folder;
@@ -78,7 +78,7 @@ class FindingsTest {
         assertThat(result.out())
                 .contains(
                         "Errors: 0",
-                        "can listen on 17883, 17884, 17885, 17886, 17887",
+                        "can listen on 31883, 31884, 31885, 31886, 31887",
                         "cluster-ca.pem is valid")
                 .contains("n2 at 127.77.0.2 can be reached", "a sync takes", "files are open");
         assertThat(result.status()).isZero();
@@ -127,7 +127,7 @@ class FindingsTest {
         NetworkChecks.peers(configuration(), Set.of("n2"), findings::add);
 
         assertThat(findings.getLast().toString())
-                .contains("error", "n2 at 127.77.0.2 refuses", "open TCP [17883");
+                .contains("error", "n2 at 127.77.0.2 refuses", "open TCP [31883");
     }
 
     @Test
