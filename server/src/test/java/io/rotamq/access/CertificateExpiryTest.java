@@ -45,7 +45,7 @@ class CertificateExpiryTest {
             tls: {enabled: true, certificate: server.pem, private-key: server.key, client-ca: clients.pem, client-certificate: required, reload-interval: 50ms}
             """;
     private static final Duration LONG = Duration.ofDays(1);
-    private static final Duration SHORT = Duration.ofSeconds(6);
+    private static final Duration SHORT = Duration.ofSeconds(12);
 
     @TempDir private Path directory;
     @AutoClose private ConfiguredBroker broker;

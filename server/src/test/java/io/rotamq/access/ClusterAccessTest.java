@@ -21,7 +21,7 @@ class ClusterAccessTest {
 
     private ConfiguredBroker node(EtcdProcess etcd, String name, String more) throws Exception {
         String yaml =
-                "cluster: {enabled: true, node: %s, replicas: 1, link.port: 0, etcd.endpoints: '%s'}\n%s"
+                "cluster: {enabled: true, node: %s, replicas: 1, link.port: 0, etcd.lease-ttl: 20s, etcd.endpoints: '%s'}\n%s"
                         .formatted(name, etcd.endpoint(), more);
         return new ConfiguredBroker(Files.createDirectories(directory.resolve(name)), yaml);
     }

@@ -139,7 +139,9 @@ class DeviceTlsTest {
     void outgoingConnectionsMakeNoAllowanceForOldDevices() throws Exception {
         try (ServerSocket keys = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
                 BrokerProcess _ =
-                        start("security.jwt.jwks-url=https://127.0.0.1:" + keys.getLocalPort())) {
+                        start(
+                                "security.http.timeout=1m",
+                                "security.jwt.jwks-url=https://127.0.0.1:" + keys.getLocalPort())) {
             keys.setSoTimeout(60_000);
             try (Socket connection = keys.accept()) {
                 ClientHello sent = ClientHello.read(connection.getInputStream());

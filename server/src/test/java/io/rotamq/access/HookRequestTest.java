@@ -43,6 +43,9 @@ class HookRequestTest {
                                 List.of("env", "JAVA_TOOL_OPTIONS=-Djdk.net.hosts.file=" + hosts),
                                 directory.resolve("data"),
                                 "storage.enabled=false",
+                                // A new process loads its HTTP client during the first login.
+                                "security.http.timeout=1m",
+                                "limits.connect-timeout=1m",
                                 "security.http.login.url=" + url + "/login",
                                 "security.jwt.jwks-url=" + url + "/keys");
                 RawClient client = RawClient.connect(broker.port())) {

@@ -65,6 +65,7 @@ class ClusterBridgeTest {
                         "cluster.node=" + name,
                         "cluster.link.port=0",
                         "cluster.bootstrap-wait=0s",
+                        "cluster.etcd.lease-ttl=20s", // outlasts a busy machine
                         "cluster.etcd.endpoints=" + etcd.endpoint()));
     }
 

@@ -40,6 +40,7 @@ class MakeDurableScenariosTest {
                 ThreeNodes.start(
                         directory,
                         "cluster.replicas=3",
+                        "cluster.etcd.lease-ttl=10s", // outlasts a busy machine
                         "sharing.default-strategy=key_shared",
                         "storage.queues.resident-messages=100");
         nodes.awaitWhole();

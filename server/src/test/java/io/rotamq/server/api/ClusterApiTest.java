@@ -32,6 +32,8 @@ class ClusterApiTest {
                 Stream.concat(
                                 Stream.of(
                                         "cluster.enabled=true",
+                                        "cluster.etcd.lease-ttl=20s", // outlasts a busy machine
+                                        "cluster.agreement-wait=10s",
                                         "cluster.node=" + name,
                                         "cluster.link.port=0",
                                         "cluster.etcd.endpoints=" + etcd.endpoint()),

@@ -48,6 +48,8 @@ final class StreamNodes implements AutoCloseable {
             "cluster.link.port=0",
             "cluster.replicas=" + replicas,
             "cluster.replication.slots=3",
+            // Only a full run waits for a lease to expire.
+            "cluster.etcd.lease-ttl=" + (FULL ? "3s" : "20s"),
             "cluster.etcd.endpoints=" + etcd.endpoint()
         };
     }

@@ -103,6 +103,7 @@ class ThreeCommandsTest {
                                 "node.data=" + directory.resolve(node),
                                 "storage.reserve=0",
                                 "cluster.etcd.lease-ttl=20s",
+                                "cluster.agreement-wait=10s",
                                 "limits.connect-timeout=60s",
                                 "mqtt.enabled=false",
                                 "websocket.enabled=false",

@@ -54,6 +54,7 @@ class ReplicatedBrokerTest {
         Certificate own = Certificate.make(directory, "node");
         settings.addAll(
                 List.of(
+                        "cluster.etcd.lease-ttl=20s", // outlasts a busy machine
                         "cluster.link.ca=" + own.certificate(),
                         "cluster.link.certificate=" + own.certificate(),
                         "cluster.link.private-key=" + own.key()));

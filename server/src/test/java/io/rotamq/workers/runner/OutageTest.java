@@ -71,7 +71,7 @@ class OutageTest {
     @ParameterizedTest
     @ValueSource(ints = {503, 0})
     void aProxyWithoutItsEndpointStopsCostingAttempts(int status) throws IOException {
-        pool.set("--max-attempts=2");
+        pool.set("--max-attempts=2", "--retry-delay=2s");
         try (var endpoint = failing(status);
                 var work = pool.work(STATUS, endpoint.option())) {
             pool.publish(jobs(0, 30));

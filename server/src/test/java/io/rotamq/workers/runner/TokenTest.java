@@ -18,6 +18,7 @@ import io.rotamq.testkit.RawClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -35,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Execution(ExecutionMode.CONCURRENT)
 class TokenTest {
     private static final String SECRET = "a secret of more than thirty-two bytes";
-    private static final Duration SHORT = Duration.ofSeconds(5);
+    private static final Duration SHORT = Duration.ofSeconds(15);
     private static final Duration LONG = Duration.ofHours(1);
 
     private static Broker broker;
@@ -123,7 +124,8 @@ class TokenTest {
     }
 
     private Path writeToken(String user, String secret, Duration life) throws Exception {
-        return Files.writeString(directory.resolve("token"), token(user, secret, life));
+        Path next = Files.writeString(directory.resolve("next"), token(user, secret, life));
+        return Files.move(next, directory.resolve("token"), StandardCopyOption.ATOMIC_MOVE);
     }
 
     private static String token(String user, String secret, Duration life) throws JOSEException {

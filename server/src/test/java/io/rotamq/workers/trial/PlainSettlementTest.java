@@ -2,6 +2,7 @@ package io.rotamq.workers.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.Await;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
@@ -21,7 +22,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Explicit settlement on a plain group, for a connection that asks for it in CONNECT. */
 @Execution(ExecutionMode.CONCURRENT)
 class PlainSettlementTest {
-    @AutoClose private static final TestBroker broker = TestBroker.start("sharing.ack-timeout=2s");
+    @AutoClose
+    private static final TestBroker broker = TestBroker.administered("sharing.ack-timeout=10m");
 
     private final String topic = Fresh.topic();
     private final RawClient publisher = broker.v5();
@@ -64,11 +66,14 @@ class PlainSettlementTest {
 
     @Test
     void anExtensionPostponesTheTimeoutButAPubackDoesNot() {
+        try (Admin admin = broker.admin()) {
+            admin.rule("pool", topic, "\"ack-timeout\":\"5s\"");
+        }
         publish("a", "b");
         Received first = worker.receive();
-        assertThat(property(first, "ack-timeout-ms")).isEqualTo("2000");
+        assertThat(property(first, "ack-timeout-ms")).isEqualTo("5000");
         settle(first, "extend 1h");
-        Await.elapsed(Duration.ofSeconds(4));
+        Await.elapsed(Duration.ofSeconds(7));
         worker.publish(property(first, "rotamq-settle"), "done", 0);
 
         assertThat(worker.receive().text()).isEqualTo("b");
