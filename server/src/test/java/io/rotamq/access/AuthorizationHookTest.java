@@ -155,9 +155,10 @@ class AuthorizationHookTest {
 
         assertThat(client.expect(Type.PUBACK).code()).isEqualTo(0x80);
         assertThat(client.expect(Type.PUBREC).code()).isEqualTo(0x80);
+        await().until(
+                        () -> broker.metric(drops.formatted("authorization_unavailable")),
+                        count -> count == unavailable + 3);
         assertThat(broker.metric(drops.formatted("not_authorized"))).isEqualTo(denied);
-        assertThat(broker.metric(drops.formatted("authorization_unavailable")))
-                .isEqualTo(unavailable + 3);
         assertThat(broker.login(ConnectPacket.v4("old").will(WillMessage.of("w", "x"))))
                 .isEqualTo(3);
     }

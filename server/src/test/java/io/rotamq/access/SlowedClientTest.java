@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 class SlowedClientTest {
     private static final String DISCONNECT = "e0 00";
+    private static final String RECEIVED = "rotamq_transport_bytes_received_total";
 
     /** Of these, 64 are as much as one connection holds. */
     private static final String PADDING = " ".repeat(64 * 1024);
@@ -52,7 +53,7 @@ class SlowedClientTest {
                         """
                         tls: {enabled: true, certificate: %s, private-key: %s}
                         websocket.enabled: true
-                        limits.rate.users: [{user: stuck, messages: 1/h}, {user: paho, messages: 80/s}]
+                        limits.rate.users: [{user: stuck, messages: 1/h}, {user: paho, messages: 40/s}]
                         """
                                 .formatted(certificate.certificate(), certificate.key()));
     }
@@ -99,7 +100,7 @@ class SlowedClientTest {
             readers.add(reader(id));
             MqttConnectOptions options = new MqttConnectOptions();
             options.setUserName("paho");
-            options.setKeepAliveInterval(2);
+            options.setKeepAliveInterval(4);
             options.setMaxInflight(1_000);
             if (id.equals("ssl")) {
                 options.setSocketFactory(certificate.context().getSocketFactory());
@@ -155,9 +156,8 @@ class SlowedClientTest {
 
     @Test
     void aFloodIsHeldWithinABoundAndItsClientStillHearsFromTheBroker() throws Exception {
-        String received = "rotamq_transport_bytes_received_total";
-        double before = broker.metric(received);
-        RawClient flooder = broker.client(stuck("flood").keepAlive(1));
+        double before = broker.metric(RECEIVED);
+        RawClient flooder = broker.client(stuck("flood").keepAlive(3));
 
         CompletableFuture<Void> flood =
                 CompletableFuture.runAsync(
@@ -171,7 +171,7 @@ class SlowedClientTest {
 
         IntStream.range(0, 3).forEach(_ -> flooder.expect(Type.PINGRESP));
         assertThat(flood).isNotDone();
-        assertThat(broker.metric(received) - before).isLessThan(5 << 20);
+        assertThat(broker.metric(RECEIVED) - before).isLessThan(5 << 20);
         flooder.reset();
     }
 
@@ -189,6 +189,7 @@ class SlowedClientTest {
     void howeverItsConnectionEndsWhatItSentIsHandled(String listener, int count, String end)
             throws Exception {
         String id = listener + count + end;
+        double before = broker.metric(RECEIVED);
         RawClient reader = broker.client(ConnectPacket.v5(""));
         reader.subscribe(id, 1);
         RawClient writer = open(listener);
@@ -203,6 +204,9 @@ class SlowedClientTest {
                                                 .qos(1, 1 + Integer.parseInt(n))));
         writer.send(DISCONNECT);
         awaitSlowed(id);
+        // A reset discards what has not left the client's socket.
+        int held = Math.min(count - 1, 64) * PADDING.length();
+        await().until(() -> broker.metric(RECEIVED) - before >= held);
 
         switch (end) {
             case "takeover" -> broker.client(ConnectPacket.v5(id));
@@ -250,7 +254,7 @@ class SlowedClientTest {
         broker.run("clients ban client-id banned");
 
         banned.expectDisconnect(0x87);
-        assertThat(broker.metric(drops)).isEqualTo(before + 3);
+        await().untilAsserted(() -> assertThat(broker.metric(drops)).isEqualTo(before + 3));
     }
 
     @Test

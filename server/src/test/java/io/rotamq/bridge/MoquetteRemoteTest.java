@@ -1,6 +1,7 @@
 package io.rotamq.bridge;
 
 import static io.rotamq.bridge.Site.bridge;
+import static io.rotamq.server.api.ApiBroker.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moquette.broker.Server;
@@ -50,6 +51,7 @@ class MoquetteRemoteTest {
 
             line.refuse(true);
             site.await("/state", "connecting");
+            eventually(() -> assertThat(moquette.listConnectedClients()).hasSize(2));
             Series.publish(site.client(), "a/up", 20, 100);
             Series.publish(far, "a/down", 0, 100);
             line.refuse(false);

@@ -181,6 +181,7 @@ class GivenUpJobsContractTest extends GroupCases {
                         // The bad job kills the worker before any job beside it has ended.
                         List<Received> running = takeAll(member);
                         if (running.stream().anyMatch(job -> job.text().equals("bad"))) {
+                            member.ping(); // the broker has read the earlier acknowledgements
                             member.reset();
                             member = group.client(1, connect);
                         } else {

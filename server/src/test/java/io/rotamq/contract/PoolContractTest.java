@@ -33,7 +33,8 @@ class PoolContractTest extends GroupCases {
 
                     assertThat(worker.done()).containsExactlyInAnyOrderElementsOf(jobs("job", 50));
                     assertThat(worker.delivered()).filteredOn("bad"::equals).hasSize(10);
-                    await().until(() -> deadLetters(group), List.of("bad")::equals);
+                    await().untilAsserted(
+                                    () -> assertThat(deadLetters(group)).containsExactly("bad"));
                     String stream = "/api/v1/streams/" + group.name;
                     await().until(
                                     () ->
@@ -44,8 +45,9 @@ class PoolContractTest extends GroupCases {
                                     count -> count == 0);
 
                     group.brokers.call(2, "DELETE", "/api/v1/group?share=" + group.name, null);
-                    assertThat(group.brokers.send(0, "GET", stream, null).statusCode())
-                            .isEqualTo(404);
+                    await().until(
+                                    () -> group.brokers.send(0, "GET", stream, null).statusCode(),
+                                    status -> status == 404);
                     assertThat(deadLetters(group)).containsExactly("bad");
                 });
     }

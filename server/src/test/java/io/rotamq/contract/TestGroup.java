@@ -172,9 +172,23 @@ final class TestGroup implements AutoCloseable {
     }
 
     RawClient client(int node, ConnectPacket connect) {
-        RawClient client = brokers.node(node).client(connect);
-        cleanUp.add(client::close);
-        return client;
+        return connect(node, connect).client();
+    }
+
+    private record Connected(RawClient client, Received connack) {}
+
+    /** A node refuses CONNECT with 0x88 while etcd is slow, as it is on a busy machine. */
+    private Connected connect(int node, ConnectPacket connect) {
+        Connected answer =
+                await().until(
+                                () -> {
+                                    RawClient client = brokers.node(node).open();
+                                    cleanUp.add(client::close);
+                                    return new Connected(client, client.tryConnect(connect));
+                                },
+                                each -> each.connack().code() != 0x88);
+        assertThat(answer.connack().code()).as("code of %s", answer.connack()).isZero();
+        return answer;
     }
 
     /** A member that does only what the test says, once every node knows it. */
@@ -185,9 +199,9 @@ final class TestGroup implements AutoCloseable {
     }
 
     private RawClient join(int node, ConnectPacket connect, String... keyFilters) {
-        RawClient client = brokers.node(node).open();
-        cleanUp.add(client::close);
-        if (!client.connect(connect).sessionPresent()) {
+        Connected connected = connect(node, connect);
+        RawClient client = connected.client();
+        if (!connected.connack().sessionPresent()) {
             SubscribePacket subscribe = SubscribePacket.id(1).filter(subscription(), 1);
             for (String keys : keyFilters) {
                 subscribe = subscribe.user("key-filter", name + "/" + keys);

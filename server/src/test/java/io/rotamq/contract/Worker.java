@@ -83,8 +83,11 @@ final class Worker implements AutoCloseable {
             delivered.add(job.text());
             switch (handler.apply(job.text())) {
                 case ACKNOWLEDGE -> {
-                    connection.acknowledge(job);
-                    done.add(job.text());
+                    // Whoever has seen the effect of the acknowledgement finds the job done.
+                    synchronized (done) {
+                        connection.acknowledge(job);
+                        done.add(job.text());
+                    }
                 }
                 case REJECT -> connection.send(AckPacket.puback(job.packetId()).code(0x80));
                 case IGNORE -> {}
@@ -105,7 +108,9 @@ final class Worker implements AutoCloseable {
 
     /** The jobs that it acknowledged. */
     List<String> done() {
-        return List.copyOf(done);
+        synchronized (done) {
+            return List.copyOf(done);
+        }
     }
 
     int connections() {

@@ -41,7 +41,8 @@ class FullDiskRecoveryTest {
             try (RawClient reader = connect(broker, lasting("reader"))) {
                 reader.subscribe("jobs", 1);
                 Numbered.publish(broker.port(), _ -> "jobs", 0, QUEUED, 1_000);
-                assertThat(admin.metric("rotamq_queue_disk_messages")).isPositive();
+                await().atMost(PATIENCE)
+                        .until(() -> admin.metric("rotamq_queue_disk_messages") > 0);
 
                 Stopped stopped = publishUntilStopped(publisher, disk, admin);
                 assertThat(admin.ready().text()).startsWith("failed: ").contains("No space left");

@@ -2,6 +2,7 @@ package io.rotamq.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.Node;
 import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.ConnectPacket;
@@ -10,6 +11,7 @@ import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +36,11 @@ class LossesTest {
         for (int i = 0; i < messages; i++) {
             publisher.publish(filter.equals(GROUP) ? "jobs" : filter, "job", 1);
         }
+        // A PUBACK does not wait for the subscriber's shard.
+        Node node = api.broker.node();
+        for (int i = 0; i < node.shards(); i++) {
+            CompletableFuture.runAsync(() -> {}, node.shard(i)::execute).join();
+        }
         return subscriber;
     }
 
@@ -50,6 +57,7 @@ class LossesTest {
         try (ApiBroker api = new ApiBroker()) {
             lose(api, "worker", GROUP, 93);
             api.awaitValue("/overview", "/losses/0/messages", 93);
+            api.awaitValue("/groups", "/total", 0);
             assertThat(api.get("/groups").path("items")).isEmpty();
             assertThat(status(api))
                     .contains("LOST: 93 acknowledged messages of group " + GROUP + " (group_ended)")
@@ -108,7 +116,7 @@ class LossesTest {
             RawClient worker =
                     api.client(
                             ConnectPacket.v5("worker")
-                                    .lasting(2)
+                                    .lasting(6)
                                     .with(Property.RECEIVE_MAXIMUM, 1));
             worker.subscribe(GROUP, 1);
             RawClient publisher = api.client("publisher");
@@ -116,7 +124,7 @@ class LossesTest {
                 publisher.publish("jobs", "job", 1);
             }
         }
-        Instant sessionExpired = Instant.now().plusSeconds(2);
+        Instant sessionExpired = Instant.now().plusSeconds(6);
         ApiBroker.eventually(() -> assertThat(Instant.now()).isAfter(sessionExpired));
         try (ApiBroker api = new ApiBroker(settings)) {
             api.awaitValue("/overview", "/losses/0/messages", 5);

@@ -116,7 +116,7 @@ class SubscriptionsTest {
                     .contains("409", "end one first");
             api.call("POST", "/client/disconnect?id=" + all.getFirst().clientId, "");
             assertThat(all.getFirst().next().path("reason").asString()).contains("operator");
-            all.add(new Events(api, "t", ""));
+            ApiBroker.eventually(() -> all.add(new Events(api, "t", "")));
         } finally {
             all.forEach(Events::close);
         }
@@ -170,12 +170,15 @@ class SubscriptionsTest {
                 ApiBroker a = ClusterApiTest.node(etcd, "a");
                 ApiBroker b = ClusterApiTest.node(etcd, "b")) {
             a.awaitValue("/cluster", "/nodes/1/node", "b");
+            b.awaitValue("/cluster", "/nodes/1/node", "b");
             b.worker("worker", "$share/g/s/+");
             b.client("far").subscribe("s/1", 0);
             a.client("near").subscribe("other", 1);
             try (Events events = new Events(a, "s/#", "")) {
-                assertThat(b.all("/subscriptions?limit=1", "filter"))
-                        .containsExactly("$share/g/s/+", "other", "s/#", "s/1");
+                ApiBroker.eventually(
+                        () ->
+                                assertThat(b.all("/subscriptions?limit=1", "filter"))
+                                        .containsExactly("$share/g/s/+", "other", "s/#", "s/1"));
                 assertThat(b.all("/subscriptions?topic=s/2", "node")).containsExactly("b", "a");
                 assertThat(a.all("/subscriptions?search=FAR", "filter")).containsExactly("s/1");
                 assertThat(a.status("GET", "/subscriptions?topic=%23")).isEqualTo(400);

@@ -25,9 +25,8 @@ class UnsettledJobsTest {
             List<Received> jobs = worker.receive(3);
             worker.publish(jobs.getFirst().properties().users().getLast().value(), "done", 1);
 
+            api.awaitValue("/client?id=hung", "/in-flight", 2);
             JsonNode client = api.get("/client?id=hung");
-
-            assertThat(client.path("in-flight").asInt()).isEqualTo(2);
             assertThat(api.get("/clients?search=hung").at("/items/0/in-flight").asInt())
                     .isEqualTo(2);
             assertThat(client.path("jobs").valueStream())

@@ -108,8 +108,12 @@ class DelayedCommandTest {
                 .isGreaterThan(Duration.ofSeconds(1));
         assertThat(got.properties().users()).singleElement().asString().contains("order", "7");
         assertThat(got.properties().text(Property.CONTENT_TYPE)).isEqualTo("text/plain");
-        assertThat(json(admin, "retained list " + topic + "/#").findValuesAsString("topic"))
-                .containsExactly(topic);
+        await().untilAsserted(
+                        () ->
+                                assertThat(
+                                                json(admin, "retained list " + topic + "/#")
+                                                        .findValuesAsString("topic"))
+                                        .containsExactly(topic));
         assertThat(json(admin, "retained list $delayed/#").path("items")).isEmpty();
     }
 
@@ -197,7 +201,7 @@ class DelayedCommandTest {
             full.v4().publish("$delayed/600/a", "dropped", 0);
             full.awaitDropped(DropReason.STREAM_LIMIT, 3);
             full.v4().publish("$delayed/later/a", "malformed", 1);
-            assertThat(full.dropped(DropReason.NOT_DELAYED)).isOne();
+            full.awaitDropped(DropReason.NOT_DELAYED, 1);
 
             Received answer = volatileOnly.v5().publish("$delayed/600/a", "refused", 1);
             assertThat(answer.code()).isEqualTo(0x83);

@@ -49,7 +49,12 @@ class SlotsTest {
             new StreamOperator(admin.url()).streams("update orders --slots 2");
 
             assertThat(admin.cluster()).contains("slot-1").doesNotContain("slot-2");
-            assertThat(admin.metric("rotamq_stream_slots{stream=\"orders\"}")).isEqualTo(2);
+            await().untilAsserted(
+                            () ->
+                                    assertThat(
+                                                    admin.metric(
+                                                            "rotamq_stream_slots{stream=\"orders\"}"))
+                                            .isEqualTo(2));
             admin.backup(directory.resolve("backup"));
         }
         Cli.output(

@@ -133,7 +133,7 @@ class HttpAnswersTest {
                                     .path("tenant")
                                     .asString())
                     .isEqualTo("north");
-            assertThat(work.log()).contains("exceed --max-header-size");
+            work.awaitLog("exceed --max-header-size");
         }
     }
 

@@ -85,8 +85,7 @@ class PlainGroupTest {
         }
         pool.publish(jobs(0, 3));
 
-        RunningWork.eventually(
-                () -> assertThat(pool.rotamq("groups", "show", pool.filter)).contains("offline"));
+        awaitOffline(pool);
         try (var endpoint = new ScriptedEndpoint((_, _) -> 200);
                 var _ = pool.work("--type=failover", endpoint.option())) {
             endpoint.awaitRequests(3);
@@ -108,6 +107,7 @@ class PlainGroupTest {
                             endpoint.option())) {
                 pool.publish(jobs(0, 3));
                 first.awaitLog("2 done");
+                endpoint.awaitRequests(3);
             }
             permits.release(2);
             try (var second = pool.work("--status-interval=50ms", endpoint.option())) {
@@ -127,6 +127,7 @@ class PlainGroupTest {
                 pool = new Pool(broker, Pool.Kind.PLAIN);
                 for (int i = 0; i < 4; i++) {
                     pool.work(endpoint.option()).close();
+                    awaitOffline(pool);
                 }
                 try (var _ = pool.work(endpoint.option())) {
                     eventually(() -> assertThat(broker.sessions()).isOne());
@@ -148,6 +149,7 @@ class PlainGroupTest {
         try (TestBroker broker = administered()) {
             Pool pool = new Pool(broker, Pool.Kind.PLAIN);
             pool.work("--", "true").close();
+            awaitOffline(pool);
             pool.rotamq("groups", "make-durable", pool.filter);
             pool.work("--", "true").close();
 
@@ -284,10 +286,21 @@ class PlainGroupTest {
         }
     }
 
+    /** A runner may exit before the broker has handled its DISCONNECT. */
+    private static void awaitOffline(Pool pool) {
+        eventually(
+                () ->
+                        assertThat(view(pool).required("members"))
+                                .isNotEmpty()
+                                .noneMatch(each -> each.required("connected").asBoolean()));
+    }
+
     private static JsonNode problems(Pool pool) {
-        return JsonMapper.shared()
-                .readTree(pool.rotamq("groups", "show", pool.filter, "--json"))
-                .required("problems");
+        return view(pool).required("problems");
+    }
+
+    private static JsonNode view(Pool pool) {
+        return JsonMapper.shared().readTree(pool.rotamq("groups", "show", pool.filter, "--json"));
     }
 
     private TestBroker administered() {

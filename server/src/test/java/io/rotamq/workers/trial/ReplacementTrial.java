@@ -75,7 +75,7 @@ final class ReplacementTrial implements AutoCloseable {
     private void run(boolean nodeLoss) throws IOException {
         Child first = start(brokers.ports(0).getLast());
         try {
-            first.await("the group", () -> members() == 1);
+            first.await("the group", () -> members() == 1 && brokers.routesTo(name, name + "/#"));
             publish(0, JOBS - 10);
             first.await("running jobs", () -> unanswered.get() > 0);
         } finally {

@@ -1,5 +1,6 @@
 package io.rotamq.workers.trial;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
 import io.rotamq.launcher.Commands;
@@ -12,6 +13,7 @@ import io.rotamq.testkit.TestBroker;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -123,6 +125,15 @@ public final class TrialBrokers implements AutoCloseable {
                 : 0;
     }
 
+    /** Whether {@link #broker} itself knows a member of the plain group. */
+    boolean routesTo(String share, String filter) throws IOException {
+        String query = "?share=" + share + "&filter=" + URLEncoder.encode(filter, UTF_8);
+        try (InputStream in =
+                URI.create(admins.getFirst().url() + "/groups" + query).toURL().openStream()) {
+            return !JsonMapper.shared().readTree(in).path("members").isEmpty();
+        }
+    }
+
     /** The nodes in the order in which a worker is given them: the survivors take turns. */
     List<Integer> ports(int worker) {
         List<Integer> ports = new ArrayList<>(survivors.stream().map(TestBroker::port).toList());
@@ -197,6 +208,7 @@ public final class TrialBrokers implements AutoCloseable {
                 "cluster.link.port=0",
                 "cluster.replicas=3",
                 "cluster.replication.slots=3",
+                "cluster.etcd.lease-ttl=10s", // outlasts a busy machine
                 "cluster.etcd.endpoints=" + etcd.endpoint());
     }
 }
