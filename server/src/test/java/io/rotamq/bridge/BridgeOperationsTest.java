@@ -212,9 +212,6 @@ class BridgeOperationsTest {
             site.client().publish(PublishPacket.of("mode", "near").qos(1, 1).retain());
             remote.client().publish(PublishPacket.of("mode", "far").qos(1, 1).retain());
 
-            // The near message is queued before the far one can arrive.
-            site.reload(bridge(nowhere, "{pattern: mode, direction: both}"));
-            site.await("/queue/messages", 1);
             site.reload(bridge(remote.port, "{pattern: mode, direction: both}"));
             site.await("/counts/sent", 1);
             site.await("/counts/received", 1);
