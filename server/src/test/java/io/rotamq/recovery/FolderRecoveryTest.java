@@ -100,7 +100,7 @@ class FolderRecoveryTest {
         run("Recover from a lost majority", "n3");
         cluster.start();
 
-        cluster.awaitReplicated();
+        cluster.awaitInSync();
         fleet.assertNothingLost();
     }
 
@@ -150,12 +150,12 @@ class FolderRecoveryTest {
         cluster.kill("n1");
         cluster.list("n1");
         cluster.start("n1");
-        cluster.awaitReplicated();
+        cluster.awaitInSync();
         cluster.kill(ALL);
         cluster.list(ALL);
         cluster.start(ALL);
 
-        cluster.awaitReplicated();
+        cluster.awaitInSync();
         fleet.assertNothingLost();
     }
 

@@ -15,17 +15,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.awaitility.core.ConditionFactory;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Broker processes with three replicas and an etcd, each of which can lose its data. */
@@ -189,41 +189,36 @@ final class RecoveryCluster implements AutoCloseable {
         }
     }
 
-    /**
-     * Until every replica has every entry that was written before. Under traffic, the replicas are
-     * never all without lag at the same moment.
-     */
+    /** Until every replica has every entry. */
     void awaitReplicated() {
-        Set<String> caughtUp = new HashSet<>();
+        awaitReplicas(all -> assertThat(all.findValues("lag")).allMatch(lag -> lag.asLong() <= 0));
+    }
+
+    /** For traffic, under which a follower learns of each commit only with the next entry. */
+    void awaitInSync() {
+        awaitReplicas(
+                all ->
+                        assertThat(all.path("groups").findValuesAsString("state"))
+                                .containsOnly("in-sync"));
+    }
+
+    private void awaitReplicas(Consumer<JsonNode> assertion) {
         eventually()
                 .ignoreExceptions()
                 .untilAsserted(
                         () -> {
-                            List<String> replicas = new ArrayList<>();
-                            running.keySet()
-                                    .forEach(node -> replicas.addAll(replicasOf(node, caughtUp)));
-                            assertThat(replicas).allMatch(caughtUp::contains);
+                            for (BrokerProcess node : running.values()) {
+                                try (Admin admin = node.admin()) {
+                                    var replication =
+                                            JsonMapper.shared()
+                                                    .readTree(admin.cluster())
+                                                    .path("replication");
+                                    assertThat(admin.ready().text()).startsWith("ready");
+                                    assertThat(replication.path("settled").asBoolean()).isTrue();
+                                    assertion.accept(replication);
+                                }
+                            }
                         });
-    }
-
-    /** The replicas as a settled node reports them; adds those without lag to the set. */
-    private List<String> replicasOf(String node, Set<String> caughtUp) {
-        try (Admin admin = running.get(node).admin()) {
-            var replication = JsonMapper.shared().readTree(admin.cluster()).path("replication");
-            assertThat(admin.ready().text()).startsWith("ready");
-            assertThat(replication.path("settled").asBoolean()).isTrue();
-            List<String> names = new ArrayList<>();
-            for (var group : replication.path("groups")) {
-                for (var replica : group.path("replicas")) {
-                    String name = node + ": " + group.path("name") + " on " + replica.path("node");
-                    names.add(name);
-                    if (replica.path("lag").asLong() <= 0) {
-                        caughtUp.add(name);
-                    }
-                }
-            }
-            return names;
-        }
     }
 
     @Override
