@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Remote brokers that are slow, silent, old or malformed. */
 @Timeout(120)
@@ -100,6 +101,43 @@ class FaultyRemoteTest {
         }
     }
 
+    @Test
+    void messagesThatOvertookARefusedOneFollowItAgain() throws Exception {
+        try (Site site = site()) {
+            Peer peer = remote.next().accept("");
+            publish(site, "up/1", "up/2");
+            Frame first = peer.expectPublish("up/1");
+            Frame second = peer.expectPublish("up/2");
+
+            peer.acknowledge(first, 0x97);
+            peer.acknowledge(second, 0);
+
+            acknowledge(peer, "up/1");
+            acknowledge(peer, "up/2");
+            site.await("/queue/messages", 0);
+            site.await("/counts/sent", 2);
+        }
+    }
+
+    @Test
+    void aFullMqtt3BrokerThatDisconnectsCostsNoMessage() throws Exception {
+        try (Site site = site("protocol: 3.1.1", "max-inflight: 1")) {
+            publish(site, "up/1", "up/2");
+            Peer peer = remote.next();
+            for (int i = 0; i < 8; i++) {
+                peer.accept("").expectPublish("up/1");
+                peer.socket.close();
+                peer = remote.next();
+            }
+            site.awaitText("/problem", "it is full, or refuses a message on up/1");
+
+            acknowledge(peer.accept(""), "up/1");
+            acknowledge(peer, "up/2");
+            site.await("/counts/sent", 2);
+            site.await("/dead-letters", 0);
+        }
+    }
+
     private static void acknowledge(Peer peer, String topic) {
         try {
             peer.acknowledge(peer.expectPublish(topic), 0);
@@ -137,7 +175,7 @@ class FaultyRemoteTest {
     }
 
     @Test
-    void anInboundMessageOverThePacketLimitIsCountedAndBlocksNothing() throws Exception {
+    void anInboundMessageOverThePacketLimitBecomesADeadLetterAndBlocksNothing() throws Exception {
         try (Site site = site()) {
             RawClient near = site.subscriber("down/#");
             Peer peer = remote.next().accept("");
@@ -150,8 +188,38 @@ class FaultyRemoteTest {
             assertThat(List.of(peer.read(), peer.read(), peer.read()))
                     .map(Frame::packetId)
                     .containsExactly(1, 2, 3);
-            site.awaitDropped(DropReason.TOO_LARGE, 1);
-            site.await("/dead-letters", 1);
+            site.await("/dead-letters", 2);
+            assertThat(site.dropped(DropReason.TOO_LARGE)).isZero();
+        }
+        try (Site site = new Site(directory, bridge(remote.port(), TOPICS))) {
+            RawClient near = site.subscriber("down/#");
+            remote.next().accept("");
+            site.connected().await("/dead-letters", 2);
+
+            for (JsonNode letter : site.api().get("/bridges/far/dead-letters").path("items")) {
+                if (letter.path("topic").asString().equals("down/large")) {
+                    site.command("dead-letters", "far", "--redrive", letter.path("id").asString());
+                }
+            }
+            assertThat(near.receive().text()).hasSize(200_000);
+        }
+    }
+
+    @Test
+    void anInboundMessageTooLargeToReadStaysAtTheRemoteBroker() throws Exception {
+        try (Site site = site()) {
+            Peer peer = remote.next().accept("");
+
+            peer.send(
+                    PublishPacket.of("down/huge", "")
+                            .payload(new byte[8 << 20])
+                            .qos(1, 1)
+                            .encode(5));
+            peer.send(PublishPacket.of("down/small", "").qos(1, 2).encode(5));
+
+            assertThat(peer.read().packetId()).as("the first PUBACK").isEqualTo(2);
+            site.awaitText("/problem", "on down/huge exceeds limits.max-packet-size; it stays");
+            assertThat(site.dropped(DropReason.TOO_LARGE)).isZero();
         }
     }
 

@@ -81,6 +81,10 @@ final class Direction implements Relay.Outcomes {
                             : "the prefixes make no valid topic of it");
             return;
         }
+        if (!outbound && size(original) > context.maxPacketBytes()) {
+            tooLarge(original, acknowledge);
+            return;
+        }
         Hops hops = Hops.of(original.properties());
         String mark = Hops.mark(bridgeId, outbound, original.topic());
         boolean repeated = hops.contains(mark);
@@ -100,6 +104,23 @@ final class Direction implements Relay.Outcomes {
                         original.messageExpiry(),
                         hops.add(mark, original.properties()));
         relay.add(new Transfer(original, message, context.now(), acknowledge));
+    }
+
+    /** Without the few bytes of framing, which depend on the MQTT version. */
+    private static long size(Publish message) {
+        return (long) message.topic().length()
+                + message.properties().length
+                + message.payload().length;
+    }
+
+    private void tooLarge(Publish original, Runnable acknowledge) {
+        if (original.qos() == 0) {
+            drop(DropReason.TOO_LARGE, original, false);
+        } else {
+            relay.reject(
+                    new Transfer(original, original, context.now(), acknowledge),
+                    "its " + size(original) + " bytes exceed limits.max-packet-size");
+        }
     }
 
     boolean matches(TopicName topic) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class Forwarder implements RemoteLink.Owner {
 
     /** Above this, the remote broker is not read. */
-    private static final long MAX_INBOUND_BYTES = 8 << 20;
+    private static final int MAX_INBOUND_BYTES = 8 << 20;
 
     /** An ACL may take a subscription away at any time, or allow it again. */
     private static final long REVIEW_MILLIS = 2_000;
@@ -105,7 +105,13 @@ final class Forwarder implements RemoteLink.Owner {
         return link.want(
                 state.paused() || stopping
                         ? null
-                        : new Dialer.Login(bridge, clientId, context.maxPacketBytes()));
+                        : new Dialer.Login(bridge, clientId, readableBytes()));
+    }
+
+    /** A message above this broker's limit is read if it can be kept as a dead letter. */
+    private int readableBytes() {
+        boolean keeps = context.local().node().deadLetterStore().name().isPresent();
+        return Math.max(context.maxPacketBytes(), keeps ? MAX_INBOUND_BYTES : 0);
     }
 
     /** Completes once the remote connection has drained and ended. */

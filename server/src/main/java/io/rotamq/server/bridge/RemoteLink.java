@@ -2,6 +2,7 @@ package io.rotamq.server.bridge;
 
 import io.rotamq.core.port.DropReason;
 import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.bridge.relay.EchoFilter;
 import io.rotamq.server.bridge.relay.Relay.Blame;
 import io.rotamq.server.bridge.relay.Transfer;
@@ -10,7 +11,6 @@ import io.rotamq.server.bridge.remote.RemoteConnection;
 import io.rotamq.server.bridge.remote.RemoteSession;
 import io.rotamq.server.config.bridge.BridgeDefinition;
 import io.rotamq.server.config.bridge.TopicMapping;
-import io.rotamq.tools.client.Connection;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Objects;
@@ -208,17 +208,23 @@ final class RemoteLink implements RemoteSession.Owner {
     }
 
     @Override
-    public void tooLarge(Connection.Oversized message) {
-        String text =
-                "a message of %s bytes on %s exceeds limits.max-packet-size"
-                        .formatted(message.bytes(), message.topic());
-        log.error(text);
-        inbound.drop(DropReason.TOO_LARGE, text, message.qos() > 0);
+    public void left(String problem) {
+        log.error(problem);
+    }
+
+    @Override
+    public void dropped(String problem, int qos) {
+        log.error(problem);
+        inbound.drop(DropReason.TOO_LARGE, problem, qos > 0);
     }
 
     @Override
     public void lost(Blame blame, String cause) {
         String text = Objects.requireNonNull(session).connection().address() + ": " + cause;
+        TopicName suspect = blame == Blame.NONE ? null : outbound.relay.suspect();
+        if (suspect != null) {
+            text += "; it is full, or refuses a message on %.200s".formatted(suspect);
+        }
         boolean unexpected = draining == null;
         if (context.now() - connectedAt > STABLE_MILLIS
                 || log.sent + log.received > carriedBefore) {

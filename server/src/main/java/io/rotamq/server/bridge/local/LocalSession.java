@@ -47,6 +47,9 @@ public final class LocalSession implements Receiver, LocalConnection.Listener {
     private static final long MAX_UNHANDLED_BYTES = 256 << 10;
     private static final int STEP_BYTES = 64;
 
+    /** However small {@code max-inflight} is, the relay needs later messages to probe with. */
+    private static final int MIN_WINDOW = 16;
+
     /**
      * Acknowledgements wait up to a millisecond, or until they fill one such part of the window.
      */
@@ -123,7 +126,7 @@ public final class LocalSession implements Receiver, LocalConnection.Listener {
         ConnectProperties properties =
                 new ConnectProperties(
                         ConnectProperties.NEVER,
-                        bridge.flow().maxInflight(),
+                        window(),
                         Long.MAX_VALUE,
                         0,
                         false,
@@ -141,6 +144,10 @@ public final class LocalSession implements Receiver, LocalConnection.Listener {
                         null,
                         bridge.localUsername(),
                         null));
+    }
+
+    private int window() {
+        return Math.max(MIN_WINDOW, bridge.flow().maxInflight());
     }
 
     /** Whether that definition needs no other CONNECT than this session's. */
@@ -197,9 +204,7 @@ public final class LocalSession implements Receiver, LocalConnection.Listener {
         if (closing) {
             disconnect();
         } else {
-            var _ =
-                    local.widen(bridge.name(), bridge.flow().maxInflight())
-                            .thenAcceptAsync(this::attached, thread);
+            var _ = local.widen(bridge.name(), window()).thenAcceptAsync(this::attached, thread);
         }
     }
 

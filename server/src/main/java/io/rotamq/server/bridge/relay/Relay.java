@@ -4,6 +4,7 @@ import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * acknowledges each to its sender only after the receiver has. One thread.
  *
  * <p>MQTT 3 refuses a message by closing the connection. So after a lost connection the window
- * starts at one, and a message that is alone in flight at several such losses is given up.
+ * starts at one, and a message that is alone in flight at such a loss comes under {@link
+ * Suspicion}.
  */
 public final class Relay {
 
@@ -65,9 +67,15 @@ public final class Relay {
     private final List<Transfer> refused = new ArrayList<>();
 
     private @Nullable Receiver receiver;
+
+    /** Not null while its probe is in flight, which is then the only message. */
+    private @Nullable Suspicion probing;
+
     private boolean draining;
     private int window = Integer.MAX_VALUE;
     private int lastPacketId;
+    private long lastSequence;
+    private long largestAccepted;
     private long bytes;
     private @Nullable String refusal;
     private long refusedAt;
@@ -92,6 +100,7 @@ public final class Relay {
 
     public void add(Transfer transfer) {
         bytes += Transfer.bytes(transfer.message());
+        transfer.sequence = ++lastSequence;
         waiting.add(transfer);
         send();
     }
@@ -116,7 +125,7 @@ public final class Relay {
     /** Sends what the window allows. Call when the receiver is writable again, and periodically. */
     public void send() {
         Receiver to = receiver;
-        if (to == null || draining || (waiting.isEmpty() && refused.isEmpty())) {
+        if (to == null || draining || probing != null || (waiting.isEmpty() && refused.isEmpty())) {
             return;
         }
         long now = clock.getAsLong();
@@ -126,10 +135,24 @@ public final class Relay {
             }
             requeue();
         }
+        if (inFlight.isEmpty() && sendProbe(to, now)) {
+            return;
+        }
         int limit = refusal() != null ? 1 : Math.min(window, to.limits().window());
         while (!waiting.isEmpty() && inFlight.size() < limit && to.isWritable()) {
             send(to, waiting.remove(), now);
         }
+    }
+
+    private boolean sendProbe(Receiver to, long now) {
+        Suspicion suspicion = waiting.getFirst().suspicion;
+        Transfer probe = suspicion == null ? null : suspicion.probe(waiting, now);
+        if (probe != null) {
+            bytes += probe.bytes();
+            send(to, probe.copy(), now);
+            probing = inFlight.isEmpty() ? null : suspicion;
+        }
+        return probing != null;
     }
 
     private void send(Receiver to, Transfer transfer, long now) {
@@ -194,7 +217,11 @@ public final class Relay {
             oldestSince = clock.getAsLong();
         }
         transfer.strikes = 0;
-        if (reason == null) {
+        if (probing != null) {
+            probing.probed(transfer, reason == null);
+            probing = null;
+            finish(transfer);
+        } else if (reason == null) {
             accepted(transfer);
         } else if (isPermanent(reasonCode)) {
             giveUp(transfer, reason);
@@ -206,11 +233,10 @@ public final class Relay {
         send();
     }
 
-    /** One that has overtaken a refused message of its topic follows it again, to be the last. */
+    /** One that has overtaken a refused message follows it again, so that they end in order. */
     private void accepted(Transfer transfer) {
-        TopicName topic = transfer.message().topic();
-        if (!refused.isEmpty()
-                && refused.stream().anyMatch(each -> each.message().topic().equals(topic))) {
+        largestAccepted = Math.max(largestAccepted, transfer.bytes());
+        if (!refused.isEmpty()) {
             retry(transfer);
         } else {
             window += window < Integer.MAX_VALUE ? 1 : 0;
@@ -220,6 +246,7 @@ public final class Relay {
 
     private void retry(Transfer transfer) {
         transfer.packetId = 0;
+        transfer.suspicion = null;
         refused.add(transfer);
     }
 
@@ -237,13 +264,14 @@ public final class Relay {
 
     /**
      * Call before closing the connection for that reason. A receiver that answers nothing may only
-     * be slow, so a message is blamed if later ones were answered, or could not be sent.
+     * be slow, so a message is blamed if later ones were answered, and suspected if none could be
+     * sent.
      */
     public void timedOut() {
         Transfer oldest = inFlight.firstEntry().getValue();
         oldest.timeouts++;
-        boolean blamed = oldestOvertaken || (receiver != null && receiver.limits().window() == 1);
-        if (blamed && ++oldest.strikes >= MAX_STRIKES) {
+        boolean alone = probing != null || (receiver != null && receiver.limits().window() == 1);
+        if (alone ? failedAlone(oldest) : oldestOvertaken && ++oldest.strikes >= MAX_STRIKES) {
             inFlight.pollFirstEntry();
             giveUp(oldest, "it was never acknowledged");
         }
@@ -256,7 +284,7 @@ public final class Relay {
         if (blame != Blame.NONE && !inFlight.isEmpty()) {
             Transfer oldest = inFlight.firstEntry().getValue();
             boolean alone = window == 1 && clock.getAsLong() - oldestSince < BLAME_MILLIS;
-            if (alone && (++oldest.strikes >= MAX_STRIKES || blame == Blame.CERTAIN)) {
+            if (alone && (failedAlone(oldest) || (blame == Blame.CERTAIN && probing == null))) {
                 inFlight.pollFirstEntry();
                 giveUp(oldest, "it ends every connection: " + cause);
             }
@@ -265,8 +293,35 @@ public final class Relay {
         requeue();
     }
 
+    /** Returns whether to give it up. */
+    private boolean failedAlone(Transfer transfer) {
+        if (probing != null) {
+            probing.probed(transfer, false);
+            return false;
+        }
+        transfer.strikes++;
+        if (transfer.suspicion == null) {
+            transfer.suspicion = new Suspicion(transfer, largestAccepted, clock.getAsLong());
+        }
+        return transfer.suspicion.failed();
+    }
+
+    /** The topic of the message that failed connections hold up; null if there is none. */
+    public @Nullable TopicName suspect() {
+        Transfer next =
+                probing == null && !inFlight.isEmpty()
+                        ? inFlight.firstEntry().getValue()
+                        : waiting.peek();
+        return next == null || next.suspicion == null ? null : next.message().topic();
+    }
+
     private void requeue() {
-        inFlight.sequencedValues().reversed().forEach(waiting::addFirst);
+        if (probing != null) {
+            probing = null;
+            finish(inFlight.pollFirstEntry().getValue());
+        }
+        refused.addAll(inFlight.values());
+        refused.sort(Comparator.comparingLong(each -> each.sequence));
         refused.reversed().forEach(waiting::addFirst);
         inFlight.clear();
         refused.clear();

@@ -21,6 +21,12 @@ public final class Transfer {
 
     int timeouts;
 
+    /** Its place in the relay's order. */
+    long sequence;
+
+    /** Null until it has failed alone, without a reason code. */
+    @Nullable Suspicion suspicion;
+
     /**
      * @param original as it was received; null for a message of the bridge itself
      * @param message as it is to be sent
@@ -48,6 +54,15 @@ public final class Transfer {
 
     public void acknowledge() {
         acknowledge.run();
+    }
+
+    /** The same message, as one that is neither counted nor acknowledged. */
+    Transfer copy() {
+        return new Transfer(null, message, receivedAt, () -> {});
+    }
+
+    long bytes() {
+        return bytes(message);
     }
 
     /** Its estimated size in memory. */

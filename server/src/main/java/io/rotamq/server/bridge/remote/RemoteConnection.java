@@ -178,12 +178,7 @@ public final class RemoteConnection implements Connection.Listener {
                             MqttProperties.SESSION_EXPIRY_INTERVAL,
                             (int) client.sessionExpiry().toSeconds()));
         }
-        // A broker discards larger messages unseen, but a group can give them to another member.
-        if (bridge.topics().stream().anyMatch(each -> each.share() != null)) {
-            properties.add(
-                    new IntegerProperty(
-                            MqttProperties.MAXIMUM_PACKET_SIZE, login.maxPacketBytes()));
-        }
+        // No Maximum Packet Size: a broker may discard larger messages unseen, even a group's.
         MqttMessageBuilders.ConnectBuilder connect =
                 MqttMessageBuilders.connect()
                         .protocolVersion(isMqtt5() ? MqttVersion.MQTT_5 : MqttVersion.MQTT_3_1_1)

@@ -38,8 +38,11 @@ public final class RemoteSession implements Receiver, RemoteConnection.Listener 
 
         void received(Publish message, Runnable acknowledge);
 
-        /** A message was acknowledged unread. */
-        void tooLarge(Connection.Oversized message);
+        /** A message was too large to read, and the remote broker keeps it. */
+        void left(String problem);
+
+        /** The same for one that the remote broker would not keep. */
+        void dropped(String problem, int qos);
 
         void lost(Blame blame, String cause);
     }
@@ -59,6 +62,9 @@ public final class RemoteSession implements Receiver, RemoteConnection.Listener 
 
     /** In the order of receipt, which is that of their answers [MQTT-4.6.0-2]. */
     private final Deque<Receipt> receipts = new ArrayDeque<>();
+
+    /** About the latest message that was too large to read, and is not acknowledged. */
+    private @Nullable String unread;
 
     private boolean pinged;
     private boolean awaitsNotification;
@@ -144,7 +150,7 @@ public final class RemoteSession implements Receiver, RemoteConnection.Listener 
                 && bridge.outbound().stream().anyMatch(each -> each.qos() > 0)) {
             return "it takes only QoS 0, so an outage loses messages";
         }
-        return subscriptions.problem();
+        return unread == null ? subscriptions.problem() : unread;
     }
 
     /** Applies the timeouts; call periodically. */
@@ -227,13 +233,17 @@ public final class RemoteSession implements Receiver, RemoteConnection.Listener 
 
     @Override
     public void skipped(Connection.Oversized message) {
-        owner.tooLarge(
-                new Connection.Oversized(
-                        Explanations.shortened(message.topic()),
-                        message.qos(),
-                        message.packetId(),
-                        message.bytes()));
-        receipt(message.qos(), message.packetId()).run();
+        String problem =
+                "a message of %s bytes on %s exceeds limits.max-packet-size"
+                        .formatted(message.bytes(), Explanations.shortened(message.topic()));
+        if (message.qos() == 0 || bridge.client().cleanStart()) {
+            owner.dropped(problem, message.qos());
+            receipt(message.qos(), message.packetId()).run();
+        } else {
+            // It gets no receipt, so later messages pass, and each connection is sent it again.
+            unread = problem + "; it stays at the remote broker until you raise that limit";
+            owner.left(unread);
+        }
     }
 
     private Runnable receipt(int qos, int packetId) {

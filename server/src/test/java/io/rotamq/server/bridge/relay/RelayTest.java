@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -36,9 +37,9 @@ class RelayTest implements Receiver, Relay.Outcomes {
 
     private void simulate(int seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        List<Integer> poison = random.ints(0, 300).limit(3).sorted().distinct().boxed().toList();
+        List<Integer> poison = random.ints(0, 299).limit(3).sorted().distinct().boxed().toList();
         window = 1 + random.nextInt(50);
-        add(300);
+        IntStream.range(0, 300).forEach(i -> add("t", poison.contains(i) ? 100 : 4));
         relay.connected(this);
         int sinceCut = 0;
         while (!wire.isEmpty()) {
@@ -64,8 +65,8 @@ class RelayTest implements Receiver, Relay.Outcomes {
     }
 
     @Test
-    void afterARefusalATopicEndsInOrderAndNothingOvertakesAgain() {
-        add(3);
+    void afterARefusalAllTopicsEndInOrderAndNothingOvertakesAgain() {
+        List.of("a", "b", "a").forEach(topic -> add(topic, 4));
         relay.connected(this);
         relay.answered(wire.remove().packetId(), QUOTA_EXCEEDED, "full");
         accept();
@@ -81,6 +82,103 @@ class RelayTest implements Receiver, Relay.Outcomes {
 
         assertThat(accepted).endsWith(0, 1, 2);
         assertThat(acknowledged).containsExactly(0, 1, 2);
+    }
+
+    @Test
+    void refusalsThatComeOutOfOrderAreRepeatedInOrder() {
+        add(3);
+        relay.connected(this);
+        while (!wire.isEmpty()) {
+            relay.answered(wire.removeLast().packetId(), QUOTA_EXCEEDED, "full");
+        }
+        now += Relay.RETRY_MILLIS;
+        relay.send();
+        serve(_ -> true);
+
+        assertThat(accepted).containsExactly(0, 1, 2);
+    }
+
+    @Test
+    void aFullReceiverHasNoMessageGivenUpAndTheyEndInOrder() {
+        for (int closings = 1; closings < 100; closings++) {
+            new RelayTest().recoverAfter(closings);
+        }
+    }
+
+    private void recoverAfter(int closings) {
+        IntStream.range(0, 4).forEach(i -> add("t" + i, 100 - i));
+        relay.connected(this);
+        for (int i = 0; i < closings; i++) {
+            now += 30_000;
+            reconnect(Blame.NONE);
+            reconnect(Blame.POSSIBLE);
+        }
+        serve(_ -> true);
+
+        assertThat(givenUp).isEmpty();
+        assertThat(accepted).endsWith(0, 1, 2, 3).hasSizeLessThanOrEqualTo(5);
+        assertThat(acknowledged).containsExactly(0, 1, 2, 3);
+        assertThat(relay.bytes()).isZero();
+    }
+
+    @Test
+    void nothingOvertakesAMessageOfAUsualSizeWhileTheReceiverIsFull() {
+        add("t", 100);
+        add("t", 100);
+        add("t", 4);
+        relay.connected(this);
+        accept();
+        for (int i = 0; i < 20; i++) {
+            reconnect(Blame.POSSIBLE);
+            assertThat(wire).map(RelayTest::number).containsExactly(1);
+        }
+    }
+
+    @Test
+    void oversizedMessagesInARowAreGivenUpAtOnce() {
+        List.of(300, 200, 200, 4).forEach(size -> add("t", size));
+        relay.connected(this);
+        serve(message -> message.payload().length < 100);
+
+        assertThat(givenUp).containsExactly(0, 1, 2);
+        assertThat(now).isLessThan(Suspicion.PATIENCE_MILLIS);
+    }
+
+    @Test
+    void messagesOfADeniedTopicAreGivenUpInTheEnd() {
+        List.of("good", "deny", "deny", "good").forEach(topic -> add(topic, 4));
+        relay.connected(this);
+        serve(message -> message.topic().toString().equals("good"));
+
+        assertThat(givenUp).containsExactly(1, 2);
+        assertThat(acknowledged).containsExactly(0, 1, 2, 3);
+    }
+
+    @Test
+    void aStalledReceiverWithAWindowOfOneHasNoMessageGivenUp() {
+        window = 1;
+        add(3);
+        relay.connected(this);
+        for (int i = 0; i < 20; i++) {
+            timeOut();
+        }
+        serve(_ -> true);
+
+        assertThat(givenUp).isEmpty();
+        assertThat(accepted).endsWith(0, 1, 2);
+    }
+
+    /** Closes the connection, for a second, over each message that it does not take. */
+    private void serve(Predicate<Publish> takes) {
+        while (!wire.isEmpty()) {
+            assertThat(now).as("time").isLessThan(10 * Suspicion.PATIENCE_MILLIS);
+            if (takes.test(wire.getFirst())) {
+                accept();
+            } else {
+                now += 1_000;
+                reconnect(Blame.POSSIBLE);
+            }
+        }
     }
 
     @Test
@@ -129,20 +227,24 @@ class RelayTest implements Receiver, Relay.Outcomes {
 
     private void add(int count) {
         for (int i = 0; i < count; i++) {
-            int number = added++;
-            byte[] payload = ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
-            Publish message =
-                    new Publish(
-                            TopicName.of("t"),
-                            payload,
-                            1,
-                            false,
-                            false,
-                            0,
-                            -1,
-                            Publish.NO_PROPERTIES);
-            relay.add(new Transfer(message, message, now, () -> acknowledged.add(number)));
+            add("t", Integer.BYTES);
         }
+    }
+
+    private void add(String topic, int size) {
+        int number = added++;
+        byte[] payload = ByteBuffer.allocate(size).putInt(number).array();
+        Publish message =
+                new Publish(
+                        TopicName.of(topic),
+                        payload,
+                        1,
+                        false,
+                        false,
+                        0,
+                        -1,
+                        Publish.NO_PROPERTIES);
+        relay.add(new Transfer(message, message, now, () -> acknowledged.add(number)));
     }
 
     private static int number(Publish message) {
