@@ -54,10 +54,16 @@ final class PacketHandler {
 
     /** True for a publish that counts against the client's rate, as a settlement does not. */
     boolean receive(Packet packet) {
+        if (packet instanceof Publish publish) {
+            return !publishes().receive(publish);
+        }
+        receiveOther(packet);
+        return false;
+    }
+
+    /** Apart from publishes, so that the compiler can inline their path. */
+    private void receiveOther(Packet packet) {
         switch (packet) {
-            case Publish publish -> {
-                return !publishes().receive(publish);
-            }
             case Puback(var id, var code, var details) ->
                     AckHandler.puback(peer.session(), id, code, details);
             case Pubrec(var id, var code, var details) ->
@@ -76,7 +82,6 @@ final class PacketHandler {
             }
             default -> client.violation(ReasonCode.PROTOCOL_ERROR, NOT_FOR_SERVERS);
         }
-        return false;
     }
 
     /** Whether the packet may be handled ahead of earlier ones that wait for the rate limit. */

@@ -89,7 +89,7 @@ final class DeliveryFailureDetector implements SuspectQueue.Jobs<DeliveryFailure
         String group = member.group().toString();
         int failures = limit > 0 || numbersAttempts ? counts.failures(group, delivery.message) : 0;
         boolean suspected = limit > 0 && counts.isSuspect(group, delivery.message);
-        if (!suspected && (suspects == null || suspects.isIdle())) {
+        if (!suspected && !hasSuspects()) {
             transmit(to, delivery, delivery.sent, failures);
             return;
         }
@@ -100,6 +100,10 @@ final class DeliveryFailureDetector implements SuspectQueue.Jobs<DeliveryFailure
         }
         // Resends keep their order [MQTT-4.6.0-1], and so do a publisher's messages.
         suspects.offer(pending, Suspicion.of(suspected, failures, limit), false);
+    }
+
+    boolean hasSuspects() {
+        return suspects != null && !suspects.isIdle();
     }
 
     void deliveryEnded() {

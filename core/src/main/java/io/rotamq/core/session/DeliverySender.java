@@ -275,7 +275,9 @@ final class DeliverySender {
 
     private void transmitUnlessHeld(Connection to, InflightDelivery delivery) {
         Member member = delivery.member;
-        if (member != null) {
+        // Until some message has failed, no delivery is a suspect or a later attempt.
+        if (member != null
+                && (session.outbox.hasSuspects() || !session.failureCounts().isEmpty())) {
             session.outbox.failures().send(to, delivery, member);
         } else {
             transmit(to, delivery, delivery.sent);

@@ -92,6 +92,10 @@ final class Outbox {
         return failures;
     }
 
+    boolean hasSuspects() {
+        return failures != null && failures.hasSuspects();
+    }
+
     /** Sends the deliveries that were held back for one that has ended. */
     void deliveryEnded() {
         if (failures != null) {
