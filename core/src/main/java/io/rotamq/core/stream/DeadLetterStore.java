@@ -12,6 +12,7 @@ import io.rotamq.mqtt.UserProperty;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -27,6 +28,9 @@ public final class DeadLetterStore {
 
     /** What waits for the stream's creation. Guarded by its own monitor. */
     private final List<Runnable> waiting = new ArrayList<>();
+
+    /** Letters that waited for the creation and are not written yet; later ones follow them. */
+    private final AtomicInteger deferred = new AtomicInteger();
 
     private volatile long maxBytes;
 
@@ -54,12 +58,21 @@ public final class DeadLetterStore {
     public void append(DeadLetter letter, int shard, Consumer<Outcome> done) {
         if (maxBytes == 0 || hasBeenHere(letter)) {
             done.accept(Outcome.UNMATCHED);
-        } else if (streams.catalog().capturing(DefaultDeadLetters.TOPIC).isPresent()) {
+        } else if (deferred.get() == 0 && exists()) {
             write(letter, shard, done);
         } else {
-            afterCreation(
-                    () -> streams.host().loop(shard).execute(() -> write(letter, shard, done)));
+            deferred.incrementAndGet();
+            Runnable write =
+                    () -> {
+                        deferred.decrementAndGet();
+                        write(letter, shard, done);
+                    };
+            afterCreation(() -> streams.host().loop(shard).execute(write));
         }
+    }
+
+    private boolean exists() {
+        return streams.catalog().capturing(DefaultDeadLetters.TOPIC).isPresent();
     }
 
     /** Keeping it again would loop, through the durable group that reads this stream. */
@@ -96,6 +109,10 @@ public final class DeadLetterStore {
                 return;
             }
         }
+        if (exists()) {
+            resume();
+            return;
+        }
         try {
             streams.change(
                     catalog -> DefaultDeadLetters.addTo(catalog, maxBytes),
@@ -106,11 +123,9 @@ public final class DeadLetterStore {
     }
 
     private void resume() {
-        List<Runnable> all;
         synchronized (waiting) {
-            all = List.copyOf(waiting);
+            waiting.forEach(Runnable::run); // each only posts a task
             waiting.clear();
         }
-        all.forEach(Runnable::run);
     }
 }
