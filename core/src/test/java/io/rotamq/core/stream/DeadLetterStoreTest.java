@@ -5,11 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
+import io.rotamq.core.retry.DeadLetter;
+import io.rotamq.core.retry.Failure;
+import io.rotamq.core.retry.FailureReason;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.topic.TopicName;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -128,6 +133,35 @@ class DeadLetterStoreTest {
 
         assertThat(letters().count(StreamWorld.GROUP)).isOne();
         assertThat(world.node.memoryUsed()).isZero();
+    }
+
+    @Test
+    void lettersKeepTheirOrderWhileTheStreamIsCreated() {
+        DeadLetterStore store = world.node.deadLetterStore();
+        store.enable(1 << 20);
+        List<Runnable> steps =
+                List.of(() -> world.run(0), () -> world.run(1), () -> world.store.run());
+
+        for (int number = 0; number < 30; number++) {
+            store.append(letter(number), 1, _ -> {});
+            steps.get(number % steps.size()).run();
+        }
+        world.pass(1_000);
+
+        assertThat(world.read(DefaultDeadLetters.NAME, 0))
+                .map(record -> (int) record.payload()[0])
+                .hasSize(30)
+                .isSorted();
+    }
+
+    private static DeadLetter letter(int number) {
+        byte[] payload = {(byte) number};
+        return new DeadLetter(
+                new Publish(
+                        TopicName.of("t"), payload, 1, false, false, 0, -1, Publish.NO_PROPERTIES),
+                "device",
+                StreamWorld.GROUP,
+                new Failure(1, FailureReason.REJECTED, "w"));
     }
 
     @Test
