@@ -50,10 +50,10 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
     private final Runnable onSettled = this::settled;
 
     /** Back-pressure from QoS 0 publishes, which have no acknowledgement to withhold. */
-    private final Set<Backpressure> qos0Backpressure = new HashSet<>(0);
+    private @Nullable Set<Backpressure> qos0Backpressure;
 
     /** Identifiers of the QoS 2 exchanges begun or repeated on this connection. */
-    private final BitSet exchanges = new BitSet(0);
+    private @Nullable BitSet exchanges;
 
     /** QoS 1 and 2 publishes that count against the Receive Maximum. */
     private int unfinished;
@@ -245,7 +245,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
 
     /** False if an MQTT 5 client exceeds the Receive Maximum [MQTT-3.3.4-9]. */
     private boolean takeQuota(Publish publish) {
-        if (publish.qos() == 2 && exchanges.get(publish.packetId())) {
+        if (publish.qos() == 2 && exchanges != null && exchanges.get(publish.packetId())) {
             return true;
         }
         if (unfinished >= receiveMaximum() && enforcesReceiveMaximum()) {
@@ -253,13 +253,16 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
         }
         unfinished++;
         if (publish.qos() == 2) {
+            if (exchanges == null) {
+                exchanges = new BitSet(0);
+            }
             exchanges.set(publish.packetId());
         }
         return true;
     }
 
     private void finishExchange(int packetId) {
-        if (exchanges.get(packetId)) {
+        if (exchanges != null && exchanges.get(packetId)) {
             exchanges.clear(packetId);
             unfinished--;
         }
@@ -278,6 +281,9 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
     private void accepted(Publish publish, Accepted accepted) {
         if (publish.qos() == 0) {
             if (!accepted.backpressures().isEmpty() && peer.onlyPublishes()) {
+                if (qos0Backpressure == null) {
+                    qos0Backpressure = new HashSet<>(0);
+                }
                 qos0Backpressure.addAll(accepted.backpressures());
                 throttled.add(this);
                 client.pauseReading();
@@ -387,8 +393,10 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
 
     @Override
     public boolean backpressureReleased(Backpressure backpressure) {
-        qos0Backpressure.remove(backpressure);
-        qos0Backpressure.removeIf(other -> !other.isOn());
+        if (qos0Backpressure != null) {
+            qos0Backpressure.remove(backpressure);
+            qos0Backpressure.removeIf(other -> !other.isOn());
+        }
         return resume();
     }
 
@@ -400,7 +408,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
 
     /** Sends the due acknowledgements; true if the client is no longer throttled. */
     private boolean resume() {
-        boolean free = acks.release() && qos0Backpressure.isEmpty();
+        boolean free = acks.release() && (qos0Backpressure == null || qos0Backpressure.isEmpty());
         if (free) {
             client.resumeReading();
         }

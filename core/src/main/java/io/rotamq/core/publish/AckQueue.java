@@ -12,8 +12,11 @@ import org.jspecify.annotations.Nullable;
  * complete. Owned by the publisher's shard.
  */
 public final class AckQueue {
-    private final Deque<Withheld> withheld = new ArrayDeque<>(0);
+    /** Shared by all queues that have withheld nothing, and never added to. */
+    private static final Deque<Withheld> NONE = new ArrayDeque<>(0);
+
     private final Sender sender;
+    private Deque<Withheld> withheld = NONE;
 
     public AckQueue(Sender sender) {
         this.sender = sender;
@@ -33,10 +36,14 @@ public final class AckQueue {
     }
 
     /** True if the acknowledgement is withheld. */
+    @SuppressWarnings("ReferenceEquality") // the shared instance
     public boolean acknowledge(Packet packet, Accepted publish) {
         if (isDue(publish)) {
             sender.send(packet, publish.failure());
             return false;
+        }
+        if (withheld == NONE) {
+            withheld = new ArrayDeque<>(0);
         }
         withheld.add(new Withheld(packet, publish));
         return true;

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 final class DeliverySender {
     private static final long MINIMUM_INFLIGHT_BYTES = 512 * 1024;
 
-    /** Shared by all offline sessions, and never added to. */
-    private static final Deque<Uncommitted> OFFLINE = new ArrayDeque<>(0);
+    /** Shared by all sessions that have waited for no commit, and never added to. */
+    private static final Deque<Uncommitted> NONE = new ArrayDeque<>(0);
 
     private final Session session;
     private final SessionPort port;
@@ -47,7 +47,7 @@ final class DeliverySender {
     private final Window window;
 
     /** The deliveries that wait for a commit, and those that must stay behind them. */
-    private Deque<Uncommitted> awaitingCommit = OFFLINE;
+    private Deque<Uncommitted> awaitingCommit = NONE;
 
     /** A delivery, and the journal position that must be committed before it is sent. */
     private record Uncommitted(InflightDelivery delivery, long position) {}
@@ -73,7 +73,7 @@ final class DeliverySender {
     }
 
     void attach(Connection to) {
-        awaitingCommit = new ArrayDeque<>(0);
+        awaitingCommit = NONE;
         connection = to;
         if (explicit != null) {
             session.outbox.failures().numberAttempts();
@@ -84,7 +84,7 @@ final class DeliverySender {
     void detach() {
         connection = null;
         explicit = null;
-        awaitingCommit = OFFLINE;
+        awaitingCommit = NONE;
         traceConnection(TraceEvent.Step.DISCONNECT);
     }
 
@@ -244,8 +244,16 @@ final class DeliverySender {
             transmitUnlessHeld(to, delivery);
             return;
         }
-        awaitingCommit.add(new Uncommitted(delivery, messageStore.journal().written()));
+        awaitCommit(new Uncommitted(delivery, messageStore.journal().written()));
         messageStore.journal().afterCommit(this::sendCommitted);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // the shared instance
+    private void awaitCommit(Uncommitted delivery) {
+        if (awaitingCommit == NONE) {
+            awaitingCommit = new ArrayDeque<>(0);
+        }
+        awaitingCommit.add(delivery);
     }
 
     /** Sends the held-back deliveries whose records are now committed. */

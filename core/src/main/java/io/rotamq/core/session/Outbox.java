@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * where groups on any shard can claim it. Owned by the session's shard.
  */
 final class Outbox {
-    /** Shared by all offline sessions, and never added to. */
+    /** Shared by all sessions that have resent nothing, and never added to. */
     private static final Deque<InflightDelivery> NO_RESENDS = new ArrayDeque<>(0);
 
     final DeliverySender sender;
@@ -133,7 +133,7 @@ final class Outbox {
         limits.grantAll();
         sender.attach(to);
         quota.begin(receiveMaximum);
-        resends = new ArrayDeque<>(0);
+        resends = NO_RESENDS;
         prepareResends(to);
         sendQueued();
         quota.open();
@@ -389,6 +389,9 @@ final class Outbox {
                     port.meter().count(Counter.SHARED_RECLAIMED);
                 }
                 o.credited = false;
+                if (resends.isEmpty()) {
+                    resends = new ArrayDeque<>();
+                }
                 resends.add(o);
             }
         }

@@ -19,14 +19,14 @@ public final class Publisher {
     private final long hash;
     private final @Nullable String node;
     private final boolean exempt;
-    private final ConcurrentMap<Strategy, PublisherCursor> cursors = new ConcurrentHashMap<>(2);
+
+    /** Null until a strategy needs a cursor; not all do. */
+    private volatile @Nullable ConcurrentMap<Strategy, PublisherCursor> cursors;
 
     /** The cursor used last, since most publishers feed one group. Races are harmless. */
     private @Nullable PublisherCursor latest;
 
-    /**
-     * The number of cursors at which those of retired strategies are removed. Races are harmless.
-     */
+    /** The number of cursors at which those of retired strategies are removed. */
     private int cleanupThreshold = 64;
 
     public Publisher(String clientId) {
@@ -78,7 +78,8 @@ public final class Publisher {
         if (last != null && last.strategy() == strategy) {
             return last;
         }
-        PublisherCursor known = cursors.get(strategy);
+        ConcurrentMap<Strategy, PublisherCursor> all = cursors;
+        PublisherCursor known = all == null ? null : all.get(strategy);
         if (known == null) {
             known = newCursor(strategy);
         }
@@ -88,14 +89,20 @@ public final class Publisher {
 
     /** The number of its cursors; for tests. */
     int cursors() {
-        return cursors.size();
+        ConcurrentMap<Strategy, PublisherCursor> all = cursors;
+        return all == null ? 0 : all.size();
     }
 
-    private PublisherCursor newCursor(Strategy strategy) {
-        if (cursors.size() >= cleanupThreshold) {
-            cursors.keySet().removeIf(Strategy::hasRetired);
-            cleanupThreshold = Math.max(64, 2 * cursors.size());
+    private synchronized PublisherCursor newCursor(Strategy strategy) {
+        ConcurrentMap<Strategy, PublisherCursor> all = cursors;
+        if (all == null) {
+            all = new ConcurrentHashMap<>(2);
+            cursors = all;
         }
-        return cursors.computeIfAbsent(strategy, PublisherCursor::new);
+        if (all.size() >= cleanupThreshold) {
+            all.keySet().removeIf(Strategy::hasRetired);
+            cleanupThreshold = Math.max(64, 2 * all.size());
+        }
+        return all.computeIfAbsent(strategy, PublisherCursor::new);
     }
 }

@@ -13,10 +13,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class InboundAliases {
     private static final int FIRST_SIZE = 8;
+    private static final @Nullable TopicName[] NONE = {};
 
     private final TopicNames names;
     private final int maximum;
-    private @Nullable TopicName[] topics = new @Nullable TopicName[0];
+    private @Nullable TopicName[] topics = NONE;
 
     InboundAliases(TopicNames names, int maximum) {
         this.names = names;
@@ -48,7 +49,7 @@ final class InboundAliases {
                 names.forget(topic);
             }
         }
-        topics = new @Nullable TopicName[0];
+        topics = NONE;
     }
 
     private void set(int alias, TopicName topic) throws MqttException {
