@@ -44,7 +44,7 @@ class ClusterAccessTest {
                 RawClient far = connect(b, ConnectPacket.v5("first"));
                 a.run("clients ban client-id first");
                 far.expectDisconnect(0x87);
-                assertThat(b.login(ConnectPacket.v5("first"))).isEqualTo(0x8A);
+                assertThat(ClusterUsersTest.login(b, ConnectPacket.v5("first"))).isEqualTo(0x8A);
                 eventually(() -> a.run("clients refusals --search first").out().contains("banned"));
             }
             a.run("clients unban client-id first");

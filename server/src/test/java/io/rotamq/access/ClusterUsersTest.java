@@ -2,15 +2,27 @@ package io.rotamq.access;
 
 import static io.rotamq.access.RuntimeRulesTest.mayPublish;
 import static io.rotamq.access.RuntimeUsersTest.as;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rotamq.cluster.EtcdSettings;
+import io.rotamq.core.registry.NodeRecord;
+import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -19,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Runtime users and rules across nodes, while nodes and etcd come and go. */
 @Timeout(300)
@@ -59,7 +72,7 @@ class ClusterUsersTest {
     }
 
     /** The first answer that is not a request to try again. */
-    private static int login(ConfiguredBroker node, ConnectPacket connect) {
+    static int login(ConfiguredBroker node, ConnectPacket connect) {
         return await().atMost(Duration.ofSeconds(60))
                 .pollDelay(Duration.ZERO)
                 .until(() -> node.login(connect), code -> code != UNAVAILABLE);
@@ -80,6 +93,7 @@ class ClusterUsersTest {
                 assertThat(a.run("users add ann --generate").err()).contains("1 session");
                 ann = add(a, "ann");
                 bob = add(a, "bob");
+                assertThat(login(b, ann)).isZero();
                 RawClient far = b.client(ann);
                 a.run("acl add own/%u --force");
                 assertThat(mayPublish(far, "own/ann")).isTrue();
@@ -128,6 +142,64 @@ class ClusterUsersTest {
         try (ConfiguredBroker diskless = node("c", "storage.enabled: false")) {
             assertThat(login(diskless, ann)).isZero();
             assertThat(login(diskless, bob)).isEqualTo(0x86);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aStartingNodeAdmitsNobodyWhileARegisteredNodeMayKnowOfARemoval() throws Exception {
+        ConnectPacket ann;
+        try (ConfiguredBroker b = node("b")) {
+            ann = add(b, "ann");
+        }
+        try (ServerSocket silent = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+            String address = "127.0.0.1:" + silent.getLocalPort();
+            NodeRecord a = new NodeRecord(1, address, 1, "test", "", NodeRecord.FEATURE_LEVEL);
+            changeRegistration("put", "a", a.toString());
+
+            try (ConfiguredBroker b = node("b")) {
+                assertThat(b.login(ann)).isEqualTo(UNAVAILABLE);
+
+                changeRegistration("deleterange", "a", "");
+                assertThat(login(b, ann)).isZero();
+            }
+        }
+    }
+
+    /** Through etcd's JSON gateway, since no argument of etcdctl can hold the key's NUL. */
+    private void changeRegistration(String operation, String node, String value) throws Exception {
+        String key = EtcdSettings.PREFIX + new RegistryKey.OfNode(node).text();
+        String body =
+                JsonMapper.shared()
+                        .writeValueAsString(
+                                Map.of("key", key.getBytes(UTF_8), "value", value.getBytes(UTF_8)));
+        URI url = URI.create("http://127.0.0.1:" + etcd.port() + "/v3/kv/" + operation);
+        HttpRequest request =
+                HttpRequest.newBuilder(url).POST(BodyPublishers.ofString(body)).build();
+        try (HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            assertThat(http.send(request, BodyHandlers.ofString()).body()).contains("revision");
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aNodeThatStartsWithoutEtcdCallsNoPasswordWrong() throws Exception {
+        try (ConfiguredBroker b = node("b")) {
+            add(b, "ann");
+        }
+        ConnectPacket bob;
+        try (ConfiguredBroker a = node("a")) {
+            bob = add(a, "bob");
+            awaitMirrored(a);
+        }
+        etcd.kill();
+
+        try (ConfiguredBroker b = node("b")) {
+            assertThat(b.login(bob)).isEqualTo(UNAVAILABLE);
+
+            etcd.restart();
+            assertThat(login(b, bob)).isZero();
         }
     }
 

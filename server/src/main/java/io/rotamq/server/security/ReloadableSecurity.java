@@ -48,6 +48,10 @@ public final class ReloadableSecurity
         implements Authenticator, Authorizer, ConnectPrecheck, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReloadableSecurity.class);
     private static final long POLL_MILLIS = 500;
+    private static final Result CATCHING_UP =
+            new Result.Refused(
+                    ReasonCode.SERVER_UNAVAILABLE,
+                    "this node awaits the users and rules of etcd and the other nodes");
 
     private final ScheduledExecutorService watcher =
             Executors.newSingleThreadScheduledExecutor(
@@ -194,15 +198,17 @@ public final class ReloadableSecurity
             BooleanSupplier wanted,
             Consumer<@Nullable Result> then) {
         CompletableFuture<Boolean> caughtUp = store.caughtUp();
-        if (caughtUp.isDone() || (store.records().size() == 0 && !settings().verifiesUsers())) {
+        if (caughtUp.getNow(false) || (store.records().size() == 0 && !settings().verifiesUsers())) {
             return current.logins().begin(connect, info, wanted, then);
         }
-        // The user may have been removed while this node was cut off.
+        // The user may have been added or removed while this node was down or cut off.
         ConnectionInfo known = info.get();
         var _ =
-                caughtUp.thenRun(
-                        () -> {
-                            if (!current.logins().begin(connect, () -> known, wanted, then)) {
+                caughtUp.thenAccept(
+                        mayJudge -> {
+                            if (!mayJudge) {
+                                then.accept(CATCHING_UP);
+                            } else if (!current.logins().begin(connect, () -> known, wanted, then)) {
                                 then.accept(null);
                             }
                         });

@@ -75,7 +75,7 @@ public final class AccessStore implements AutoCloseable {
         cluster = joining;
         if (joining != null) {
             mirror = new EtcdMirror(records, joining.ports().registry(), clock::millis);
-            peers = new PeerExchange(records, joining, this::awaitSaved);
+            peers = new PeerExchange(records, joining, this::awaitSaved, clock::millis);
             joining.accessListener(mirror);
             joining.channels().listen(Channels.ACCESS, peers);
         }
@@ -94,6 +94,9 @@ public final class AccessStore implements AutoCloseable {
             }
             if (mirror != null) {
                 mirror.catchUp();
+            }
+            if (peers != null) {
+                peers.tick();
             }
             boolean skips = changing && skippedPulls < MAX_SKIPPED_PULLS;
             changing = false;
@@ -175,7 +178,10 @@ public final class AccessStore implements AutoCloseable {
         }
     }
 
-    /** Logins wait for this: it is incomplete while a node that was cut off catches up. */
+    /**
+     * Logins wait for this, for a few seconds at most, while a node that starts or was cut off
+     * catches up. False if it still knows too little to judge them.
+     */
     public CompletableFuture<Boolean> caughtUp() {
         return peers == null ? DONE : peers.caughtUp();
     }

@@ -25,7 +25,7 @@ final class CatchUps {
         this.catchUp = catchUp;
     }
 
-    /** Completes when the catch-ups that have begun so far have ended. */
+    /** Completes with true when the catch-ups that have begun so far have ended. */
     CompletableFuture<Boolean> all() {
         return all;
     }
@@ -36,7 +36,7 @@ final class CatchUps {
         }
         linked.add(peer);
         if (asked.add(peer)) {
-            all = all.thenCombine(catchUp.apply(peer), (_, latest) -> latest);
+            all = all.thenCombine(catchUp.apply(peer), (_, _) -> true);
         }
     }
 

@@ -27,7 +27,7 @@ final class EtcdMirror implements Cluster.RecordListener {
     private static final int MAX_IN_FLIGHT = 240;
 
     /** How long the node that made a change has for writing it, before the others do. */
-    private static final long GRACE_MILLIS = 10_000;
+    static final long GRACE_MILLIS = 10_000;
 
     private static final String PREFIX = RegistryKey.ACCESS_PREFIX;
 

@@ -15,7 +15,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +43,7 @@ final class PeerExchange implements Channels.Listener {
     private final NodeQuery<Buckets, Records> fetch;
     private final NodeQuery<Records, Boolean> push;
     private final CatchUps catchUps = new CatchUps(this::startCatchUp);
+    private final FirstCatchUp first;
 
     /** No buckets if the asking node has the same records. */
     record Digests(int size, List<Long> buckets) {}
@@ -55,9 +58,10 @@ final class PeerExchange implements Channels.Listener {
     }
 
     /** Before the node joins the cluster. */
-    PeerExchange(AccessRecords records, Cluster cluster, Saver saver) {
+    PeerExchange(AccessRecords records, Cluster cluster, Saver saver, LongSupplier millis) {
         this.records = records;
         this.cluster = cluster;
+        this.first = new FirstCatchUp(this::participants, millis);
         this.nodes = new Nodes(cluster.ports().node(), this::peers, this::send);
         this.compare = nodes.register("compare", Long.class, Digests.class, this::digests);
         this.fetch =
@@ -80,6 +84,10 @@ final class PeerExchange implements Channels.Listener {
 
     private List<String> peers() {
         return cluster.snapshot().peers().stream().map(ClusterSnapshot.PeerSnapshot::node).toList();
+    }
+
+    private @Nullable List<String> participants() {
+        return cluster.isViewComplete() ? peers().stream().filter(this::takesPart).toList() : null;
     }
 
     /** An older node, or the adopter of a dead one, would never answer. */
@@ -136,12 +144,18 @@ final class PeerExchange implements Channels.Listener {
             }
             records.merge(fetched.records());
         }
+        first.compared(peer);
         return true;
     }
 
-    /** Incomplete, for a few seconds at most, while a node that was cut off catches up. */
+    /** See {@link AccessStore#caughtUp}. */
     CompletableFuture<Boolean> caughtUp() {
-        return catchUps.all();
+        return first.isDone() ? catchUps.all() : first.await(TRANSFER);
+    }
+
+    /** Periodic work. */
+    void tick() {
+        first.review();
     }
 
     @Override
