@@ -114,12 +114,12 @@ public final class Cluster {
         watcher.accessListener = listener;
     }
 
-    /** Gives presence every entry and change of the registry; before {@link #start}. */
+    /** Gives presence the snapshots (without access records) and changes; before {@link #start}. */
     public void presenceWatcher(Registry.Watcher presence) {
         watcher.presence = presence;
     }
 
-    /** Gives streams every entry and change of the registry; before {@link #start}. */
+    /** Gives streams the snapshots (without access records) and changes; before {@link #start}. */
     public void streamListener(RecordListener listener) {
         watcher.streamListener = listener;
     }

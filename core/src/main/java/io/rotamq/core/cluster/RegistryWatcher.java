@@ -46,10 +46,15 @@ final class RegistryWatcher implements Registry.Watcher {
     }
 
     @Override
-    public void snapshot(List<Entry> entries, long revision) {
+    public void snapshot(List<Entry> all, long revision) {
         membership.outdated(null);
         applying = true;
-        accessListener.snapshot(entries, revision); // before any client is admitted
+        accessListener.snapshot(all, revision); // before any client is admitted
+        // A fleet's users may be most of the entries, and each pass below parses every key.
+        List<Entry> entries =
+                all.stream()
+                        .filter(entry -> !entry.key().startsWith(RegistryKey.ACCESS_PREFIX))
+                        .toList();
         // Other nodes may have refilled the registry beyond its old revision.
         boolean wiped = completeness().snapshot(entries) || revision < membership.revision();
         index.snapshot(entries, wiped);

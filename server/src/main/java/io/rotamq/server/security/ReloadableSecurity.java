@@ -198,7 +198,8 @@ public final class ReloadableSecurity
             BooleanSupplier wanted,
             Consumer<@Nullable Result> then) {
         CompletableFuture<Boolean> caughtUp = store.caughtUp();
-        if (caughtUp.getNow(false) || (store.records().size() == 0 && !settings().verifiesUsers())) {
+        if (caughtUp.getNow(false)
+                || (store.records().size() == 0 && !settings().verifiesUsers())) {
             return current.logins().begin(connect, info, wanted, then);
         }
         // The user may have been added or removed while this node was down or cut off.
@@ -208,7 +209,8 @@ public final class ReloadableSecurity
                         mayJudge -> {
                             if (!mayJudge) {
                                 then.accept(CATCHING_UP);
-                            } else if (!current.logins().begin(connect, () -> known, wanted, then)) {
+                            } else if (!current.logins()
+                                    .begin(connect, () -> known, wanted, then)) {
                                 then.accept(null);
                             }
                         });

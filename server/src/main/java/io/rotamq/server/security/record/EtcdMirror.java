@@ -5,7 +5,8 @@ import io.rotamq.core.registry.Registry;
 import io.rotamq.core.registry.Registry.Entry;
 import io.rotamq.core.registry.RegistryKey;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,12 +51,33 @@ final class EtcdMirror implements Cluster.RecordListener {
         records.listen((changed, _) -> defer(changed));
     }
 
+    /** Parses only what differs, because the lease is not renewed while this runs. */
     @Override
     public void snapshot(List<Entry> entries, long revision) {
-        List<AccessRecord> found = parse(entries);
+        Set<AccessRecord> mirrored =
+                Collections.newSetFromMap(new IdentityHashMap<>(entries.size()));
+        List<Entry> differing = new ArrayList<>();
+        for (Entry entry : entries) {
+            if (entry.key().startsWith(PREFIX)) {
+                AccessRecord known = records.current(entry.key().substring(PREFIX.length()));
+                if (known != null && known.text().equals(entry.value())) {
+                    mirrored.add(known);
+                } else {
+                    differing.add(entry);
+                }
+            }
+        }
+        List<AccessRecord> found = parse(differing);
         take(found);
-        Set<AccessRecord> mirrored = new HashSet<>(found);
+        for (AccessRecord record : found) {
+            AccessRecord known = records.current(record);
+            if (record.equals(known)) {
+                mirrored.add(known);
+            }
+        }
         synchronized (this) {
+            due.values().removeIf(record -> mirrored.contains(records.current(record)));
+            deferred.values().removeIf(each -> mirrored.contains(records.current(each.record())));
             watching = true;
         }
         write(records.all().filter(record -> !mirrored.contains(record)).toList());
@@ -80,11 +102,7 @@ final class EtcdMirror implements Cluster.RecordListener {
     }
 
     private static List<AccessRecord> parse(List<Entry> entries) {
-        return entries.stream()
-                .filter(entry -> entry.key().startsWith(PREFIX))
-                .map(EtcdMirror::parse)
-                .filter(Objects::nonNull)
-                .toList();
+        return entries.stream().map(EtcdMirror::parse).filter(Objects::nonNull).toList();
     }
 
     private static @Nullable AccessRecord parse(Entry entry) {
