@@ -27,9 +27,6 @@ public final class AccessStore implements AutoCloseable {
     private static final long FORGET_SECONDS = 60;
     private static final long SAVE_SECONDS = 10;
 
-    /** While changes keep coming, most differences are changes on their way. */
-    private static final int MAX_SKIPPED_PULLS = 4;
-
     /** A record takes about a third of this. */
     private static final long HEAP_PER_RECORD = 1_024;
 
@@ -51,7 +48,7 @@ public final class AccessStore implements AutoCloseable {
     private volatile boolean changing;
 
     /** Confined to the timer. */
-    private int skippedPulls;
+    private final PullSchedule pulls = new PullSchedule();
 
     public AccessStore(Clock clock) {
         this.clock = clock;
@@ -98,15 +95,18 @@ public final class AccessStore implements AutoCloseable {
             if (peers != null) {
                 peers.tick();
             }
-            boolean skips = changing && skippedPulls < MAX_SKIPPED_PULLS;
+            boolean due = pulls.isDue(changing, isCurrent());
             changing = false;
-            skippedPulls = skips ? skippedPulls + 1 : 0;
-            if (!skips) {
-                synchronize();
+            if (due && synchronize().isEmpty()) {
+                pulls.answeredByAll();
             }
         } catch (ApiException | RuntimeException e) { // it would cancel the schedule
             LOG.warn("Fetching the users, rules and bans of other nodes failed: {}", e.toString());
         }
+    }
+
+    private boolean isCurrent() {
+        return cluster != null && !cluster.isOutdated() && caughtUp().getNow(false);
     }
 
     /** Takes what the other nodes know; returns those that did not answer. */
