@@ -12,6 +12,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.rotamq.cluster.tls.ReloadingSslContext;
 import io.rotamq.cluster.wire.Hello;
 import java.io.IOException;
@@ -60,10 +61,11 @@ final class Transport {
                                 tls.certificate(),
                                 tls.privateKey(),
                                 tls.password());
+        // Netty recycles its buffer objects only on threads that it made.
         this.group =
                 new MultiThreadIoEventLoopGroup(
                         settings.threads(),
-                        Thread.ofPlatform().name("rotamq-link-", 0).factory(),
+                        new DefaultThreadFactory("rotamq-link"),
                         NioIoHandler.newFactory());
         for (int i = 0; i < settings.threads(); i++) {
             loops.add(group.next());
