@@ -118,10 +118,11 @@ class MemoryIsolationTest {
             }
             abandon(broker, "small", smallShare + "commands");
 
-            List<String> commands = publishPaced(broker, device, "commands", 400);
+            // At most 513 kB with their overhead; the fair share of six queues is 560 to 580 kB.
+            List<String> commands = publishPaced(broker, device, "commands", 360);
 
             RawClient back = broker.client(ConnectPacket.v5("small").lasting(3_600));
-            assertThat(back.receive(400)).extracting(Received::text).isEqualTo(commands);
+            assertThat(back.receive(360)).extracting(Received::text).isEqualTo(commands);
         }
     }
 
@@ -141,6 +142,7 @@ class MemoryIsolationTest {
             int accepted = 0;
             while (publisher.publish(large("commands/" + accepted % 2, 1)).code() != 0x97) {
                 assertThat(++accepted).isLessThan(100);
+                broker.awaitShards(); // a message is charged when its session's shard queues it
             }
 
             RawClient back = broker.client(ConnectPacket.v5("small1").lasting(3_600));
