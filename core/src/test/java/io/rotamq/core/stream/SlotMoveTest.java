@@ -233,6 +233,27 @@ class SlotMoveTest {
                 .containsExactly("n1", "n2");
     }
 
+    /** The target's new leader asks for the seal again, and the answer is slower than etcd. */
+    @Test
+    void keepsAPartitionThatWasHandedOverWhenItsArrivalIsRecordedAtEachStepOfANewLeader() {
+        for (int steps = 0; steps < 16; steps++) {
+            RowWriter rows = beginMove();
+            world.etcd.halt();
+            world.pass(500);
+            world.publish(1, KEYS);
+            world.slots.elect(1, "n2");
+            advance(steps, false, null);
+            world.slots.quorum(false);
+            world.etcd.resume();
+            world.await(() -> world.places(STREAM).get(1).slot() == 1);
+            world.slots.quorum(true);
+            world.await(world::isInPlace);
+
+            assertWhole(4, "after " + steps + " steps");
+            rows.verify();
+        }
+    }
+
     /** Publishes reach the empty source before the target is back. */
     @Test
     void keepsAPartitionThatWasHandedOverWhenItsSourceIsGivenUp() {

@@ -73,12 +73,15 @@ public final class MoveSource {
     public void handle(Decoder in, Callback<Encoder> reply) {
         requests.submit(
                 done -> {
-                    if (owner.partition() == null && owner.seal() == 0) {
+                    // Read once: it turns 0 when the catalog records the arrival, and an answer
+                    // without the seal would make the target discard its complete copy.
+                    long seal = owner.seal();
+                    if (owner.partition() == null && seal == 0) {
                         done.failed(StreamException.unavailable("its slot has not opened it"));
                     } else if (in.integer() == BEGIN) {
-                        begin(in.number(), in.number(), in.bytes(), done);
+                        begin(in.number(), in.number(), in.bytes(), seal, done);
                     } else {
-                        next(in.number(), done.after(page -> done.done(page.encode())));
+                        next(in.number(), seal, done.after(page -> done.done(page.encode())));
                     }
                 },
                 reply);
@@ -88,7 +91,7 @@ public final class MoveSource {
      * The target discards what this answer contradicts, so a deposed leader must not give it. Equal
      * last records show that two logs have one history.
      */
-    private void begin(long id, long end, byte[] last, Callback<Encoder> then) {
+    private void begin(long id, long end, byte[] last, long seal, Callback<Encoder> then) {
         Partition served = owner.partition();
         Callback<List<Log.Entry>> compare =
                 then.after(
@@ -101,7 +104,7 @@ public final class MoveSource {
                                                                     && Arrays.equals(
                                                                             each.record(), last));
                             copy = new Copy(id, resumes ? end : 0);
-                            then.done(new Encoder().number(owner.seal()).flag(resumes));
+                            then.done(new Encoder().number(seal).flag(resumes));
                         });
         (served == null ? log : served.log())
                 .changeRows(
@@ -109,7 +112,7 @@ public final class MoveSource {
                         then.after(_ -> log.read(Math.max(0, end - 1), 1, PAGE_BYTES, compare)));
     }
 
-    private void next(long id, Callback<MovePage> then) {
+    private void next(long id, long seal, Callback<MovePage> then) {
         Copy current = copy;
         if (current == null || current.id != id) {
             then.failed(StreamException.unavailable("another copy has begun"));
@@ -128,11 +131,17 @@ public final class MoveSource {
                             then.failed(problem);
                         });
         current.rows.next(
-                log, PAGE_BYTES, ended.after(rows -> readRecords(current, rows, served, ended)));
+                log,
+                PAGE_BYTES,
+                ended.after(rows -> readRecords(current, rows, served, seal, ended)));
     }
 
     private void readRecords(
-            Copy current, RowCopy.Part rows, @Nullable Partition served, Callback<MovePage> then) {
+            Copy current,
+            RowCopy.Part rows,
+            @Nullable Partition served,
+            long seal,
+            Callback<MovePage> then) {
         long end = served == null ? Long.MAX_VALUE : served.end();
         log.read(
                 current.offset,
@@ -150,23 +159,18 @@ public final class MoveSource {
                                             first,
                                             entries.stream().map(Log.Entry::record).toList(),
                                             rows.changes());
+                            Callback<Long> more =
+                                    then.after(
+                                            id ->
+                                                    then.done(
+                                                            page.with(
+                                                                    List.of(), id, MovePage.MORE)));
                             if (!rows.complete() || !(entries.isEmpty() || current.offset >= end)) {
-                                then.done(
-                                        page.with(
-                                                List.of(),
-                                                served == null ? owner.seal() : 0,
-                                                MovePage.MORE));
+                                more.done(seal);
                             } else if (served != null) {
-                                owner.seal(
-                                        then.after(
-                                                seal ->
-                                                        then.done(
-                                                                page.with(
-                                                                        List.of(),
-                                                                        seal,
-                                                                        MovePage.MORE))));
+                                owner.seal(more);
                             } else {
-                                readState(current, page, then);
+                                readState(current, page, seal, then);
                             }
                         }));
     }
@@ -177,7 +181,7 @@ public final class MoveSource {
         }
     }
 
-    private void readState(Copy current, Page page, Callback<MovePage> then) {
+    private void readState(Copy current, Page page, long seal, Callback<MovePage> then) {
         log.readState(
                 current.stateFrom,
                 PAGE_BYTES,
@@ -187,15 +191,10 @@ public final class MoveSource {
                                 log.trim(
                                         0,
                                         then.after(
-                                                start ->
-                                                        then.done(
-                                                                page.with(
-                                                                        state,
-                                                                        owner.seal(),
-                                                                        start))));
+                                                start -> then.done(page.with(state, seal, start))));
                             } else {
                                 current.stateFrom = state.getLast().nextKey();
-                                then.done(page.with(state, owner.seal(), MovePage.MORE));
+                                then.done(page.with(state, seal, MovePage.MORE));
                             }
                         }));
     }
