@@ -240,7 +240,8 @@ class SlowedClientTest {
         assertThat(texts(reader, 5)).isEqualTo(numbers(5));
         worker.readUntilClosed(RawClient.PATIENCE);
         assertThat(reader.deliveriesUntilCanary(broker.client(ConnectPacket.v5(""))))
-                .hasSize(normally ? 0 : 1);
+                .extracting(Received::text)
+                .isEqualTo(normally ? List.of() : List.of("will"));
     }
 
     @Test

@@ -216,12 +216,24 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         closing = true;
     }
 
-    boolean isBridge() {
-        return reader.isBridge();
+    /**
+     * The last bytes are written. The socket closes only once the core has detached the session, so
+     * that nothing the peer does in response finds it still online.
+     */
+    void finishClosing() {
+        // Later, because the core may be the caller, and detaches the session after this call.
+        loop.executor()
+                .execute(
+                        () -> {
+                            if (inputEnded) {
+                                closeClient(); // the core does not know of a half-close yet
+                            }
+                            LingeringClose.of(channel, inputEnded);
+                        });
     }
 
-    boolean hasInputEnded() {
-        return inputEnded;
+    boolean isBridge() {
+        return reader.isBridge();
     }
 
     void pause(int reason) {
@@ -335,6 +347,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         eviction.track();
         outbound.release();
         loop.closed(connection);
+        closeClient();
+    }
+
+    private void closeClient() {
         Client current = client;
         client = null;
         if (current != null) {

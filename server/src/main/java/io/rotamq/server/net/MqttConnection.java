@@ -309,7 +309,7 @@ final class MqttConnection implements Connection {
         handler.loop().closeAtDeadline(this);
         try {
             channel.writeAndFlush(outbound.take(handler.loop()))
-                    .addListener(flushed -> LingeringClose.of(channel, handler.hasInputEnded()));
+                    .addListener(flushed -> handler.finishClosing());
         } catch (OutOfMemoryError failure) {
             handler.abort("closing a connection", failure);
         }

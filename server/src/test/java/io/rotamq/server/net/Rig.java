@@ -36,7 +36,12 @@ final class Rig implements AutoCloseable {
 
     private final List<AutoCloseable> clients = new ArrayList<>();
 
-    private Rig(Transport transport, int maxConnections, int mailbox, @Nullable TlsFiles tls)
+    private Rig(
+            Transport transport,
+            int maxConnections,
+            int mailbox,
+            @Nullable TlsFiles tls,
+            Authorizer authorizer)
             throws IOException {
         loops = EventLoops.create(LOOPS, transport);
         long origin = System.nanoTime();
@@ -50,7 +55,7 @@ final class Rig implements AutoCloseable {
                         () -> (System.nanoTime() - origin) / 1_000_000,
                         loops,
                         authenticator,
-                        Authorizer.ALLOW_ALL);
+                        authorizer);
         node = new Node(settings(mailbox), ports, 1);
         loops.start(node);
         TransportLimits limits =
@@ -75,12 +80,16 @@ final class Rig implements AutoCloseable {
 
     /** With mailboxes that are congested by more than so many messages. */
     static Rig withMailbox(int messages) throws IOException {
-        return new Rig(Transport.best(), 100, messages, null);
+        return new Rig(Transport.best(), 100, messages, null, Authorizer.ALLOW_ALL);
+    }
+
+    static Rig withAuthorizer(Authorizer authorizer) throws IOException {
+        return new Rig(Transport.best(), 100, MAILBOX, null, authorizer);
     }
 
     static Rig start(Transport transport, int maxConnections, @Nullable TlsFiles tls) {
         try {
-            return new Rig(transport, maxConnections, MAILBOX, tls);
+            return new Rig(transport, maxConnections, MAILBOX, tls, Authorizer.ALLOW_ALL);
         } catch (IOException e) {
             throw new AssertionError(e);
         }
