@@ -51,6 +51,11 @@ public final class BacklogRecovery {
     /** The segments of the groups that do not have them yet. */
     private final Map<SubscriptionFilter, List<SegmentRecord>> paged = new LinkedHashMap<>();
 
+    /** The groups whose messages went to their shard's mailbox, until all such tasks have run. */
+    private final Set<String> posted = new HashSet<>();
+
+    private int postedTasks;
+
     private final Set<ForwardKey> inDoubt = new HashSet<>();
     private long deadline = Long.MAX_VALUE;
 
@@ -159,7 +164,7 @@ public final class BacklogRecovery {
     }
 
     private Set<String> unplacedGroups() {
-        Set<String> groups = new HashSet<>();
+        Set<String> groups = new HashSet<>(posted);
         orphans.forEach(orphan -> groups.add(orphan.group().toString()));
         paged.keySet().forEach(group -> groups.add(group.toString()));
         inDoubt.forEach(key -> groups.add(key.group()));
@@ -233,6 +238,8 @@ public final class BacklogRecovery {
             memory.charge(BacklogEntry.cost(entry.message()));
         }
         boolean appends = starting && group.ordersByKey();
+        posted.add(group.toString());
+        postedTasks++;
         mailboxes.post(
                 group,
                 owner -> {
@@ -245,7 +252,16 @@ public final class BacklogRecovery {
                     } else {
                         owner.requeue(group, head);
                     }
+                    loop.execute(this::placed);
                 });
+    }
+
+    /** Before its task, a group's shard would take the empty backlog for one that has moved. */
+    private void placed() {
+        if (--postedTasks == 0) {
+            posted.clear();
+            reportRecovering();
+        }
     }
 
     private void dropPages() {

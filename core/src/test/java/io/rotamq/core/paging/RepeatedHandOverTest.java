@@ -76,13 +76,15 @@ class RepeatedHandOverTest {
 
     /**
      * Nodes start at once and miss each other; a follower is adopted after the crash of the owner;
-     * a previous owner crashes with a delivery unanswered.
+     * a previous owner crashes with a delivery unanswered; a restarted owner is stopped just as it
+     * places its recovered backlog.
      */
     @Test
     void itHoldsUnderSeedsThatOnceFoundAFault() {
         new Run(77, false, List.of(Fault.STOP)).run();
         new Run(34, true, List.of(Fault.values())).run();
         new Run(91, true, List.of(Fault.values())).run();
+        new Run(198, true, List.of(Fault.values())).run();
     }
 
     private static void runSeeds(boolean replicated, List<Fault> faults) {
