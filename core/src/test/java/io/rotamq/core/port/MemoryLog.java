@@ -271,11 +271,14 @@ public final class MemoryLog implements Log {
                         reading.failed(broken);
                         return;
                     }
-                    List<Entry> found =
-                            records.tailMap(from, true).entrySet().stream()
-                                    .limit(max)
-                                    .map(e -> new Entry(e.getKey(), e.getValue().clone()))
-                                    .toList();
+                    // Not a stream, which would first count the whole tail.
+                    List<Entry> found = new ArrayList<>();
+                    for (var each : records.tailMap(from, true).entrySet()) {
+                        if (found.size() == max) {
+                            break;
+                        }
+                        found.add(new Entry(each.getKey(), each.getValue().clone()));
+                    }
                     reading.read(found, end);
                 });
     }
