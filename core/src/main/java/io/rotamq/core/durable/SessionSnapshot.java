@@ -42,6 +42,7 @@ public record SessionSnapshot(
 
     private static final String SEEN = "seen";
     private static final String HIGH_WATER_MARKS = "horizon";
+    private static final String GAP = "gap";
 
     /** A separate item: older nodes skip it, but would reject a newer session record. */
     private static final String USER = "user";
@@ -57,9 +58,11 @@ public record SessionSnapshot(
      * @param seen individual messages that the session has received
      * @param highWaterMarks for each series of identities, the latest that the session's previous
      *     nodes have seen
+     * @param gap identifies the latest loss of what the session had seen; 0 if there was none.
+     *     Forwarded messages carry that of the sender's snapshot.
      */
-    public record History(List<Long> seen, List<Long> highWaterMarks) {
-        public static final History NONE = new History(List.of(), List.of());
+    public record History(List<Long> seen, List<Long> highWaterMarks, long gap) {
+        public static final History NONE = new History(List.of(), List.of(), 0);
     }
 
     /** Sent as an empty item of that name, which older nodes skip. */
@@ -153,6 +156,9 @@ public record SessionSnapshot(
         batch.forEach(new ItemCollector(items));
         items.add(numbers(SEEN, history.seen()));
         items.add(numbers(HIGH_WATER_MARKS, history.highWaterMarks()));
+        if (history.gap() != 0) {
+            items.add(new Item(GAP, new byte[0], bytes(history.gap())));
+        }
         String username = session.username();
         if (username != null) {
             items.add(new Item(USER, new byte[0], username.getBytes(StandardCharsets.UTF_8)));
@@ -181,7 +187,7 @@ public record SessionSnapshot(
 
     private static long number(byte[] bytes) {
         if (bytes.length != Long.BYTES) {
-            throw new StoreException("the item count of a session snapshot is damaged");
+            throw new StoreException("a number in a session snapshot is damaged");
         }
         return ByteBuffer.wrap(bytes).getLong();
     }
@@ -226,7 +232,7 @@ public record SessionSnapshot(
                         new ArrayList<>(),
                         new ArrayList<>(),
                         new ArrayList<>(),
-                        new History(new ArrayList<>(), new ArrayList<>()));
+                        new History(new ArrayList<>(), new ArrayList<>(), gap(items)));
         Set<String> seen = new HashSet<>();
         List<Long> pages = new ArrayList<>();
         long expected = -1;
@@ -262,6 +268,14 @@ public record SessionSnapshot(
         }
         return snapshot.sorted(sessions.getFirst().withUsername(username), PageTransfer.of(pages))
                 .withForwarding(Forwarding.of(items));
+    }
+
+    private static long gap(List<Item> items) {
+        return items.stream()
+                .filter(item -> item.kind().equals(GAP))
+                .mapToLong(item -> number(item.value()))
+                .findAny()
+                .orElse(0);
     }
 
     private SessionSnapshot sorted(SessionRecord record, @Nullable PageTransfer transfer) {

@@ -217,6 +217,10 @@ final class SessionAcquirer {
     }
 
     private void admit(String clientId) {
+        SessionEntry stored = sessions.find(clientId);
+        if (stored != null) {
+            stored.session().transfer().resumeDeduplication();
+        }
         owned.acquisitions.complete(clientId);
         SessionEntry entry = sessions.find(clientId);
         if (entry != null) {

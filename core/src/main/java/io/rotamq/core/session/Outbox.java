@@ -62,6 +62,9 @@ final class Outbox {
      */
     @Nullable Set<QueuedDelivery> snapshotted;
 
+    /** The gap in the history of the latest migration snapshot, which forwarded messages repeat. */
+    long snapshotGap;
+
     /** Null unless the session's previous owner is still forwarding. */
     @Nullable HeldMessages held;
 

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -79,13 +80,18 @@ public final class SessionTransfer {
         outbox.held = null;
         deliveries.addTo(builder);
         Deduplicator known =
-                session.deduplicator == null ? new Deduplicator(port.now()) : session.deduplicator;
+                session.deduplicator == null
+                        ? Deduplicator.afterRecovery(port.now())
+                        : session.deduplicator;
         SessionSnapshot.History history = known.past(highWaterMarks);
+        outbox.snapshotGap = history.gap();
         Receipts receipts = port.receipts();
         if (receipts != null) {
             Set<Long> seen = new LinkedHashSet<>(history.seen());
             receipts.forEach(session.storeId(), seen::add);
-            history = new SessionSnapshot.History(List.copyOf(seen), history.highWaterMarks());
+            history =
+                    new SessionSnapshot.History(
+                            List.copyOf(seen), history.highWaterMarks(), history.gap());
             renewReceipts(receipts, 1);
         }
         SessionSnapshot snapshot =
@@ -182,7 +188,7 @@ public final class SessionTransfer {
         List<QueuedDelivery> plain = state.queue.select(each -> each.member() == null);
         plain.forEach(each -> MigratingDeliveries.addQueued(builder, each));
         return new QueuedMessages(
-                builder.messagesOnly(MigrationState.TRANSFERRED),
+                builder.messagesOnly(MigrationState.TRANSFERRED, outbox.snapshotGap),
                 () -> deliveries.removeForwarded(plain));
     }
 
@@ -228,7 +234,7 @@ public final class SessionTransfer {
         SnapshotBuilder builder = new SnapshotBuilder(session.clientId(), clock);
         forwardPages(SegmentRecord.Type.STALE);
         deliveries.movePlainTo(builder);
-        return builder.messagesOnly(migrationState);
+        return builder.messagesOnly(migrationState, outbox.snapshotGap);
     }
 
     /** Every node routes to the new owner, so nothing more needs to be queued here. */
@@ -264,6 +270,7 @@ public final class SessionTransfer {
             MigrationState migrationState) {
         Map<Long, Message> messages = SnapshotMessages.restore(snapshot, clock, arrivalNumbers);
         deduplicator().resume(snapshot.history());
+        outbox.snapshotGap = snapshot.history().gap();
         if (snapshot.forwarding() == Forwarding.FOLLOWS) {
             outbox.held = new HeldMessages(snapshot.subscriptions(), port.now());
         }
@@ -366,21 +373,28 @@ public final class SessionTransfer {
                         .map(record -> messages.remove(record.message()))
                         .filter(Objects::nonNull)
                         .toList();
+        // Pages hold messages from before the snapshot, which reach the session no other way.
+        boolean remembered =
+                !following
+                        || snapshot.pages() != null
+                        || (deduplicator != null
+                                && deduplicator.hasNoGapSince(snapshot.history().gap()));
+        Consumer<Message> deliver = message -> importForwarded(message, following, remembered);
         HeldMessages held = following ? outbox.held : null;
         if (held != null) {
             held.heard(port.now());
         }
         if (held == null || forwarded.isEmpty()) {
-            forwarded.forEach(message -> importForwarded(message, following));
+            forwarded.forEach(deliver);
         } else {
-            deliveries.queueAhead(held, forwarded, message -> importForwarded(message, true));
+            deliveries.queueAhead(held, forwarded, deliver);
         }
         if (snapshot.forwarding() == Forwarding.ENDED) {
             outbox.releaseHeld();
         }
     }
 
-    private void importForwarded(Message message, boolean following) {
+    private void importForwarded(Message message, boolean following, boolean remembered) {
         Deduplicator deduplicator = session.deduplicator;
         if (!matches(message)) {
             port.meter()
@@ -391,7 +405,8 @@ public final class SessionTransfer {
                                     && message.qos() == 2
                                     && port.receipts() != null
                                     && session.isDurable())
-                            || (deduplicator != null
+                            || (remembered
+                                    && deduplicator != null
                                     && deduplicator.isSureOf(message, following, port.now()));
             session.plainGrants(message).forEach(grant -> deliver(message, grant, certainlyNew));
         }
@@ -432,6 +447,13 @@ public final class SessionTransfer {
             session.deduplicator = new Deduplicator(port.now());
         }
         return session.deduplicator;
+    }
+
+    /** Call when a stored session is acquired: only a recovered one has no deduplicator yet. */
+    public void resumeDeduplication() {
+        if (session.deduplicator == null) {
+            session.deduplicator = Deduplicator.afterRecovery(port.now());
+        }
     }
 
     /**

@@ -26,4 +26,10 @@ class NodeLossTest {
                         .sum();
         assertThat(receptions).isGreaterThan(SEEDS);
     }
+
+    /** A session with a paged queue is adopted while its previous owner is still forwarding. */
+    @Test
+    void countsTheRepeatsOfAForwardingThatOutlastsTheNewOwner() {
+        assertThat(LifeRun.run(Plan.replicated(1958), 500)).isPositive();
+    }
 }

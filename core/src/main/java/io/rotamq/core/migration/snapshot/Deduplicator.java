@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Messages up to that node's high-water marks at the snapshot are its responsibility, however
  * late they arrive here. The identities of later ones are remembered while it forwards.
+ *
+ * <p>An owner before that one may still be forwarding too. Whenever identities go unrecorded or are
+ * lost in a crash, the history therefore gets a new {@linkplain SessionSnapshot.History#gap gap}
+ * number, which moves with the session. Whoever forwards with another number left before the gap.
  */
 public final class Deduplicator {
     private static final int REMEMBERED = 100_000;
@@ -45,6 +49,12 @@ public final class Deduplicator {
     /** Whether all that it received here is remembered. */
     private boolean complete = true;
 
+    /** The latest gap before this deduplicator began. */
+    private long earlierGap;
+
+    /** Whether the session has since received a message that is not remembered. */
+    private boolean missed;
+
     /** Where overlapping subscriptions get a copy each, all share the fate of the first. */
     private @Nullable Message admitted;
 
@@ -53,9 +63,18 @@ public final class Deduplicator {
         heard = now;
     }
 
+    /** For a session that was recovered from a store, which does not hold what it had seen. */
+    public static Deduplicator afterRecovery(long now) {
+        Deduplicator blank = new Deduplicator(now);
+        // The earlier number is lost too; the time differs from it, and from 0.
+        blank.earlierGap = now | Long.MIN_VALUE;
+        return blank;
+    }
+
     /** Continues from the previous owner's state. */
     public void resume(SessionSnapshot.History past) {
         migrated = true;
+        earlierGap = past.gap();
         past.seen().forEach(this::remember);
         past.highWaterMarks().forEach(horizon::extend);
     }
@@ -69,7 +88,16 @@ public final class Deduplicator {
         HighWaterMarks next = new HighWaterMarks();
         horizon.marks().forEach(next::extend);
         latest.forEach(next::extend);
-        return new SessionSnapshot.History(List.copyOf(seen), next.marks());
+        return new SessionSnapshot.History(List.copyOf(seen), next.marks(), gap());
+    }
+
+    private long gap() {
+        return missed ? earlierGap + 1 : earlierGap;
+    }
+
+    /** Whether no gap came after the snapshot of the node that forwards with this number. */
+    public boolean hasNoGapSince(long gap) {
+        return gap() == 0 || gap() == gap;
     }
 
     /** Whether a message that arrived directly is to be delivered. */
@@ -82,6 +110,7 @@ public final class Deduplicator {
             return false;
         }
         direct.extend(-identity);
+        missed |= !recording;
         return message.qos() == 0 || (recording ? admits(message) : !seen.contains(identity));
     }
 
@@ -137,6 +166,7 @@ public final class Deduplicator {
         }
         if (now - heard >= MEMORY + held) {
             over = true;
+            missed = true;
             horizon.clear();
             seen = new LinkedHashSet<>();
             admitted = null;

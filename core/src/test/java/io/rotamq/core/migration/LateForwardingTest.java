@@ -1,0 +1,115 @@
+package io.rotamq.core.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.core.ClusterClient;
+import io.rotamq.core.ClusterWorld;
+import io.rotamq.core.migration.snapshot.Deduplicator;
+import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupSettings;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A session moves from n1 to n2 and on, and n1 forwards messages that n2 has delivered. */
+class LateForwardingTest {
+    private final ClusterWorld world =
+            new ClusterWorld(1, 1, GroupSettings.DEFAULTS, true, "n1", "n2", "n3", "n4");
+
+    private ClusterClient client(String node, String id) {
+        ClusterClient client = world.box(node).client(0, id);
+        world.settle();
+        return client;
+    }
+
+    /** n1 stays subscribed until it hears from n3, and gets the messages of n4 late. */
+    private ClusterClient moveToN2() {
+        client("n1", "a").subscribe("t", 2);
+        world.settle();
+        world.links.hold("n3", "n1");
+        world.links.hold("n4", "n1");
+        return client("n2", "a");
+    }
+
+    private void publishBoth() {
+        ClusterClient publisher = client("n4", "publisher");
+        publisher.publish("t", 1, "one");
+        publisher.publish("t", 2, "two");
+        world.settle();
+    }
+
+    /** The client gets both messages once it has stopped waiting for n1. */
+    private void receiveBoth(ClusterClient client, long silence) {
+        world.links.hold("n1", "n2");
+        world.pass(silence);
+        publishBoth();
+        assertThat(client.news()).containsExactly("one", "two");
+    }
+
+    private void letN1Forward() {
+        world.links.release("n1", "n2");
+        world.links.release("n4", "n1");
+        world.pass(1_000);
+        world.links.release("n3", "n1");
+        world.pass(1_000);
+    }
+
+    private void assertOnlyQos1IsRepeatedAndBothAreCounted(ClusterClient client, String node) {
+        assertThat(client.news()).containsExactly("one");
+        assertThat(world.box(node).total(Counter.CLUSTER_UNCERTAIN)).isEqualTo(1);
+        assertThat(world.box(node).dropped(DropReason.UNCERTAIN)).isEqualTo(1);
+    }
+
+    @Test
+    void theNextNodeKnowsThatTheSessionHadStoppedRemembering() {
+        receiveBoth(moveToN2(), 2 * Deduplicator.MEMORY + 1_000);
+        ClusterClient last = client("n3", "a");
+        letN1Forward();
+        assertOnlyQos1IsRepeatedAndBothAreCounted(last, "n3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n2", "n3"})
+    void theSessionKnowsThatACrashErasedWhatItRemembered(String next) {
+        receiveBoth(moveToN2(), Deduplicator.MEMORY + 1_000);
+        ClusterWorld.Box killed = world.box("n2");
+        world.kill("n2");
+        world.restart("n2", killed);
+        world.pass(5_000);
+        ClusterClient last = client(next, "a");
+        letN1Forward();
+        assertOnlyQos1IsRepeatedAndBothAreCounted(last, next);
+    }
+
+    @Test
+    void aSilenceInWhichTheSessionGotNothingLeavesNoDoubt() {
+        moveToN2();
+        world.links.hold("n1", "n2");
+        world.links.hold("n4", "n2");
+        publishBoth();
+        world.pass(2 * Deduplicator.MEMORY + 1_000);
+        ClusterClient last = client("n3", "a");
+        letN1Forward();
+        assertThat(last.news()).containsExactly("one", "two");
+        assertThat(world.total(Counter.CLUSTER_UNCERTAIN)).isZero();
+    }
+
+    @Test
+    void aCrashBeforeTheMoveLeavesNoDoubt() {
+        client("n1", "a").subscribe("t", 2);
+        world.settle();
+        ClusterWorld.Box killed = world.box("n1");
+        world.kill("n1");
+        world.restart("n1", killed);
+        world.pass(5_000);
+        world.links.hold("n4", "n1");
+        publishBoth();
+        client("n2", "a").drop();
+        ClusterClient last = client("n3", "a");
+        world.links.release("n4", "n1");
+        world.pass(5_000);
+        assertThat(last.news()).containsExactly("one", "two");
+        assertThat(world.total(Counter.CLUSTER_UNCERTAIN)).isZero();
+    }
+}
