@@ -14,6 +14,7 @@ import io.rotamq.testkit.SubscribePacket;
 import io.rotamq.testkit.Type;
 import io.rotamq.testkit.WillMessage;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,15 +69,13 @@ class SlowedClientTest {
         return ConnectPacket.v5(id).credentials("stuck", "x").will(WillMessage.of(id, "will"));
     }
 
-    private static RawClient open(String listener) throws IOException {
-        return listener.equals("mqtt")
-                ? broker.open()
-                : broker.track(
-                        RawClient.on(
-                                certificate
-                                        .context()
-                                        .getSocketFactory()
-                                        .createSocket("127.0.0.1", broker.port(listener))));
+    private static RawClient withTls(Socket socket) throws IOException {
+        return broker.track(
+                RawClient.on(
+                        certificate
+                                .context()
+                                .getSocketFactory()
+                                .createSocket(socket, "127.0.0.1", socket.getPort(), true)));
     }
 
     private static List<String> numbers(int count) {
@@ -183,6 +182,7 @@ class SlowedClientTest {
         "mqtt, 5, kick",
         "mqtt, 67, takeover",
         "tls, 67, takeover",
+        "tls, 67, close",
         "mqtt, 67, reset",
         "tls, 67, reset"
     })
@@ -192,7 +192,10 @@ class SlowedClientTest {
         double before = broker.metric(RECEIVED);
         RawClient reader = broker.client(ConnectPacket.v5(""));
         reader.subscribe(id, 1);
-        RawClient writer = open(listener);
+        // Reset below TLS, whose close first ends the stream in order: the rate would still apply.
+        Socket socket = new Socket("127.0.0.1", broker.port(listener));
+        RawClient tcp = broker.track(RawClient.on(socket));
+        RawClient writer = listener.equals("tls") ? withTls(socket) : tcp;
         writer.connect(stuck(id));
         writer.send(PublishPacket.of(id, "0").qos(1, 1)).expect(Type.PUBACK);
         numbers(count).stream()
@@ -211,7 +214,11 @@ class SlowedClientTest {
         switch (end) {
             case "takeover" -> broker.client(ConnectPacket.v5(id));
             case "kick" -> broker.run("clients disconnect " + id);
-            default -> writer.reset();
+            case "close" -> {
+                writer.finishSending();
+                broker.client(ConnectPacket.v5(id));
+            }
+            default -> tcp.reset();
         }
 
         assertThat(texts(reader, count)).isEqualTo(numbers(count));
