@@ -32,7 +32,8 @@ class EtcdRegistryTest extends RegistryContract {
     }
 
     @AfterEach
-    void closeRelays() {
+    void cleanUp() {
+        etcd.unsuspend(); // so that one failure does not fail the tests after it
         relays.values().forEach(TcpRelay::close);
     }
 

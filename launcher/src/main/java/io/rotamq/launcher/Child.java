@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A child process whose output is appended to a log file. */
 public final class Child {
@@ -121,7 +122,7 @@ public final class Child {
         process.getOutputStream().flush();
     }
 
-    /** Sends a signal, such as STOP or CONT, unless it has exited. */
+    /** Sends a signal, such as CONT, unless it has exited. Waits for a STOP to take effect. */
     public void signal(String name) {
         if (!isAlive()) {
             return;
@@ -134,6 +135,28 @@ public final class Child {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        if (name.equals("STOP")) {
+            // Signals are asynchronous: on a busy machine it could still answer a request.
+            Wait.until("process " + pid() + " to stop", Wait.LIMIT, POLL, this::isStopped);
+        }
+    }
+
+    /** Whether every thread has stopped or exited. True on systems without /proc. */
+    private boolean isStopped() throws IOException {
+        Path tasks = Path.of("/proc", Long.toString(pid()), "task");
+        if (!Files.exists(tasks)) {
+            return true;
+        }
+        try (Stream<Path> threads = Files.list(tasks)) {
+            for (Path thread : threads.toList()) {
+                String stat = new String(Files.readAllBytes(thread.resolve("stat")), UTF_8);
+                char state = stat.charAt(stat.lastIndexOf(')') + 2);
+                if ("TtZX".indexOf(state) < 0) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     /** Sends SIGTERM and returns the exit status. */

@@ -159,9 +159,9 @@ final class RecoveryCluster implements AutoCloseable {
         }
     }
 
-    void signal(String name, String... nodes) throws Exception {
+    void signal(String name, String... nodes) {
         for (String node : nodes) {
-            Shell.run("kill -" + name + " " + running.get(node).pid(), Map.of());
+            running.get(node).signal(name);
         }
     }
 
