@@ -261,7 +261,7 @@ public final class RaftHost implements AutoCloseable {
             return;
         }
         compactions.remove(group);
-        replica.scrub().cancel();
+        replica.prepareClose();
         manage(
                 GroupManagementRequest.newRemove(
                         client, server.getId(), 0, RaftGroupId.valueOf(group), false, false));
@@ -316,6 +316,7 @@ public final class RaftHost implements AutoCloseable {
     @Override
     public void close() throws IOException {
         monitor.close();
+        replicas.values().forEach(Replica::prepareClose);
         replicas.clear(); // refuses further calls, which Ratis would log as errors
         server.close();
         List.copyOf(machines.keySet()).forEach(this::closeMachine);

@@ -53,6 +53,7 @@ public final class Replica {
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private final Scrub scrub;
+    private final UpdaterWatchdog watchdog;
     private volatile List<String> followersNearlyFull = List.of();
 
     Replica(RaftServer.Division division) {
@@ -60,6 +61,7 @@ public final class Replica {
         this.server = division.getRaftServer();
         this.group = division.getMemberId().getGroupId();
         this.scrub = new Scrub(machine(), division.getRaftStorage().getStorageDir());
+        this.watchdog = new UpdaterWatchdog(division);
     }
 
     /** The voters as of a log index. */
@@ -128,6 +130,12 @@ public final class Replica {
         long due = division.getInfo().isLeader() ? lastIndex() : log.getLastCommittedIndex();
         return machine().getLifeCycleState() == LifeCycle.State.RUNNING
                 && (appliedIndex() < due || log.getFlushIndex() < lastIndex());
+    }
+
+    /** Keeps the close that follows, or one that is under way, from waiting for ever. */
+    void prepareClose() {
+        scrub.cancel();
+        watchdog.start();
     }
 
     /** Gives up the leadership at once, and the files when the disk allows it. */

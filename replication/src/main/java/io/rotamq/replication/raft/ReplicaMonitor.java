@@ -82,6 +82,5 @@ final class ReplicaMonitor implements AutoCloseable {
     @Override
     public void close() {
         threads.shutdown();
-        replicas.forEach(replica -> replica.scrub().cancel());
     }
 }

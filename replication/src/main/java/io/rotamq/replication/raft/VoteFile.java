@@ -1,9 +1,10 @@
 package io.rotamq.replication.raft;
 
+import static io.rotamq.replication.raft.RatisInternals.field;
+
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
 import java.io.StringWriter;
-import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -38,17 +39,7 @@ final class VoteFile implements RaftStorageMetadataFile {
     static void install(RaftStorage storage, Consumer<IOException> onFailure) throws IOException {
         Path file = storage.getStorageDir().getCurrentDir().toPath().resolve("raft-meta");
         VoteFile writer = new VoteFile(file, storage.getMetadataFile().getMetadata(), onFailure);
-        try {
-            ((AtomicReference<Object>) field(field(storage, "metaFile"), "ref")).set(writer);
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("Ratis keeps its metadata file elsewhere", e);
-        }
-    }
-
-    private static Object field(Object owner, String name) throws ReflectiveOperationException {
-        Field field = owner.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return field.get(owner);
+        ((AtomicReference<Object>) field(field(storage, "metaFile"), "ref")).set(writer);
     }
 
     @Override

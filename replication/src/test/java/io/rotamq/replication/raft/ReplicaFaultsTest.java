@@ -22,12 +22,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(180)
 class ReplicaFaultsTest {
@@ -120,6 +124,60 @@ class ReplicaFaultsTest {
                             return host.fault(group.id) == null;
                         });
         assertThat(put(group.writer(b), "after", 1)).isEqualTo("committed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"fault", "removal", "shutdown"})
+    void aReplicaClosesAlthoughItsLastEntriesCannotBeApplied(String cause) throws Exception {
+        GroupWriter writer = group.writer(a);
+        String b = group.peers.get(1);
+        RaftHost host = group.host(b);
+        Replica replica = group.replica(b);
+        eventually().until(replica::hasBeenWritten);
+        FutureTask<?> closing =
+                new FutureTask<>(
+                        () -> {
+                            switch (cause) {
+                                case "fault" -> {
+                                    replica.machine().notifyLogFailed(new IOException(), null);
+                                    host.restartFailed();
+                                }
+                                case "removal" -> host.stop(group.id);
+                                default -> group.stop(b);
+                            }
+                            return null;
+                        });
+
+        // A snapshot waits for this lock, on the thread that applies the log.
+        synchronized (replica.machine()) {
+            var _ = replica.snapshot();
+            awaitThreadIn("takeSnapshot");
+            assertThat(put(writer, "pending", 1)).isEqualTo("committed");
+            eventually().until(() -> group.replica(a).lag().get(b) == 0);
+            replica.machine().database().close();
+            Thread.ofPlatform().daemon().start(closing);
+            awaitThreadIn("stopAndJoin");
+        }
+
+        closing.get(1, TimeUnit.MINUTES);
+        if (!cause.equals("shutdown")) {
+            group.stop(b);
+        }
+        group.start(b, 0);
+        List<String> keys = new ArrayList<>();
+        group.writer(b)
+                .store()
+                .forEach(Store.Kind.MESSAGE, (key, _) -> keys.add(new String(key, UTF_8)));
+        assertThat(keys).containsExactly("pending");
+    }
+
+    private static void awaitThreadIn(String method) {
+        eventually()
+                .until(
+                        () ->
+                                Thread.getAllStackTraces().values().stream()
+                                        .flatMap(Arrays::stream)
+                                        .anyMatch(frame -> frame.getMethodName().equals(method)));
     }
 
     /** A directory in the place of a temporary file stands for a disk with no room for one. */
