@@ -95,7 +95,7 @@ class JavaGateAgreementTest {
             if (random.nextBoolean()) {
                 now = now.plus(TIMEOUT);
                 gate.sweep();
-                json(streams(admin, "gaps meters --limit 1000 --json"))
+                json(admin.streams("GET", "/meters/gaps?limit=1000", ""))
                         .path("items")
                         .findValuesAsString("key")
                         .stream()

@@ -64,14 +64,17 @@ public final class Admin implements AutoCloseable {
 
     /**
      * Calls a route under {@code /api/v1/streams}, which must succeed; single quotes are double.
+     *
+     * @return the answer's body
      */
-    public void streams(String method, String path, String json) {
+    public String streams(String method, String path, String json) {
         HttpResponse<String> answer =
                 send(
                         method,
                         "/api/v1/streams" + path,
                         BodyPublishers.ofString(json.replace('\'', '"')));
         assertThat(answer.statusCode()).as(answer.body()).isBetween(200, 299);
+        return answer.body();
     }
 
     /** All rules, as JSON. */
