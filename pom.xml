@@ -38,6 +38,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <test.jvm-options/>
     <test.output-to-file>true</test.output-to-file>
+    <test.timeout>300</test.timeout>
     <test.fork-timeout>3000</test.fork-timeout>
     <excludedGroups>full</excludedGroups>
 
@@ -492,7 +493,7 @@
             <forkedProcessTimeoutInSeconds>${test.fork-timeout}</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>
-                junit.jupiter.execution.timeout.testable.method.default = 300 s
+                junit.jupiter.execution.timeout.testable.method.default = ${test.timeout} s
               </configurationParameters>
             </properties>
           </configuration>
@@ -670,6 +671,9 @@
       </activation>
       <properties>
         <excludedGroups/>
+        <!-- These limits only end hangs, and here several long tests share two cores. -->
+        <test.timeout>900</test.timeout>
+        <test.fork-timeout>6000</test.fork-timeout>
       </properties>
     </profile>
     <!-- Tests an existing build without writing to it, so that several Maven runs can share it. -->

@@ -11,11 +11,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Bans, and the rules of a login, across two nodes. */
-@Timeout(240)
 class ClusterAccessTest {
     @TempDir Path directory;
 

@@ -29,12 +29,10 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Runtime users and rules across nodes, while nodes and etcd come and go. */
-@Timeout(300)
 class ClusterUsersTest {
     private static final int UNAVAILABLE = 0x88;
 

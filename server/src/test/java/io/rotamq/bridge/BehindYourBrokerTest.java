@@ -25,11 +25,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Types the guide's commands into one shell. Only the addresses are replaced. */
-@Timeout(300)
 class BehindYourBrokerTest {
     private static final Path GUIDE = Path.of("../docs/get-started/behind-your-broker.md");
     private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");

@@ -21,11 +21,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members come and go on all nodes under load. */
-@Timeout(240)
 @Tag("full") // SpreadScenariosTest has a shorter one
 class ChurnScenariosTest {
     private static final int PERCENT = Integer.getInteger("cluster.percent", 10);

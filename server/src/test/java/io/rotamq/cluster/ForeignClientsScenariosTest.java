@@ -17,13 +17,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Clients that somebody else wrote, on three nodes. */
-@Timeout(240)
 @Tag("full") // the fast check has ForeignClientsTest and SessionScenariosTest
 class ForeignClientsScenariosTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

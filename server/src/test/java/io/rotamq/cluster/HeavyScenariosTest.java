@@ -14,11 +14,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Many sessions with megabytes each change their node at once. */
-@Timeout(280)
 @Tag("full") // large variants of SessionScenariosTest and RestartScenariosTest
 class HeavyScenariosTest {
 

@@ -21,11 +21,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A plain backlog moves into a stream on three replicas, while and before a node is lost. */
-@Timeout(280)
 class MakeDurableScenariosTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final String GROUP = "$share/pool/jobs/#";

@@ -28,11 +28,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three processes with {@code cluster.replicas: 3}, one of which is lost with its disk. */
-@Timeout(280)
 class NodeLossScenariosTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final String REPLICATED = "cluster.replicas=3";

@@ -15,13 +15,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Rules of share groups that are set on one node. */
-@Timeout(240)
 @ExtendWith(SharedCluster.class)
 class RulesScenariosTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -10,14 +10,12 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What a release's replicated cluster stored ({@link SampleCluster}) opens whole. */
-@Timeout(300)
 class ReleasedClusterTest {
     private static final String HOST = "127.0.0.1";
 

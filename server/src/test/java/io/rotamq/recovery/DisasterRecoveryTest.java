@@ -10,14 +10,12 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The cases and commands of the disaster-recovery page, on real nodes with an external etcd. {@link
  * FolderRecoveryTest} has those of a cluster folder.
  */
-@Timeout(290)
 class DisasterRecoveryTest {
 
     @TempDir private Path directory;

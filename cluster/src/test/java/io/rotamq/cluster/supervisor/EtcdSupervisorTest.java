@@ -30,11 +30,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Supervisors with real etcd children. {@code -Drotamq.etcd=PROGRAM} tries another version. */
-@Timeout(240)
 class EtcdSupervisorTest {
     private final CertificateAuthority ca =
             CertificateAuthority.create("test", Instant.now(), Duration.ofDays(1));

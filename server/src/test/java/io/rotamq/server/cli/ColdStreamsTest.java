@@ -23,13 +23,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Streams with a cold tier, as an operator and MQTT clients see them. Each message fills a segment.
  */
-@Timeout(240)
 class ColdStreamsTest {
     private static final String PADDING = " ".repeat(1024);
     private static final String[] SETTINGS = {

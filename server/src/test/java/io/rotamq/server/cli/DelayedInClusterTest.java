@@ -14,12 +14,10 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Delayed messages on three replicas, of which the first was standalone. */
 @Tag("full")
-@Timeout(300)
 class DelayedInClusterTest {
     private static final int COUNT = 200;
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -13,12 +13,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Consumers on three nodes with a real etcd subscribe to an exclusive group at once. */
 @Tag("full")
-@Timeout(300)
 class ExclusiveInClusterTest {
     @Test
     void exactlyOneIsGrantedPlainOrDurable(@TempDir Path directory) throws IOException {

@@ -15,11 +15,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The number of slots over the life of a cluster: its file, restarts, a backup and a restore. */
-@Timeout(240)
 class SlotsTest {
     private static final int MESSAGES = 20;
 

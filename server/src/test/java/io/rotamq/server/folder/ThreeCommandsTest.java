@@ -23,11 +23,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster from one folder, on loopback and in this process. */
-@Timeout(240)
 class ThreeCommandsTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
 

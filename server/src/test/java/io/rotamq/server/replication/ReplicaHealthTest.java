@@ -24,11 +24,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the health routes of replicated brokers say. */
-@Timeout(240)
 class ReplicaHealthTest {
     @AutoClose private static EtcdProcess etcd;
     @TempDir private Path directory;
