@@ -14,6 +14,7 @@ import io.rotamq.testkit.SubscribePacket;
 import io.rotamq.testkit.Type;
 import io.rotamq.testkit.WillMessage;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -193,7 +194,7 @@ class SlowedClientTest {
         RawClient reader = broker.client(ConnectPacket.v5(""));
         reader.subscribe(id, 1);
         // Reset below TLS, whose close first ends the stream in order: the rate would still apply.
-        Socket socket = new Socket("127.0.0.1", broker.port(listener));
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), broker.port(listener));
         RawClient tcp = broker.track(RawClient.on(socket));
         RawClient writer = listener.equals("tls") ? withTls(socket) : tcp;
         writer.connect(stuck(id));
