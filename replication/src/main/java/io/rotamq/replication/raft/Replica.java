@@ -132,7 +132,7 @@ public final class Replica {
                 && (appliedIndex() < due || log.getFlushIndex() < lastIndex());
     }
 
-    /** Cancels the scrub and starts the watchdog, so that a close, now or under way, cannot wait for ever. */
+    /** Cancels the scrub, and keeps a close that follows or is under way from waiting for ever. */
     void prepareClose() {
         scrub.cancel();
         watchdog.start();
