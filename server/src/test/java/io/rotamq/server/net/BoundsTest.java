@@ -18,9 +18,10 @@ import org.junit.jupiter.api.Test;
 
 /** Strangers cost little and not for long. */
 class BoundsTest {
-    private static final Duration SOON = Rig.CONNECT_TIMEOUT.plusSeconds(3);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(1_500);
+    private static final Duration SOON = CONNECT_TIMEOUT.plusSeconds(3);
 
-    @AutoClose private static final Rig rig = Rig.start();
+    @AutoClose private static final Rig rig = Rig.withConnectTimeout(CONNECT_TIMEOUT, null);
 
     @Test
     void closesConnectionsThatNeverSayConnect() {
@@ -68,7 +69,7 @@ class BoundsTest {
         byte[] tooLong = new Bytes().raw("10 FF FF 03").raw(new byte[4_000]).toArray();
         RawClient within = rig.open().send(announced);
         RawClient beyond = rig.open().send(tooLong);
-        beyond.expectClosed(Rig.CONNECT_TIMEOUT.minusMillis(500));
+        beyond.expectClosed(CONNECT_TIMEOUT.minusMillis(500));
         within.expectClosed(SOON);
     }
 

@@ -23,9 +23,11 @@ final class Rig implements AutoCloseable {
     static final int LOOPS = 3;
     private static final int MAILBOX = 65_536;
     static final int OUTBOUND_BUFFER = 64 * 1024;
-    static final Duration CONNECT_TIMEOUT = Duration.ofMillis(1_500);
     static final Duration CLOSE_TIMEOUT = Duration.ofMillis(700);
     static final DecoderLimits SIZES = new DecoderLimits(64 * 1024, 2 << 20, 10);
+
+    /** Outlasts a TLS handshake in a cold JVM on a busy machine. */
+    private static final Duration CONNECT_TIMEOUT = Duration.ofMinutes(1);
 
     final EventLoops loops;
     final Node node;
@@ -40,6 +42,7 @@ final class Rig implements AutoCloseable {
             Transport transport,
             int maxConnections,
             int mailbox,
+            Duration connectTimeout,
             @Nullable TlsFiles tls,
             Authorizer authorizer)
             throws IOException {
@@ -56,7 +59,7 @@ final class Rig implements AutoCloseable {
                         loops,
                         authenticator,
                         authorizer);
-        node = new Node(settings(mailbox), ports, 1);
+        node = new Node(settings(mailbox, connectTimeout), ports, 1);
         loops.start(node);
         TransportLimits limits =
                 new TransportLimits(maxConnections, OUTBOUND_BUFFER, CLOSE_TIMEOUT, SIZES);
@@ -80,22 +83,32 @@ final class Rig implements AutoCloseable {
 
     /** With mailboxes that are congested by more than so many messages. */
     static Rig withMailbox(int messages) throws IOException {
-        return new Rig(Transport.best(), 100, messages, null, Authorizer.ALLOW_ALL);
+        return new Rig(
+                Transport.best(), 100, messages, CONNECT_TIMEOUT, null, Authorizer.ALLOW_ALL);
     }
 
     static Rig withAuthorizer(Authorizer authorizer) throws IOException {
-        return new Rig(Transport.best(), 100, MAILBOX, null, authorizer);
+        return new Rig(Transport.best(), 100, MAILBOX, CONNECT_TIMEOUT, null, authorizer);
+    }
+
+    static Rig withConnectTimeout(Duration timeout, @Nullable TlsFiles tls) {
+        return start(Transport.best(), 10_000, timeout, tls);
     }
 
     static Rig start(Transport transport, int maxConnections, @Nullable TlsFiles tls) {
+        return start(transport, maxConnections, CONNECT_TIMEOUT, tls);
+    }
+
+    private static Rig start(
+            Transport transport, int maxConnections, Duration timeout, @Nullable TlsFiles tls) {
         try {
-            return new Rig(transport, maxConnections, MAILBOX, tls, Authorizer.ALLOW_ALL);
+            return new Rig(transport, maxConnections, MAILBOX, timeout, tls, Authorizer.ALLOW_ALL);
         } catch (IOException e) {
             throw new AssertionError(e);
         }
     }
 
-    private static CoreSettings settings(int mailbox) {
+    private static CoreSettings settings(int mailbox, Duration connectTimeout) {
         CoreSettings defaults = CoreSettings.defaults(LOOPS);
         CoreSettings.Limits limits = defaults.limits();
         return new CoreSettings(
@@ -104,7 +117,7 @@ final class Rig implements AutoCloseable {
                 new CoreSettings.Limits(
                         limits.memory(),
                         mailbox,
-                        CONNECT_TIMEOUT.toMillis(),
+                        connectTimeout.toMillis(),
                         limits.maximumSubscriptions(),
                         limits.maximumClientIdLength(),
                         limits.retainedMessages(),

@@ -295,14 +295,15 @@ class TlsTest {
 
     @Test
     void closesHalfDoneHandshakes() throws Exception {
-        try (Rig rig = Rig.start(files(ClientCertificates.NONE, null))) {
+        Duration timeout = Duration.ofSeconds(5);
+        try (Rig rig = Rig.withConnectTimeout(timeout, files(ClientCertificates.NONE, null))) {
             List<RawClient> halting = new ArrayList<>();
             for (int i = 0; i < 50; i++) {
                 halting.add(rig.closing(RawClient.connect(rig.port("tls"))));
                 halting.getLast().send(i % 2 == 0 ? "16 03 01 02 00 01" : "");
             }
             client(rig, server.client()).ping();
-            Duration soon = Rig.CONNECT_TIMEOUT.plusSeconds(3);
+            Duration soon = timeout.plusSeconds(3);
             halting.forEach(each -> each.expectClosed(soon));
         }
     }

@@ -44,7 +44,7 @@ class WebSocketTest {
     private static final byte[] PINGREQ = Bytes.hex("C0 00");
     private static final byte[] PINGRESP = Bytes.hex("D0 00");
 
-    @AutoClose private static final Rig rig = Rig.start();
+    @AutoClose private static final Rig rig = Rig.withConnectTimeout(Duration.ofSeconds(5), null);
 
     private static Socket socket() throws IOException {
         return rig.closing(new Socket(InetAddress.getLoopbackAddress(), rig.port("websocket")));
