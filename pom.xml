@@ -673,7 +673,7 @@
         <excludedGroups/>
         <!-- These limits only end hangs, and here several long tests share two cores. -->
         <test.timeout>900</test.timeout>
-        <test.fork-timeout>6000</test.fork-timeout>
+        <test.fork-timeout>9000</test.fork-timeout>
       </properties>
     </profile>
     <!-- Tests an existing build without writing to it, so that several Maven runs can share it. -->

@@ -7,6 +7,7 @@ import io.rotamq.launcher.Child;
 import io.rotamq.launcher.Commands;
 import io.rotamq.launcher.Wait;
 import io.rotamq.launcher.Workspace;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Runs scripts/faults. Its logs stay under target/faults. */
-@Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Timeout(value = 60, unit = TimeUnit.MINUTES)
 class FaultsTest {
     @BeforeAll
     static void requireNamespaces() throws Exception {
@@ -79,13 +80,21 @@ class FaultsTest {
                                             "--seed=1",
                                             "--out=.",
                                             Commands.words(options))));
-            Wait.until(
-                    "the run to end",
-                    Duration.ofMinutes(19),
-                    Duration.ofMillis(100),
-                    () -> !run.isAlive());
+            awaitEnd(run);
             assertThat(run.exitStatus()).as(run.output()).isEqualTo(expectedStatus);
             return run.output();
+        }
+    }
+
+    /** The limit is on each line of progress, since the total depends on the machine's load. */
+    private static void awaitEnd(Child run) throws IOException {
+        while (run.isAlive()) {
+            String printed = run.output();
+            Wait.until(
+                    "the run to continue after\n" + printed,
+                    Duration.ofMinutes(10),
+                    Duration.ofMillis(500),
+                    () -> !run.isAlive() || run.output().length() > printed.length());
         }
     }
 }
