@@ -61,6 +61,8 @@ final class Deployment implements AutoCloseable {
                     List.of(
                             "cluster.enabled=true",
                             "cluster.etcd.lease-ttl=30s", // outlasts a busy machine
+                            // An adoption that a slow-starting node interrupts may repeat jobs.
+                            "cluster.adoption.delay=2m",
                             "cluster.node=n" + i,
                             "cluster.link.port=0",
                             "cluster.replicas=3",
