@@ -206,9 +206,19 @@ final class TestGroup implements AutoCloseable {
             for (String keys : keyFilters) {
                 subscribe = subscribe.user("key-filter", name + "/" + keys);
             }
-            client.subscribe(subscribe);
+            subscribe(client, subscribe);
         }
         return client;
+    }
+
+    /** An exclusive group is free on another node only once the departure has reached that node. */
+    private void subscribe(RawClient client, SubscribePacket packet) {
+        boolean mayLag = brokers.size() > 1 && !type.allowsSeveralMembers();
+        Received suback =
+                await().until(
+                                () -> client.trySubscribe(packet),
+                                answer -> !mayLag || !answer.codes().contains(0x97));
+        assertThat(suback.codes()).as("codes of %s", suback).allMatch(code -> code <= 2);
     }
 
     private void awaitMember(String share, String filter, String clientId) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -42,5 +43,24 @@ class ExclusiveRaceTest {
                         ReasonCode.GRANTED_QOS_1 + " 10",
                         ReasonCode.QUOTA_EXCEEDED + " 0",
                         ReasonCode.QUOTA_EXCEEDED + " 0");
+    }
+
+    @Test
+    void aSuccessorOnAnotherNodeIsGrantedOnceTheDepartureHasArrived() {
+        StreamCluster world = new StreamCluster();
+        world.declare(SubscriptionType.EXCLUSIVE, 3);
+        world.publish(2, StreamWorld.keys(5));
+        StreamClient first = world.at("n1").consumer("first", 10);
+        StreamClient next = world.at("n2").connect("next", 10, 0).work();
+
+        first.unsubscribe();
+        first.cut();
+        next.subscribe(StreamWorld.GROUP, 1); // may be refused: n2 has not heard of the departure
+        world.settle();
+        next.subscribe(StreamWorld.GROUP, 1);
+        world.pass(1_000);
+
+        assertThat(next.granted()).isEqualTo(ReasonCode.GRANTED_QOS_1);
+        assertThat(next.payloads()).hasSize(10).containsAll(first.payloads());
     }
 }
