@@ -5,6 +5,8 @@ import static io.rotamq.server.api.ApiBroker.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moquette.broker.Server;
+import io.moquette.interception.AbstractInterceptHandler;
+import io.moquette.interception.messages.InterceptConnectMessage;
 import io.rotamq.cluster.TcpRelay;
 import io.rotamq.launcher.FreePort;
 import io.rotamq.testkit.ConnectPacket;
@@ -12,6 +14,8 @@ import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
 import java.nio.file.Path;
 import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +29,8 @@ class MoquetteRemoteTest {
             throws Exception {
         int port = FreePort.take();
         Server moquette = start(port, directory);
+        Logins logins = new Logins();
+        moquette.addInterceptHandler(logins);
         try (TcpRelay line = TcpRelay.to(port);
                 Site site =
                         new Site(
@@ -33,9 +39,9 @@ class MoquetteRemoteTest {
                 RawClient farSubscriber = RawClient.connect(port);
                 RawClient far = RawClient.connect(port)) {
             site.await("/connection/protocol", "3.1.1");
-            farSubscriber.connect(ConnectPacket.v4("subscriber"));
+            logins.connect(farSubscriber, "subscriber");
             farSubscriber.subscribe("a/up", 1);
-            far.connect(ConnectPacket.v4("publisher"));
+            logins.connect(far, "publisher");
             RawClient near = site.subscriber("a/up");
             Series down = new Series(site.subscriber("a/down"));
             Series up = new Series(farSubscriber);
@@ -74,5 +80,38 @@ class MoquetteRemoteTest {
         Server server = new Server();
         server.startServer(settings);
         return server;
+    }
+
+    /**
+     * Moquette sends CONNACK before it marks a client as connected, and closes the connection of
+     * one that subscribes in between.
+     */
+    private static final class Logins extends AbstractInterceptHandler {
+        private final Set<String> completed = ConcurrentHashMap.newKeySet();
+
+        void connect(RawClient client, String clientId) {
+            client.connect(ConnectPacket.v4(clientId));
+            eventually(() -> assertThat(completed).contains(clientId));
+        }
+
+        @Override
+        public String getID() {
+            return "logins";
+        }
+
+        @Override
+        public Class<?>[] getInterceptedMessageTypes() {
+            return new Class<?>[] {InterceptConnectMessage.class};
+        }
+
+        @Override
+        public void onConnect(InterceptConnectMessage message) {
+            completed.add(message.getClientID());
+        }
+
+        @Override
+        public void onSessionLoopError(Throwable error) {
+            throw new AssertionError("Moquette failed", error);
+        }
     }
 }
