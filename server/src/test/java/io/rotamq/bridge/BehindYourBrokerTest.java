@@ -68,15 +68,12 @@ class BehindYourBrokerTest {
         Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
         workspace = new Workspace(directory);
         shell = workspace.spawn("shell", List.of("bash", "-e"));
+        // For a command that fails: the workspace finds only the children of a live shell.
         shell.writeLine("trap 'kill -KILL $(jobs -p)' EXIT; PATH=$PWD/bin:$PATH");
     }
 
     @AfterEach
     void closeIt() throws IOException {
-        if (shell.isAlive()) {
-            shell.writeLine("exit");
-            shell.stop();
-        }
         workspace.close();
         old.close();
     }
