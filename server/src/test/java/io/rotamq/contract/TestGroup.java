@@ -120,9 +120,11 @@ final class TestGroup implements AutoCloseable {
         return map;
     }
 
-    /** The group as an operator sees it. */
+    /** The group as an operator sees it once all nodes answer: a partial view lacks jobs. */
     JsonNode view() {
-        return brokers.call(0, "GET", "/api/v1/group?share=" + name, null);
+        return await().until(
+                        () -> brokers.call(0, "GET", "/api/v1/group?share=" + name, null),
+                        view -> view.path("unreachable").isEmpty());
     }
 
     void change(Object... options) {
