@@ -3,8 +3,12 @@ package io.rotamq.contract;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -12,31 +16,43 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs a case on all types of group and both deployments at once, since it mostly waits. */
+/** Runs a case on all types of group and both deployments concurrently, since it mostly waits. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class GroupCases {
-    private static final List<Deployment> DEPLOYMENTS = new ArrayList<>();
+    /**
+     * Per deployment. More can starve the nodes' threads until a link times out, which may repeat a
+     * job.
+     */
+    private static final int CONCURRENT_CASES = 10;
+
+    private final Map<Deployment, ExecutorService> deployments = new LinkedHashMap<>();
 
     @BeforeAll
-    static void start(@TempDir Path directory) throws IOException {
-        DEPLOYMENTS.add(Deployment.standalone(directory.resolve("standalone"), ""));
-        DEPLOYMENTS.add(Deployment.threeNodes(directory.resolve("cluster")));
+    void start(@TempDir Path directory) throws IOException {
+        add(Deployment.standalone(directory.resolve("standalone"), ""));
+        add(Deployment.threeNodes(directory.resolve("cluster")));
+    }
+
+    private void add(Deployment brokers) {
+        deployments.put(brokers, Executors.newFixedThreadPool(CONCURRENT_CASES));
     }
 
     @AfterAll
-    static void stop() {
-        DEPLOYMENTS.forEach(Deployment::close);
-        DEPLOYMENTS.clear();
+    void stop() {
+        deployments.values().forEach(ExecutorService::shutdownNow);
+        deployments.keySet().forEach(Deployment::close);
     }
 
-    static List<DynamicTest> forAll(Consumer<TestGroup> test) {
+    List<DynamicTest> forAll(Consumer<TestGroup> test) {
         return forEach(_ -> true, test);
     }
 
-    static List<DynamicTest> forEach(Predicate<GroupType> types, Consumer<TestGroup> test) {
+    List<DynamicTest> forEach(Predicate<GroupType> types, Consumer<TestGroup> test) {
         List<DynamicTest> results = new ArrayList<>();
-        for (Deployment brokers : DEPLOYMENTS) {
+        for (Deployment brokers : deployments.keySet()) {
             Stream.of(GroupType.values())
                     .filter(types.and(type -> type.isInThisRun(brokers)))
                     .forEach(type -> results.add(begin(new TestGroup(brokers, type), test)));
@@ -44,7 +60,7 @@ abstract class GroupCases {
         return results;
     }
 
-    private static DynamicTest begin(TestGroup group, Consumer<TestGroup> test) {
+    private DynamicTest begin(TestGroup group, Consumer<TestGroup> test) {
         FutureTask<Boolean> run =
                 new FutureTask<>(
                         () -> {
@@ -53,7 +69,7 @@ abstract class GroupCases {
                             }
                         },
                         true);
-        Thread.ofPlatform().daemon().start(run);
+        deployments.get(group.brokers).execute(run);
         return DynamicTest.dynamicTest(
                 group.toString(),
                 () -> {
