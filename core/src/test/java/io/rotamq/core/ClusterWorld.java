@@ -51,6 +51,9 @@ public final class ClusterWorld {
     public final Map<String, List<Rule>> earlierRules = new HashMap<>();
 
     /** For the nodes that start from now on. */
+    public Authenticator authenticator = Authenticator.ACCEPT_ALL;
+
+    /** For the nodes that start from now on. */
     public Authorizer authorizer = Authorizer.ALLOW_ALL;
 
     /** For the nodes that start from now on. */
@@ -111,7 +114,7 @@ public final class ClusterWorld {
                     new Ports(
                             this,
                             awake::set,
-                            Authenticator.ACCEPT_ALL,
+                            authenticator,
                             authorizer,
                             fencing == null ? store : fencing.store());
             CoreSettings defaults = CoreSettings.defaults(shards);

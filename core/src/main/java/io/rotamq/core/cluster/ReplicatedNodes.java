@@ -161,6 +161,7 @@ public final class ReplicatedNodes {
         return retirement.proceed(
                 shard,
                 handedOver
+                        && membership.isComplete()
                         && !membership.isLast()
                         && recovered.isDone()
                         && (shard > 0 || cluster.retained().hasSentDigests()));
@@ -171,7 +172,8 @@ public final class ReplicatedNodes {
         inDoubt.tick(name -> membership.isComplete() && !contains(name));
         if (messageStore != null && cluster.settings().replicated()) {
             boolean healthy =
-                    !cluster.isOutdated()
+                    membership.isComplete()
+                            && !cluster.isOutdated()
                             && !messageStore.journal().isUnavailable()
                             && membership.liveOrLost().stream()
                                     .allMatch(peer -> peer.isStaying() && peer.isReachable());

@@ -12,6 +12,7 @@ import io.rotamq.core.publish.TopicPermissions;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
 import io.rotamq.core.share.Member;
+import io.rotamq.core.strategy.Roster;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -20,6 +21,7 @@ import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -156,7 +158,13 @@ public final class SessionAuthorization {
      * collect messages that other members could take.
      */
     private static boolean withholdsMessages(@Nullable Member member) {
-        return member != null && member.queuesWhileOffline() && member.group().roster().size() > 1;
+        if (member == null || !member.queuesWhileOffline()) {
+            return false;
+        }
+        Roster roster = member.group().roster();
+        return IntStream.range(0, roster.size())
+                .mapToObj(i -> Member.of(roster.member(i)))
+                .anyMatch(other -> !other.equals(member) && other.hasSession());
     }
 
     /**

@@ -94,6 +94,17 @@ public final class MigrationRouter {
         return owners.size();
     }
 
+    /**
+     * Whether a session without a known owner has ended. In a registry that is being refilled, its
+     * record may be yet to come. Call it before looking the owner up.
+     */
+    boolean knowsAllOwners() {
+        RegistryCompleteness completeness = cluster.replicated().completeness();
+        return cluster.isViewComplete()
+                && (!completeness.isEnabled()
+                        || completeness.own() == RegistryCompleteness.Level.COMPLETE);
+    }
+
     /** Whether the registry names this replicated node for a session that it does not have. */
     boolean hasEnded(String clientId) {
         SessionOwners.Known owner = owners.owner(clientId);

@@ -72,9 +72,12 @@ final class StoredForwarding {
      */
     private void send(SessionSnapshot messages, Consumer<Frame.Verdict> answered) {
         String clientId = messages.session().clientId();
+        boolean complete = router.knowsAllOwners();
         SessionOwners.Known owner = router.owners.owner(clientId);
         Consumer<Frame.Verdict> reply = verdict -> loop.execute(() -> answered.accept(verdict));
-        if (owner == null || router.hasEnded(clientId)) {
+        if (owner == null && !complete) {
+            reply.accept(Frame.Verdict.NOT_OWNER);
+        } else if (owner == null || router.hasEnded(clientId)) {
             reply.accept(Frame.Verdict.UNSTORABLE);
         } else if (!send(owner, messages, reply)) {
             boolean awaited =
@@ -104,6 +107,7 @@ final class StoredForwarding {
     /** Pages wait for as long as the registry names an owner, since its node may return. */
     private void sendPage(SessionSnapshot page, Consumer<PageForwarding.Outcome> outcome) {
         String clientId = page.session().clientId();
+        boolean complete = router.knowsAllOwners();
         SessionOwners.Known owner = router.owners.owner(clientId);
         Runnable retry =
                 () ->
@@ -118,7 +122,7 @@ final class StoredForwarding {
                         default -> retry.run();
                     }
                 };
-        if (!router.owners.hasSnapshot() || router.cluster.isOutdated()) {
+        if ((owner == null && !complete) || router.cluster.isOutdated()) {
             retry.run();
         } else if (owner == null || router.hasEnded(clientId)) {
             loop.execute(() -> outcome.accept(PageForwarding.Outcome.GONE));

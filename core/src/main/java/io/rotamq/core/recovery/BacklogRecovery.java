@@ -20,6 +20,7 @@ import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.BacklogEntry;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupOwner;
+import io.rotamq.core.share.Member;
 import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -35,9 +36,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores the backlogs of groups. In a cluster, a group without a local member may have members on
- * nodes that are still starting, so its messages are kept for a while. Owned by the recovering
- * thread, then by the first shard.
+ * Restores the backlogs of groups. In a cluster, a group may have members on nodes that are still
+ * starting, so its messages are kept for a while if it has no local member or loses the last. Owned
+ * by the recovering thread, then by the first shard.
  */
 public final class BacklogRecovery {
     private final EventLoop loop;
@@ -47,6 +48,9 @@ public final class BacklogRecovery {
     private final @Nullable Cluster cluster;
     private final Map<Group, List<BacklogEntry>> backlogs = new LinkedHashMap<>();
     private final List<Orphan> orphans = new ArrayList<>();
+
+    /** One in each recovered group, whose own members may have expired or moved. */
+    private final List<Member> placeholders = new ArrayList<>();
 
     /** The segments of the groups that do not have them yet. */
     private final Map<SubscriptionFilter, List<SegmentRecord>> paged = new LinkedHashMap<>();
@@ -206,8 +210,31 @@ public final class BacklogRecovery {
         drain(true);
         if (cluster == null) {
             dropPages();
+        } else {
+            routes.forEachGroup(this::addPlaceholder);
         }
         reportRecovering();
+    }
+
+    private void addPlaceholder(Group group) {
+        SubscriptionFilter filter =
+                Objects.requireNonNull(SubscriptionFilter.parse(group.toString()));
+        placeholders.add(routes.admitPlaceholder(filter, true));
+    }
+
+    /**
+     * @param allKnown whether no further member is expected, so that a backlog is no reason to wait
+     */
+    private boolean removeIfUnneeded(Member placeholder, boolean allKnown) {
+        Group group = placeholder.group();
+        // A backlog's pages count as pending only once its task has run.
+        if (!allKnown && (group.pending() > 0 || posted.contains(group.toString()))) {
+            return false;
+        }
+        if (routes.leave(placeholder)) {
+            mailboxes.post(group, owner -> owner.end(group));
+        }
+        return true;
     }
 
     private void drain(boolean starting) {
@@ -292,7 +319,7 @@ public final class BacklogRecovery {
     }
 
     private void placeOrphans(long now) {
-        if ((orphans.isEmpty() && paged.isEmpty())
+        if ((orphans.isEmpty() && paged.isEmpty() && placeholders.isEmpty())
                 || cluster == null
                 || cluster.membership().isOutdated()
                 || !cluster.membership().isComplete()) {
@@ -304,6 +331,9 @@ public final class BacklogRecovery {
         orphans.removeIf(this::addIfGroupExists);
         loop.storage().flush();
         drain(false);
+        // Only replicated nodes know which others to expect.
+        boolean allKnown = now >= deadline || cluster.replicated().completeness().isEnabled();
+        placeholders.removeIf(placeholder -> removeIfUnneeded(placeholder, allKnown));
         if (now >= deadline) {
             orphans.forEach(this::drop);
             orphans.clear();

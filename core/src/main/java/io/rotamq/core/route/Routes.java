@@ -16,11 +16,13 @@ import io.rotamq.core.source.GroupSources;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.strategy.Recipient;
+import io.rotamq.core.strategy.Roster;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -218,6 +220,22 @@ public final class Routes {
             KeyFilter keys,
             Consumer<Member> admits) {
         return addMember(filter, group -> member(group, session, grant, keys), admits);
+    }
+
+    /**
+     * Keeps a group, which is created if necessary, from ending until the result {@linkplain #leave
+     * leaves}.
+     *
+     * @param stored whether the backlog is stored even if no member has a persistent session
+     */
+    @Internal
+    public Member admitPlaceholder(SubscriptionFilter filter, boolean stored) {
+        return admit(
+                filter,
+                new Recipient.Placeholder(null, "", stored),
+                Grant.of(1, false, false, 0, 0),
+                KeyFilter.of(List.of()),
+                added -> added.group().members().admit(added, Roster.ELSEWHERE));
     }
 
     private static Member member(Group group, Recipient session, Grant grant, KeyFilter keys) {

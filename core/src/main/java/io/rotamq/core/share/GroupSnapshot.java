@@ -159,9 +159,7 @@ public record GroupSnapshot(
         Candidate active = hasOneActiveMember(group) ? next : null;
         for (int i = 0; i < roster.size(); i++) {
             Member member = Member.of(roster.member(i));
-            // A placeholder without a node stands for no session: it only keeps the group from
-            // ending.
-            if (!member.recipient().isPlaceholder() || member.recipient().node() != null) {
+            if (member.hasSession()) {
                 members.add(member(member, active != null && !active.equals(member)));
             }
         }

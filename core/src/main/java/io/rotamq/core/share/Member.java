@@ -143,7 +143,13 @@ public final class Member extends Candidate {
     /** Whether a newcomer may treat the group as if this member were not in it. */
     @Internal
     public boolean isVacant() {
-        return isTentative() || (isReplaceable() && !recipient().isOnline());
+        return !hasSession() || isTentative() || (isReplaceable() && !recipient().isOnline());
+    }
+
+    /** False for a placeholder without a node, which only keeps the group from ending. */
+    @Internal
+    public boolean hasSession() {
+        return !recipient().isPlaceholder() || recipient().node() != null;
     }
 
     /** Whether it counts towards the member limit. */

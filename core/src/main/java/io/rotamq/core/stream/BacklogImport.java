@@ -92,7 +92,7 @@ public final class BacklogImport {
         this.appender = new BacklogAppender(host, stream, subscription);
         this.importing = subscription.backlog() == Backlog.IMPORTING;
         host.routes().divert(group, appender, importing);
-        this.placeholder = BacklogPlaceholder.admit(host, group, true);
+        this.placeholder = host.routes().admitPlaceholder(group, true);
         this.live = placeholder.group();
     }
 

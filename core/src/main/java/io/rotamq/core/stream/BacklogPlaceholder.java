@@ -2,12 +2,7 @@ package io.rotamq.core.stream;
 
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.share.Member;
-import io.rotamq.core.strategy.Grant;
-import io.rotamq.core.strategy.KeyFilter;
-import io.rotamq.core.strategy.Recipient;
-import io.rotamq.core.strategy.Roster;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
-import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -28,22 +23,7 @@ final class BacklogPlaceholder {
         this.host = host;
         this.loop = loop;
         this.draining = draining;
-        this.member = admit(host, group, false);
-    }
-
-    /**
-     * Adds a placeholder that stays until it is removed. Any thread.
-     *
-     * @param stored whether the backlog is stored even if no member has a persistent session
-     */
-    static Member admit(StreamHost host, SubscriptionFilter group, boolean stored) {
-        return host.routes()
-                .admit(
-                        group,
-                        new Recipient.Placeholder(null, "", stored),
-                        Grant.of(1, false, false, 0, 0),
-                        KeyFilter.of(List.of()),
-                        added -> added.group().members().admit(added, Roster.ELSEWHERE));
+        this.member = host.routes().admitPlaceholder(group, false);
     }
 
     static void remove(StreamHost host, Member placeholder) {

@@ -116,7 +116,8 @@ public final class FlushBarriers {
 
     private void completeReady() {
         for (Barrier first = barriers.peek(); first != null; first = barriers.peek()) {
-            if (!membership.hasApplied(first.request().revision())
+            if (!membership.isComplete()
+                    || !membership.hasApplied(first.request().revision())
                     || !unansweredPeers(first.request()).isEmpty()) {
                 if (shard.now() < first.deadline()) {
                     return;
