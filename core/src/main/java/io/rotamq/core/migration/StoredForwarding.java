@@ -1,5 +1,6 @@
 package io.rotamq.core.migration;
 
+import io.rotamq.core.cluster.ClusterSettings;
 import io.rotamq.core.cluster.ClusterShard;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.SessionSnapshot;
@@ -43,7 +44,9 @@ final class StoredForwarding {
         this.clusterShard = clusterShard;
         PageForwarding pages = loop.pages();
         if (pages != null) {
-            pages.connect(this::sendPage);
+            // Only replicated nodes know which others to expect.
+            ClusterSettings settings = router.cluster.settings();
+            pages.connect(this::sendPage, settings.replicated() ? 0 : settings.peerWait());
         }
     }
 

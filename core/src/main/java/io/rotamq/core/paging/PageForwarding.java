@@ -29,16 +29,14 @@ import org.jspecify.annotations.Nullable;
 public final class PageForwarding {
     private static final int MAXIMUM_IN_FLIGHT = 16;
 
-    /**
-     * How long a session must be missing before its messages are dropped: a wiped registry is
-     * refilled.
-     */
+    /** The least time for which a session must be missing before its messages are dropped. */
     private static final long GONE_MILLIS = 3_000;
 
     private final Pager pager;
     private final Deque<Forwarder> waiting = new ArrayDeque<>();
 
     private @Nullable Transport transport;
+    private long goneMillis = GONE_MILLIS;
     private int active;
     private int inFlight;
     private long lastReceived;
@@ -64,9 +62,14 @@ public final class PageForwarding {
         this.pager = pager;
     }
 
-    /** Before the shard runs. Without a transport, every session counts as gone. */
-    public void connect(Transport next) {
+    /**
+     * Before the shard runs. Without a transport, every session counts as gone.
+     *
+     * @param ownerWait how long a missing owner may take to restore its record in a wiped registry
+     */
+    public void connect(Transport next, long ownerWait) {
         transport = next;
+        goneMillis = Math.max(GONE_MILLIS, ownerWait);
     }
 
     public boolean isIdle() {
@@ -211,7 +214,7 @@ public final class PageForwarding {
             long now = pager.clock().millis();
 
             goneSince = outcome == Outcome.GONE ? Math.min(goneSince, now) : Long.MAX_VALUE;
-            boolean gone = outcome == Outcome.GONE && now - goneSince >= GONE_MILLIS;
+            boolean gone = outcome == Outcome.GONE && now - goneSince >= goneMillis;
             if (gone
                     || outcome == Outcome.REFUSED
                     || (outcome == Outcome.ACCEPTED && page.isEmpty())) {

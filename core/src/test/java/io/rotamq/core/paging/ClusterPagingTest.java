@@ -194,6 +194,42 @@ class ClusterPagingTest {
     }
 
     @Test
+    void pagesWaitForAnOwnerThatStartsLaterWithAnEmptyRegistry() {
+        ClusterWorld.Box owner = restartPreviousNodeAloneWithAnEmptyRegistry();
+        world.pass(world.cluster.peerWait() - 5_000);
+        world.restart("n2", owner);
+        world.pass(3_000);
+
+        ClusterClient returned = connect("n2", "slow").stuck();
+        world.settle();
+        assertThat(drain(returned)).isEqualTo(range(1, COUNT));
+        assertThat(world.dropped()).isZero();
+    }
+
+    @Test
+    void pagesAreDroppedIfNoOwnerAppearsWithinThePeerWait() {
+        restartPreviousNodeAloneWithAnEmptyRegistry();
+        long left = paged("n1");
+        world.pass(world.cluster.peerWait() + 3_000);
+
+        assertThat(paged("n1")).isZero();
+        assertThat(world.box("n1").dropped(DropReason.SESSION_ENDED)).isPositive().isEqualTo(left);
+    }
+
+    /** Returns the killed node that the session was moving to. */
+    private ClusterWorld.Box restartPreviousNodeAloneWithAnEmptyRegistry() {
+        fallBehind(2);
+        beginMove("n2");
+        ClusterWorld.Box previous = world.box("n1");
+        ClusterWorld.Box owner = world.box("n2");
+        List.of("n1", "n2", "n3").forEach(world::kill);
+        world.registries.wipe();
+        world.restart("n1", previous);
+        world.pass(500);
+        return owner;
+    }
+
+    @Test
     void aFullAutomaticBudgetDoesNotEndTheWaitForASilentNode() {
         world.paging = PagingRig.SMALL_DISK;
         world.start("n4");
