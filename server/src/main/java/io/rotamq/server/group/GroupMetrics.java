@@ -5,6 +5,7 @@ import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupSnapshot;
 import io.rotamq.core.share.GroupSnapshot.ConnectionSnapshot;
 import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
+import io.rotamq.core.share.Member;
 import io.rotamq.core.share.Tally;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -97,11 +98,9 @@ public final class GroupMetrics implements MetricsSource {
                 letters.byGroup().getOrDefault(name.toString(), 0L));
     }
 
-    /** A local placeholder only keeps a group that was made durable alive for its backlog. */
     private static long sessions(Roster roster) {
         return IntStream.range(0, roster.size())
-                .mapToObj(i -> roster.member(i).recipient())
-                .filter(each -> !each.isPlaceholder() || each.node() != null)
+                .filter(i -> Member.of(roster.member(i)).hasSession())
                 .count();
     }
 
