@@ -91,6 +91,40 @@ class EtcdAndLinkTroubleTest {
     }
 
     @Test
+    void aBacklogOutlivesItsLocalMemberUntilAnotherNodeReturnsToAnEmptyEtcd() throws IOException {
+        startEtcd();
+        try (BrokerProcess n2 = process("N2");
+                RawClient worker = RawClient.connect(n2.port())) {
+            worker.connect(WORKER);
+            worker.subscribe(GROUP, 1);
+            worker.leave();
+            n2.kill();
+        }
+        try (BrokerProcess n1 = process("N1");
+                RawClient brief = RawClient.connect(n1.port());
+                RawClient publisher = RawClient.connect(n1.port())) {
+            brief.connect(ConnectPacket.v5("brief").lasting(1));
+            brief.subscribe(GROUP, 1);
+            publisher.connect(ConnectPacket.v5("publisher"));
+            publish(publisher, 0, 50);
+            n1.kill();
+        }
+        etcd.kill();
+        etcd.wipe();
+        etcd.restart();
+
+        try (BrokerProcess n1 = process("N1");
+                Admin admin = n1.admin()) {
+            eventually(() -> assertThat(admin.metric("rotamq_sessions")).isZero());
+            try (BrokerProcess n2 = process("N2");
+                    RawClient worker = RawClient.connect(n2.port())) {
+                worker.connect(WORKER);
+                assertThat(worker.receive(50)).map(Received::text).isEqualTo(numbers(0, 50));
+            }
+        }
+    }
+
+    @Test
     void aFullEtcdIsLoggedDegradesHealthAndRefusesNewSubscriptions() {
         startEtcd("--quota-backend-bytes=2000000");
         TestBroker n1 = node("N1");
@@ -214,6 +248,11 @@ class EtcdAndLinkTroubleTest {
         brokers.add(TestBroker.administered(settings(name, more)));
         awaitLinked();
         return brokers.getLast();
+    }
+
+    private BrokerProcess process(String name) throws IOException {
+        return BrokerProcess.start(
+                directory.resolve(name), settings(name, BrokerProcess.ADMINISTERED));
     }
 
     private void awaitLinked() {
