@@ -2,6 +2,7 @@ package io.rotamq.workers.library;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.launcher.FreePort;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.tools.gate.GateCommand;
 import io.rotamq.worker.event.DeviceKey;
@@ -11,7 +12,6 @@ import io.rotamq.worker.gate.GapProcedure;
 import io.rotamq.worker.gate.Gate;
 import io.rotamq.worker.jdbc.JdbcOptions;
 import io.rotamq.worker.jdbc.JdbcStore;
-import io.rotamq.worker.testkit.Fixtures;
 import io.rotamq.worker.testkit.Postgres;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -141,7 +141,7 @@ class GateCommandTest {
                 Files.writeString(directory.resolve("notes"), "not a database, but long enough")
                         .toString();
         assertThat(run("list")).startsWith("1 ").contains("not a database");
-        database = Postgres.url(Fixtures.freePort()) + "&password=secret";
+        database = Postgres.url(FreePort.take()) + "&password=secret";
         assertThat(run("list")).startsWith("1 ").contains("refused").doesNotContain("secret");
         database = "mysql://app:secret@127.0.0.1/db";
         assertThat(run("list"))

@@ -3,10 +3,9 @@ package io.rotamq.storage.cold;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.rotamq.launcher.FreePort;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,19 +80,11 @@ public final class SeaweedFs implements AutoCloseable {
         return found.orElseThrow().toAbsolutePath().toString();
     }
 
-    /** Holds all sockets open until the end, so that the ports differ. */
-    private static Map<String, Integer> freePorts() throws IOException {
-        Map<String, ServerSocket> sockets = new HashMap<>();
-        for (String service : SERVICES) {
-            for (String option : List.of(".port", ".port.grpc")) {
-                sockets.put(
-                        service + option, new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            }
-        }
+    private static Map<String, Integer> freePorts() {
         Map<String, Integer> ports = new HashMap<>();
-        for (Map.Entry<String, ServerSocket> each : sockets.entrySet()) {
-            ports.put(each.getKey(), each.getValue().getLocalPort());
-            each.getValue().close();
+        for (String service : SERVICES) {
+            ports.put(service + ".port", FreePort.take());
+            ports.put(service + ".port.grpc", FreePort.take());
         }
         return ports;
     }

@@ -59,12 +59,6 @@ public final class Fixtures {
         }
     }
 
-    public static int freePort() throws IOException {
-        try (ServerSocket socket = listen()) {
-            return socket.getLocalPort();
-        }
-    }
-
     static ServerSocket listen() throws IOException {
         return new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     }

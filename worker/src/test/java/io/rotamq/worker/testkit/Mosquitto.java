@@ -3,6 +3,7 @@ package io.rotamq.worker.testkit;
 import static io.rotamq.worker.testkit.Fixtures.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.launcher.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +11,7 @@ import java.util.stream.Stream;
 
 /** A Mosquitto process on a free loopback port. */
 public final class Mosquitto implements AutoCloseable {
-    public final int port = Fixtures.freePort();
+    public final int port = FreePort.take();
 
     private final Process process;
 

@@ -3,6 +3,7 @@ package io.rotamq.worker.testkit;
 import static io.rotamq.worker.testkit.Fixtures.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.launcher.FreePort;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ public final class PgBouncer implements AutoCloseable {
      */
     public PgBouncer(Path directory, int sessions) throws Exception {
         directUrl = Postgres.shared().newSchema();
-        int port = Fixtures.freePort();
+        int port = FreePort.take();
         url = Postgres.url(port);
         String settings =
                 """

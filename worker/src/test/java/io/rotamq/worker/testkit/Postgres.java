@@ -2,6 +2,7 @@ package io.rotamq.worker.testkit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rotamq.launcher.FreePort;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +20,7 @@ public final class Postgres implements AutoCloseable {
 
     private static Postgres shared;
 
-    public final int port = Fixtures.freePort();
+    public final int port = FreePort.take();
 
     private final Path directory = Files.createTempDirectory("rotamq-postgres");
     private int schemas;
@@ -84,7 +85,18 @@ public final class Postgres implements AutoCloseable {
 
     /** Starts without fsync: the tests kill processes, which leaves the page cache intact. */
     public void start() throws Exception {
-        run("pg_ctl", "start", "-l", "log", "-o", "-F -k '' -h " + Fixtures.HOST + " -p " + port);
+        String options = "-F -k '' -h " + Fixtures.HOST + " -p " + port;
+        Path log = directory.resolve("log");
+        Files.deleteIfExists(log);
+        try {
+            run("pg_ctl", "start", "-l", "log", "-o", options);
+        } catch (IOException e) {
+            if (!Files.exists(log)) {
+                throw e;
+            }
+            // pg_ctl does not name the cause, and the log is removed with the directory.
+            throw new IOException("PostgreSQL did not start:\n" + Files.readString(log), e);
+        }
     }
 
     public void crash() throws Exception {
