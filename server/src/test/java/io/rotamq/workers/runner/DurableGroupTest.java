@@ -284,23 +284,26 @@ class DurableGroupTest {
         publish("slow", "slow");
         IntStream.range(0, 60).forEach(i -> publish("k" + i % 3, String.valueOf(i)));
         Set<String> busy = ConcurrentHashMap.newKeySet();
+        Set<String> overlapping = ConcurrentHashMap.newKeySet();
         try (var endpoint =
                         new ScriptedEndpoint(
                                 (request, _) -> {
                                     if (request.body().equals("slow")) {
                                         return afterRelease();
                                     }
-                                    boolean alone = busy.add(request.header("Job-Key"));
+                                    if (!busy.add(request.header("Job-Key"))) {
+                                        overlapping.add(request.body());
+                                    }
                                     Wait.pause(Duration.ofMillis(5));
                                     busy.remove(request.header("Job-Key"));
-                                    return alone ? 200 : 409;
+                                    return 200;
                                 });
-                var work = work("-c4", endpoint.option())) {
+                var _ = work("-c4", endpoint.option())) {
             endpoint.awaitRequests(61);
             release.countDown();
             awaitNoLag();
 
-            assertThat(work.log()).doesNotContain("409");
+            assertThat(overlapping).isEmpty();
             assertThat(
                             endpoint.requests.stream()
                                     .filter(each -> each.header("Job-Key").endsWith("k1"))
