@@ -11,6 +11,7 @@ import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
 import io.rotamq.testkit.SubscribePacket;
+import io.rotamq.testkit.TcpSocket;
 import io.rotamq.testkit.Type;
 import io.rotamq.testkit.WillMessage;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import org.eclipse.paho.client.mqttv3.MqttAsyncClient;
 import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
@@ -173,9 +175,14 @@ class SlowedClientTest {
         assertThat(flood).isNotDone();
         assertThat(broker.metric(RECEIVED) - before).isLessThan(5 << 20);
         flooder.reset();
+        // Until the broker notices, the flood takes memory that other tests count on.
+        await().until(() -> !isSlowed("flood"));
     }
 
-    /** The last of 67 large messages, and the DISCONNECT, are still in the socket. */
+    /**
+     * Two messages are handled before the limit applies. Of 67, the next 64 fill the connection, so
+     * that the last one and the DISCONNECT are still in the broker's socket.
+     */
     @ParameterizedTest
     @CsvSource({
         "mqtt, 5, takeover",
@@ -190,7 +197,6 @@ class SlowedClientTest {
     void howeverItsConnectionEndsWhatItSentIsHandled(String listener, int count, String end)
             throws Exception {
         String id = listener + count + end;
-        double before = broker.metric(RECEIVED);
         RawClient reader = broker.client(ConnectPacket.v5(""));
         reader.subscribe(id, 1);
         // Reset below TLS, whose close first ends the stream in order: the rate would still apply.
@@ -199,18 +205,16 @@ class SlowedClientTest {
         RawClient writer = listener.equals("tls") ? withTls(socket) : tcp;
         writer.connect(stuck(id));
         writer.send(PublishPacket.of(id, "0").qos(1, 1)).expect(Type.PUBACK);
-        numbers(count).stream()
-                .skip(1)
-                .forEach(
-                        n ->
-                                writer.send(
-                                        PublishPacket.of(id, n + PADDING)
-                                                .qos(1, 1 + Integer.parseInt(n))));
-        writer.send(DISCONNECT);
-        awaitSlowed(id);
-        // A reset discards what has not left the client's socket.
-        int held = Math.min(count - 1, 64) * PADDING.length();
-        await().until(() -> broker.metric(RECEIVED) - before >= held);
+        for (int n = 1; n < count - 1; n++) {
+            writer.send(PublishPacket.of(id, n + PADDING).qos(1, n + 1));
+        }
+        await().until(() -> isSlowed(id));
+        awaitReceived(socket);
+        awaitUnread(socket, bytes -> bytes == 0);
+        // Small, so that it fits any receive window: a reset discards what the client still has.
+        writer.send(PublishPacket.of(id, String.valueOf(count - 1)).qos(1, count)).send(DISCONNECT);
+        awaitReceived(socket);
+        awaitUnread(socket, bytes -> count == 67 ? bytes > 0 : bytes == 0);
 
         switch (end) {
             case "takeover" -> broker.client(ConnectPacket.v5(id));
@@ -226,12 +230,25 @@ class SlowedClientTest {
         reader.expectNothingFrom(broker.client(ConnectPacket.v5("")));
     }
 
-    private static void awaitSlowed(String id) {
+    private static void awaitReceived(Socket socket) {
         await().until(
                         () ->
-                                broker.json("clients list --state rate-limited")
-                                        .findValuesAsString("client-id")
-                                        .contains(id));
+                                TcpSocket.of(socket).stream()
+                                        .anyMatch(own -> own.unacknowledgedBytes() == 0));
+    }
+
+    private static void awaitUnread(Socket socket, LongPredicate bytes) {
+        await().until(
+                        () ->
+                                TcpSocket.peerOf(socket).stream()
+                                        .mapToLong(TcpSocket::unreadBytes)
+                                        .anyMatch(bytes));
+    }
+
+    private static boolean isSlowed(String id) {
+        return broker.json("clients list --state rate-limited")
+                .findValuesAsString("client-id")
+                .contains(id);
     }
 
     @ParameterizedTest

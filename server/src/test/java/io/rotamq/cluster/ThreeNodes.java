@@ -5,14 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.launcher.FreePort;
+import io.rotamq.testkit.TcpSocket;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -118,33 +117,14 @@ final class ThreeNodes implements AutoCloseable {
 
     /** Which node dialled a connection: the kernel's tables tell whose socket the other end is. */
     private static String dialler(Socket accepted) {
-        String socket = "socket:[" + inode(accepted.getPort(), accepted.getLocalPort()) + "]";
+        String inode = TcpSocket.peerOf(accepted).map(TcpSocket::inode).orElse("");
+        String socket = "socket:[" + inode + "]";
         return ProcessHandle.current()
                 .children()
                 .filter(child -> has(child, socket))
                 .map(ThreeNodes::name)
                 .findFirst()
                 .orElse("");
-    }
-
-    private static String inode(int near, int far) {
-        String local = ":%04X".formatted(near);
-        String remote = ":%04X".formatted(far);
-        for (String table : List.of("/proc/net/tcp", "/proc/net/tcp6")) {
-            try (Stream<String> lines = Files.lines(Path.of(table))) {
-                Optional<String> found =
-                        lines.map(line -> line.strip().split("\\s+"))
-                                .filter(f -> f[1].endsWith(local) && f[2].endsWith(remote))
-                                .map(fields -> fields[9])
-                                .findFirst();
-                if (found.isPresent()) {
-                    return found.get();
-                }
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-        return "";
     }
 
     private static boolean has(ProcessHandle process, String socket) {
