@@ -111,13 +111,12 @@ final class AdmissionRace {
             return view.isOutdated() && !member.isTentative();
         }
 
-        switch (admission.decide(entrant.applicant(), false)) {
+        switch (admission.settle(entrant.applicant(), member)) {
+            case null -> {
+                return false;
+            }
             case Refused refusal -> refuse(entrant, refusal);
             case Accepted accepted -> {
-                if ((accepted.first() || accepted.contested())
-                        && admission.hasEarlierRival(entrant.applicant(), member)) {
-                    return false;
-                }
                 Enrollment enrollment = accepted.enrollment(false);
                 session.subscriptionEditor().enroll(entrant.applicant().filter(), enrollment);
             }

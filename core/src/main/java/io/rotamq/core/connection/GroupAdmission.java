@@ -18,13 +18,15 @@ import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a session may join a group, and with which type and key, from the members that
  * this node knows. Call it under {@link Routes#withAdmissionLock}. {@link AdmissionRace} asks again
- * once this node knows all who joined earlier.
+ * once this node knows all who joined earlier. The registry's thread does not take that lock, so
+ * members of other nodes can change during a call.
  */
 record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) {
     private static final String OCCUPIED = "the group is exclusive and has its member";
@@ -68,7 +70,26 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
      */
     Decision decide(Applicant applicant, boolean subscribed) {
         Group group = routes.group(applicant.filter());
-        ClientChoice choice = group == null ? null : group.members().choice();
+        while (true) {
+            ClientChoice choice = choiceOf(group);
+            Decision decision = decide(applicant, subscribed, group, choice);
+            // Otherwise the members that it has read may not belong to that choice.
+            if (Objects.equals(choice, choiceOf(group))) {
+                return decision;
+            }
+        }
+    }
+
+    private static @Nullable ClientChoice choiceOf(@Nullable Group group) {
+        return group == null ? null : group.members().choice();
+    }
+
+    private Decision decide(
+            Applicant applicant,
+            boolean subscribed,
+            @Nullable Group group,
+            @Nullable ClientChoice carried) {
+        ClientChoice choice = carried;
         OperatorRules rules = routes.rulesOf(applicant.filter());
         boolean first = !hasOther(applicant, group, member -> !member.isVacant());
         boolean chooses = false;
@@ -101,8 +122,20 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
         return new Accepted(choice, first, cluster != null && (chooses || exclusive));
     }
 
+    /** Decides again for a member that has joined; null while an earlier one could rule it out. */
+    @Nullable Decision settle(Applicant applicant, Member own) {
+        // In this order: a rival that is confirmed between the two must count in one of them.
+        boolean rivalled = hasEarlierRival(applicant, own);
+        Decision decision = decide(applicant, false);
+        return rivalled
+                        && decision instanceof Accepted accepted
+                        && (accepted.first() || accepted.contested())
+                ? null
+                : decision;
+    }
+
     /** Whether another member, which registered earlier, still awaits its decision. */
-    boolean hasEarlierRival(Applicant applicant, Member own) {
+    private static boolean hasEarlierRival(Applicant applicant, Member own) {
         return hasMember(
                 own.group(),
                 other ->

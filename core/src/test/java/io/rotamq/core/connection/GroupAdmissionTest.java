@@ -1,0 +1,133 @@
+package io.rotamq.core.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.core.choice.ChoiceRequest;
+import io.rotamq.core.choice.ClientChoice;
+import io.rotamq.core.choice.ConsumerType;
+import io.rotamq.core.choice.Enrollment;
+import io.rotamq.core.connection.GroupAdmission.Accepted;
+import io.rotamq.core.connection.GroupAdmission.Applicant;
+import io.rotamq.core.connection.GroupAdmission.Decision;
+import io.rotamq.core.connection.GroupAdmission.Kind;
+import io.rotamq.core.connection.GroupAdmission.Refused;
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.Clock;
+import io.rotamq.core.port.SharingSettings;
+import io.rotamq.core.route.Routes;
+import io.rotamq.core.share.Member;
+import io.rotamq.core.strategy.FakeRecipient;
+import io.rotamq.core.strategy.Grant;
+import io.rotamq.core.strategy.KeyFilter;
+import io.rotamq.core.strategy.Recipient;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * The registry's thread confirms an earlier member while a shard decides about a later one. The
+ * simulator runs each task whole, so here the confirmation is put before each read of a session.
+ */
+class GroupAdmissionTest {
+    private static final SubscriptionFilter GROUP = SubscriptionFilter.parse("$share/g/t");
+
+    @ParameterizedTest
+    @CsvSource({
+        "PLAIN, EXCLUSIVE, EXCLUSIVE, QUOTA_EXCEEDED",
+        "DURABLE_EXCLUSIVE, EXCLUSIVE, EXCLUSIVE, QUOTA_EXCEEDED",
+        "PLAIN, FAILOVER, EXCLUSIVE, IMPLEMENTATION_SPECIFIC_ERROR",
+        "PLAIN, FAILOVER, FAILOVER, joins as earlier chose"
+    })
+    void aLaterMemberYieldsWheneverTheEarlierOneIsConfirmed(
+            Kind kind, ConsumerType earlier, ConsumerType later, String expected) {
+        Set<String> outcomes = new LinkedHashSet<>();
+        Race race;
+        int reads = 0;
+        do {
+            race = new Race(kind, earlier, later);
+            race.readsUntilConfirmed = ++reads;
+            Decision decision = race.settle();
+            if (race.earlier.isTentative()) {
+                assertThat(decision).isNull();
+            } else {
+                outcomes.add(describe(decision == null ? race.settle() : decision));
+            }
+        } while (!race.earlier.isTentative());
+
+        assertThat(reads).isGreaterThan(2);
+        assertThat(outcomes).containsExactly(expected);
+    }
+
+    private static String describe(Decision decision) {
+        return switch (decision) {
+            case Refused refused -> refused.code().name();
+            case Accepted accepted ->
+                    accepted.choice() == null
+                            ? "joins"
+                            : "joins as " + accepted.choice().clientId() + " chose";
+        };
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(
+                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    /** Two tentative members. */
+    private static final class Race {
+        private final Routes routes = new Routes(SharingSettings.DEFAULTS, 1, 1);
+        private final Applicant applicant;
+        private final Member earlier;
+        private final Member later;
+        private int readsUntilConfirmed;
+
+        Race(Kind kind, ConsumerType earlierType, ConsumerType laterType) {
+            applicant =
+                    new Applicant(
+                            GROUP, "later", 1, new ChoiceRequest.Asked(laterType, null), kind);
+            earlier = join("earlier", earlierType, 1);
+            later = join("later", laterType, 2);
+        }
+
+        Decision settle() {
+            Clock clock = () -> 3;
+            EventLoop loop = proxy(EventLoop.class, (_, _, _) -> clock);
+            return new GroupAdmission(routes, loop, null).settle(applicant, later);
+        }
+
+        private Member join(String clientId, ConsumerType type, long revision) {
+            ClientChoice choice =
+                    applicant.kind() == Kind.PLAIN
+                            ? new ClientChoice(type, null, revision, clientId)
+                            : null;
+            Grant grant =
+                    Grant.of(1, false, false, 0, revision)
+                            .withEnrollment(new Enrollment(choice, true));
+            Member member = routes.join(GROUP, session(clientId), grant, KeyFilter.ALL_KEYS);
+            member.joined(revision);
+            return member;
+        }
+
+        private Recipient session(String clientId) {
+            Recipient session = new FakeRecipient(clientId, 1);
+            return proxy(
+                    Recipient.class,
+                    (_, method, arguments) -> {
+                        if (--readsUntilConfirmed == 0) {
+                            confirmEarlier();
+                        }
+                        return method.invoke(session, arguments);
+                    });
+        }
+
+        private void confirmEarlier() {
+            Grant grant = earlier.grant();
+            Grant confirmed = grant.withEnrollment(grant.enrollment().confirmed());
+            earlier.group().members().resubscribe(earlier, confirmed, KeyFilter.ALL_KEYS);
+        }
+    }
+}
