@@ -12,14 +12,18 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The dashboard in Chromium, with a real broker and worker processes. */
 class DashboardBrowserTest {
+    // The default timeout is for one test; this method runs dozens, each with its own.
     @TestFactory
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
     List<DynamicTest> dashboard(@TempDir Path directory) throws Exception {
         Path tokens = directory.resolve("tokens");
         String admin = TokensFile.create(tokens, "ops", Role.ADMIN);
