@@ -25,6 +25,13 @@ final class OpenApiSurface {
         return surface.lines;
     }
 
+    /** The types and fields of a JSON Schema. */
+    static Set<String> ofSchema(JsonNode schema) {
+        OpenApiSurface surface = new OpenApiSurface(schema);
+        surface.schema("schema $", schema);
+        return surface.lines;
+    }
+
     private void path(String path, JsonNode item) {
         item.forEachEntry(
                 (method, operation) -> operation("openapi " + method + " " + path, operation));

@@ -30,6 +30,10 @@ final class Recorder {
         Files.write(output.resolve("api.txt"), ApiSurface.probe(empty(scratch)));
         Files.write(output.resolve("groups-api.txt"), GroupsSurface.probe(empty(scratch)));
         Files.write(output.resolve("runner.txt"), RunnerSurface.probe(empty(scratch)));
+        Files.write(output.resolve("operations-api.txt"), OperationsSurface.probe(empty(scratch)));
+        Files.write(output.resolve("chart.txt"), ChartSurface.of(Path.of("deploy/helm")));
+        record(SampleStandalone::write, scratch, output.resolve("rows.zip"));
+        record(SampleFolder::write, scratch, output.resolve("folder.zip"));
         record(SampleQueues::write, scratch, output.resolve("queues.zip"));
         record(SampleState::write, scratch, output.resolve("files.zip"));
         record(SampleStreams::write, scratch, output.resolve("streams.zip"));

@@ -15,7 +15,9 @@ enum Release {
     FIRST("0070dc1"),
     /** It has no queue pages, bans, presence events, rules from a login or runner. */
     SECOND("95ac57b"),
-    THIRD("fac5a5a9");
+    /** It has no gate, delayed messages, bridges, runtime users, cluster folder or chart. */
+    THIRD("fac5a5a9"),
+    FOURTH("244088a5");
 
     /** Usage errors that have become commands, with what must hold instead. */
     private static final Map<String, String> NOW_ACCEPTED =

@@ -90,6 +90,35 @@ class ReleasedClusterTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(from = "FOURTH")
+    void aClusterFolderStartsWithItsDataAndItsOwnEtcd(Release release) throws Exception {
+        release.unpack("folder.zip", directory);
+
+        assertFolderWhole();
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @EnumSource(from = "FOURTH")
+    void theBackupOfOneNodeOfAFolderRestoresWhole(Release release) throws Exception {
+        release.unpack("folder.zip", directory);
+        for (String node : SampleCluster.NODES) {
+            Files.move(directory.resolve(node), directory.resolve(node + ".lost"));
+        }
+        Cli.output("restore", directory + "/backup", "--data=" + directory.resolve("n1"));
+
+        assertFolderWhole();
+    }
+
+    private void assertFolderWhole() throws Exception {
+        try (SampleFolder cluster = new SampleFolder(directory)) {
+            cluster.start();
+
+            cluster.assertWhole();
+        }
+    }
+
     private void assertWholeWithAnEmptyEtcd(String... retained) throws Exception {
         try (EtcdProcess etcd = EtcdProcess.start(directory);
                 SampleCluster cluster = new SampleCluster(directory)) {

@@ -75,6 +75,19 @@ class ReleasedInterfaceTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(from = "FOURTH")
+    void theRoutesOfPoolsTheGateDelaysBridgesAndAccessRemain(
+            Release release, @TempDir Path directory) throws Exception {
+        release.assertNothingLost("operations-api.txt", OperationsSurface.probe(directory));
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "FOURTH")
+    void theChartKeepsItsValuesAndDefaults(Release release) throws Exception {
+        release.assertNothingLost("chart.txt", ChartSurface.of(Path.of("../deploy/helm")));
+    }
+
     @Test
     void internalPackagesTypesAndMethodsAreNotRecorded() {
         assertThat(

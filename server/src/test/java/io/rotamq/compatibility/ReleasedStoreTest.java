@@ -110,6 +110,23 @@ class ReleasedStoreTest {
         new SampleQueues(broker).assertWhole();
     }
 
+    @ParameterizedTest
+    @EnumSource(from = "FOURTH")
+    void streamsRowsDelayedMessagesAndBridgesOpenWhole(Release release) throws Exception {
+        release.unpack("rows.zip", directory);
+
+        SampleStandalone.assertWhole(directory, "data");
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "FOURTH")
+    void aBackupWithRowsAndABridgeRestoresWhole(Release release) throws Exception {
+        release.unpack("rows.zip", directory);
+        restore();
+
+        SampleStandalone.assertWhole(directory, "restored");
+    }
+
     private Cli whoAmI(String name) throws IOException {
         String token = Files.readString(directory.resolve(name + ".token")).strip();
         return Cli.run(

@@ -66,7 +66,10 @@ final class SurfaceProbe implements AutoCloseable {
             if (line.startsWith("# TYPE ")) {
                 lines.add("metric " + line.substring("# TYPE ".length()));
             } else if (!line.startsWith("#") && line.contains("{")) {
-                String series = line.substring(0, line.lastIndexOf(' '));
+                // The advice in these labels is prose, which may change as error messages may.
+                String series =
+                        line.substring(0, line.lastIndexOf(' '))
+                                .replaceAll("\\b(cause|fix)=\"[^\"]*\"", "$1");
                 String labels = series.replaceAll("=\"[^\"]*\"", "");
                 lines.add("metric " + (series.matches(stable) ? series : labels));
             }
