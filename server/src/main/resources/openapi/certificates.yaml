@@ -29,9 +29,9 @@ paths:
         type: object
         required: [certificate, private-key, ca]
         properties:
-          certificate: {type: string, description: PEM}
+          certificate: {type: string, description: "PEM, followed by any intermediate CAs"}
           private-key: {type: string, description: PEM}
-          ca: {type: string, description: PEM}
+          ca: {type: string, description: "PEM, every CA certificate that the device should trust"}
     delete:
       operationId: revokeCertificates
       summary: Revoke all certificates of a name, or one by its serial, and disconnect their clients

@@ -15,9 +15,11 @@ import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Date;
 import java.util.List;
 import org.bouncycastle.asn1.DERUTF8String;
@@ -39,7 +41,6 @@ import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
-import org.bouncycastle.util.IPAddress;
 
 /** A CA that issues certificates for new P-256 keys. Immutable. */
 public final class CertificateAuthority {
@@ -48,7 +49,14 @@ public final class CertificateAuthority {
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
+    /** A renewed CA keeps its name and its key, and the file may still hold its old certificate. */
+    private static final Comparator<X509Certificate> LONGEST_FIRST =
+            Comparator.comparing(X509Certificate::getNotAfter).reversed();
+
     private final Issued own;
+
+    /** All of its file: itself, its issuers, and the other CA of a replacement. */
+    private final List<X509Certificate> bundle;
 
     /** The side of a TLS connection on which a certificate is valid. */
     public enum Usage {
@@ -71,11 +79,7 @@ public final class CertificateAuthority {
     /** A certificate and its private key. */
     public record Issued(X509Certificate certificate, PrivateKey key) {
         public String certificatePem() {
-            try {
-                return pem("CERTIFICATE", certificate.getEncoded());
-            } catch (GeneralSecurityException impossible) { // it was decoded from these bytes
-                throw new IllegalStateException(impossible);
-            }
+            return pem(List.of(certificate));
         }
 
         /** Unencrypted PKCS#8. */
@@ -90,8 +94,9 @@ public final class CertificateAuthority {
         }
     }
 
-    private CertificateAuthority(Issued own) {
+    private CertificateAuthority(Issued own, List<X509Certificate> bundle) {
         this.own = own;
+        this.bundle = bundle;
     }
 
     /** A new root, which cannot have intermediate CAs. */
@@ -105,26 +110,93 @@ public final class CertificateAuthority {
                                     Extension.keyUsage,
                                     true,
                                     new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
-            return new CertificateAuthority(
-                    new Issued(sign(builder, keys.getPrivate()), keys.getPrivate()));
+            X509Certificate root = sign(builder, keys.getPrivate());
+            return new CertificateAuthority(new Issued(root, keys.getPrivate()), List.of(root));
         } catch (GeneralSecurityException | IOException | OperatorCreationException impossible) {
             throw new IllegalStateException(impossible); // every Java platform has P-256
         }
     }
 
-    /** The CA of that key. The file of certificates may hold other CAs too, as in a rotation. */
+    /** The first of {@link #readAll}. */
     public static CertificateAuthority read(Path certificates, Path key) throws IOException {
-        PemReader.Credentials read = PemReader.credentials(certificates, key, null);
-        X509Certificate certificate = read.chain().getFirst();
-        if (certificate.getBasicConstraints() < 0) {
+        return readAll(certificates, key).getFirst();
+    }
+
+    /**
+     * One CA for each key that has a certificate, in the order of the keys; at least one. While a
+     * CA is being replaced, the files hold the old one and the new one.
+     */
+    public static List<CertificateAuthority> readAll(Path certificates, Path keys)
+            throws IOException {
+        List<PrivateKey> all = PemReader.keys(keys);
+        List<X509Certificate> bundle = List.of(PemReader.certificates(certificates));
+        List<CertificateAuthority> found = new ArrayList<>();
+        for (PrivateKey key : all) {
+            bundle.stream()
+                    .filter(each -> PrivateKeys.isPair(key, each.getPublicKey()))
+                    .min(LONGEST_FIRST)
+                    .map(each -> new CertificateAuthority(new Issued(each, key), bundle))
+                    .ifPresent(found::add);
+        }
+        if (found.isEmpty()) {
+            throw PemReader.mismatch(certificates, keys);
+        }
+        if (found.stream().anyMatch(each -> each.own.certificate().getBasicConstraints() < 0)) {
             throw new IOException(certificates + ": not the certificate of a CA");
         }
-        return new CertificateAuthority(new Issued(certificate, read.key()));
+        return List.copyOf(found);
     }
 
     /** The CA's own certificate and key. */
     public Issued own() {
         return own;
+    }
+
+    /** Every certificate of the CA's file, which is what a client should trust. */
+    public String bundlePem() {
+        return pem(bundle);
+    }
+
+    /** The certificate with the intermediates that its owner must present along with it. */
+    public String chainPem(Issued issued, Instant now) {
+        return pem(chain(issued.certificate(), now));
+    }
+
+    /** Roots are left out: a peer must have its own copy, and small devices have small buffers. */
+    private List<X509Certificate> chain(X509Certificate issued, Instant now) {
+        return CertificateChains.from(
+                issued,
+                bundle.stream()
+                        .filter(each -> !CertificateChains.hasSigned(each, each))
+                        .filter(each -> each.getNotAfter().toInstant().isAfter(now))
+                        .sorted(LONGEST_FIRST)
+                        .toList());
+    }
+
+    /** Whether this CA has signed that chain, and a new one would add no name or intermediate. */
+    public boolean isCurrent(
+            List<X509Certificate> chain, Usage usage, Collection<String> hosts, Instant now)
+            throws IOException {
+        X509Certificate issued = chain.getFirst();
+        return CertificateChains.hasSigned(own.certificate(), issued)
+                && chain.equals(chain(issued, now))
+                && AlternativeNames.of(issued).containsAll(names(usage, hosts));
+    }
+
+    /** The hosts that {@link #issue} leaves out, because name constraints forbid them. */
+    public List<String> forbidden(Collection<String> hosts) throws IOException {
+        AlternativeNames names = alternativeNames();
+        return hosts.stream().filter(host -> !names.permits(host)).toList();
+    }
+
+    private List<GeneralName> names(Usage usage, Collection<String> hosts) throws IOException {
+        return alternativeNames().choose(hosts, usage == Usage.SERVER);
+    }
+
+    private AlternativeNames alternativeNames() throws IOException {
+        return new AlternativeNames(
+                CertificateChains.from(
+                        own.certificate(), bundle.stream().sorted(LONGEST_FIRST).toList()));
     }
 
     /**
@@ -159,8 +231,10 @@ public final class CertificateAuthority {
                                     false,
                                     new ExtendedKeyUsage(usage.purposes()));
             identifyIssuer(builder, ca);
-            if (!hosts.isEmpty()) {
-                builder.addExtension(Extension.subjectAlternativeName, false, names(hosts));
+            GeneralName[] names = names(usage, hosts).toArray(GeneralName[]::new);
+            if (names.length > 0) {
+                builder.addExtension(
+                        Extension.subjectAlternativeName, false, new GeneralNames(names));
             }
             return new Issued(sign(builder, own.key()), keys.getPrivate());
         } catch (GeneralSecurityException | OperatorCreationException e) {
@@ -202,19 +276,6 @@ public final class CertificateAuthority {
         return new X500NameBuilder().addRDN(BCStyle.CN, new DERUTF8String(name)).build();
     }
 
-    private static GeneralNames names(Collection<String> hosts) {
-        return new GeneralNames(
-                hosts.stream()
-                        .map(
-                                host ->
-                                        new GeneralName(
-                                                IPAddress.isValid(host)
-                                                        ? GeneralName.iPAddress
-                                                        : GeneralName.dNSName,
-                                                host))
-                        .toArray(GeneralName[]::new));
-    }
-
     private static X509Certificate sign(X509v3CertificateBuilder builder, PrivateKey key)
             throws GeneralSecurityException, OperatorCreationException {
         String algorithm =
@@ -233,6 +294,18 @@ public final class CertificateAuthority {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(new ECGenParameterSpec("secp256r1"));
         return generator.generateKeyPair();
+    }
+
+    private static String pem(List<X509Certificate> certificates) {
+        StringBuilder text = new StringBuilder();
+        try {
+            for (X509Certificate each : certificates) {
+                text.append(pem("CERTIFICATE", each.getEncoded()));
+            }
+        } catch (GeneralSecurityException impossible) { // it was decoded from these bytes
+            throw new IllegalStateException(impossible);
+        }
+        return text.toString();
     }
 
     private static String pem(String label, byte[] content) {

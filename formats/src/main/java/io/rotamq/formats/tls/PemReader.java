@@ -15,6 +15,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
@@ -34,20 +35,33 @@ public final class PemReader {
 
     /**
      * Reads a certificate chain and its key. Checks that they match, which also detects a rotation
-     * in which only one of the two files has been replaced yet.
+     * in which only one of the two files has been replaced yet. The chain is put in order, which
+     * TLS stacks insist on and exports do not.
      */
     public static Credentials credentials(Path certificate, Path key, @Nullable String password)
             throws IOException {
         PrivateKey privateKey = PrivateKeys.decode(key, read(key), password);
-        List<X509Certificate> chain = new ArrayList<>(List.of(certificates(certificate)));
-        for (int i = 0; i < chain.size(); i++) {
-            if (PrivateKeys.isPair(privateKey, chain.get(i).getPublicKey())) {
-                chain.addFirst(chain.remove(i)); // an export from PKCS#12 may begin with the CA
-                return new Credentials(privateKey, List.copyOf(chain));
-            }
-        }
-        throw new IOException(
+        List<X509Certificate> all = List.of(certificates(certificate));
+        X509Certificate own =
+                all.stream()
+                        .filter(each -> PrivateKeys.isPair(privateKey, each.getPublicKey()))
+                        .findFirst()
+                        .orElseThrow(() -> mismatch(certificate, key));
+        return new Credentials(
+                privateKey,
+                Stream.concat(CertificateChains.from(own, all).stream(), all.stream())
+                        .distinct()
+                        .toList());
+    }
+
+    static IOException mismatch(Path certificate, Path key) {
+        return new IOException(
                 "the private key does not belong to the certificate: " + key + ", " + certificate);
+    }
+
+    /** The unencrypted keys of a file, at least one. */
+    static List<PrivateKey> keys(Path file) throws IOException {
+        return PrivateKeys.decodeAll(file, read(file));
     }
 
     /** Trusts the certificates of that file, and no others. */

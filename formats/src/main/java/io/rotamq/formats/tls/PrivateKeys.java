@@ -11,6 +11,7 @@ import java.security.Signature;
 import java.security.interfaces.RSAKey;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,10 +30,22 @@ final class PrivateKeys {
     static PrivateKey decode(Path file, byte[] content, @Nullable String password)
             throws IOException {
         List<PemBlock> blocks = PemBlock.endingIn(PKCS8, content);
-        if (blocks.isEmpty()) {
-            return fromDer(file, content);
+        return blocks.isEmpty()
+                ? fromDer(file, content)
+                : decode(file, blocks.getFirst(), password);
+    }
+
+    /** Every key of a file, at least one. None may be encrypted. */
+    static List<PrivateKey> decodeAll(Path file, byte[] content) throws IOException {
+        List<PrivateKey> keys = new ArrayList<>();
+        for (PemBlock block : PemBlock.endingIn(PKCS8, content)) {
+            keys.add(decode(file, block, null));
         }
-        PemBlock block = blocks.getFirst();
+        return keys.isEmpty() ? List.of(fromDer(file, content)) : keys;
+    }
+
+    private static PrivateKey decode(Path file, PemBlock block, @Nullable String password)
+            throws IOException {
         if (block.label().equals(ENCRYPTED) || block.encryption() != null) {
             return decrypt(file, block, password);
         }

@@ -3,11 +3,15 @@ package io.rotamq.formats.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rotamq.formats.tls.CertificateAuthority.Usage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -55,6 +59,21 @@ class OpenSslFilesTest {
             shell("grep DEK-Info out.key && sed -i 's/$/\\r/' out.key");
             assertOpensOnlyWithItsPassword(type + ".pem");
         }
+    }
+
+    /** So a node replaces it at its first start, and not only when it is due. */
+    @Test
+    void aListenersCertificateIsNotCurrentUntilItsAddressesAreDnsNamesToo() throws IOException {
+        CertificateAuthority ca =
+                CertificateAuthority.read(directory.resolve("ec.pem"), directory.resolve("ec.key"));
+        List<String> hosts = List.of("192.0.2.7", "mqtt.example");
+        Instant now = Instant.now();
+        Duration day = Duration.ofDays(1);
+        var without = ca.issue("n1", Usage.CLIENT_AND_SERVER, hosts, now, day).certificate();
+        var with = ca.issue("n1", Usage.SERVER, hosts, now, day).certificate();
+
+        assertThat(ca.isCurrent(List.of(without), Usage.SERVER, hosts, now)).isFalse();
+        assertThat(ca.isCurrent(List.of(with), Usage.SERVER, hosts, now)).isTrue();
     }
 
     private static void assertOpensOnlyWithItsPassword(String certificate) throws IOException {

@@ -15,12 +15,12 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks each configured certificate once: its key, and its validity. One thread. */
@@ -29,6 +29,14 @@ final class CertificateChecks {
 
     /** Or a fifth of a short validity, by when automatic renewals have happened. */
     private static final Duration NOTICE = Duration.ofDays(30);
+
+    private static final Comparator<X509Certificate> BY_EXPIRY =
+            Comparator.comparing(X509Certificate::getNotAfter);
+
+    /** Reads the certificate that matters among those of a file. */
+    private interface Choice {
+        X509Certificate from(Path file) throws IOException;
+    }
 
     private final Configuration configuration;
     private final Instant now;
@@ -66,7 +74,11 @@ final class CertificateChecks {
 
     private void authority(@Nullable Authority authority) {
         if (authority != null) {
-            check(authority.certificate(), authority.privateKey(), null);
+            check(
+                    authority.certificate(),
+                    authority.privateKey(),
+                    null,
+                    _ -> authority.read().own().certificate());
         }
     }
 
@@ -79,18 +91,24 @@ final class CertificateChecks {
 
     /** Without a key, the file holds CAs, of which one must last. */
     private void check(@Nullable Path file, @Nullable Path key, @Nullable String password) {
+        check(
+                file,
+                key,
+                password,
+                path ->
+                        key == null
+                                ? Collections.max(List.of(PemReader.certificates(path)), BY_EXPIRY)
+                                : PemReader.credentials(path, key, password).chain().getFirst());
+    }
+
+    private void check(
+            @Nullable Path file, @Nullable Path key, @Nullable String password, Choice choice) {
         boolean own = configuration.authorities().issues(file);
         if (file == null || !checked.add(file) || (own && !running)) {
             return;
         }
         try {
-            X509Certificate certificate =
-                    key == null
-                            ? Stream.of(PemReader.certificates(file))
-                                    .max(Comparator.comparing(X509Certificate::getNotAfter))
-                                    .orElseThrow()
-                            : PemReader.credentials(file, key, password).chain().getFirst();
-            findings.add(validity(file, certificate, own));
+            findings.add(validity(file, choice.from(file), own));
             if (key != null && password == null && isPublic(key)) {
                 findings.add(
                         Finding.warning(CHECK, "every user may read " + key, "chmod o-rwx " + key));

@@ -11,6 +11,7 @@ import io.rotamq.server.metrics.MetricsSink;
 import io.rotamq.server.metrics.MetricsSource;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,13 +28,16 @@ public record FolderMetrics(Configuration configuration, NodeServices services)
         }
         TlsSettings admin = configuration.node().adminAccess().tls();
         expiry(sink, "admin", admin == null ? null : admin.certificate());
-        Authorities.Authority clients = configuration.authorities().clients();
-        authority(sink, "client-ca", clients == null ? null : clients.certificate());
+        authority(sink, "client-ca", configuration.authorities().clients());
         ClusterSettings cluster = configuration.cluster();
         if (cluster.enabled()) {
             expiry(sink, "node", cluster.link().certificate());
             expiry(sink, "etcd-client", cluster.etcd().certificate());
-            authority(sink, "cluster-ca", cluster.link().ca());
+            Authorities.Authority nodes = configuration.authorities().cluster();
+            if (nodes == null) {
+                trusted(sink, "cluster-ca", cluster.link().ca());
+            }
+            authority(sink, "cluster-ca", nodes);
         }
         services.etcd()
                 .ifPresent(etcd -> collect(sink.prefixed("rotamq_cluster_etcd_"), etcd.status()));
@@ -44,8 +48,21 @@ public record FolderMetrics(Configuration configuration, NodeServices services)
         expiries(file).min().ifPresent(seconds -> gauge(sink, name, seconds));
     }
 
+    /** The CA that signs, not its root or its successor in the same file. */
+    private static void authority(
+            MetricsSink sink, String name, Authorities.@Nullable Authority authority) {
+        if (authority == null) {
+            return;
+        }
+        try {
+            gauge(sink, name, seconds(authority.read().own().certificate()));
+        } catch (IOException loggedByTheRenewal) {
+            trusted(sink, name, authority.certificate());
+        }
+    }
+
     /** A file of CAs may still hold one that was replaced. */
-    private static void authority(MetricsSink sink, String name, @Nullable Path file) {
+    private static void trusted(MetricsSink sink, String name, @Nullable Path file) {
         expiries(file).max().ifPresent(seconds -> gauge(sink, name, seconds));
     }
 
@@ -53,11 +70,14 @@ public record FolderMetrics(Configuration configuration, NodeServices services)
         try {
             return file == null
                     ? LongStream.empty()
-                    : Stream.of(PemReader.certificates(file))
-                            .mapToLong(each -> each.getNotAfter().toInstant().getEpochSecond());
+                    : Stream.of(PemReader.certificates(file)).mapToLong(FolderMetrics::seconds);
         } catch (IOException loggedByItsUser) {
             return LongStream.empty();
         }
+    }
+
+    private static long seconds(X509Certificate certificate) {
+        return certificate.getNotAfter().toInstant().getEpochSecond();
     }
 
     private static void gauge(MetricsSink sink, String name, long seconds) {

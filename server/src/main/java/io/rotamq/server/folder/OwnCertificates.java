@@ -14,7 +14,6 @@ import io.rotamq.server.text.FileErrors;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
-import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -110,54 +109,69 @@ public final class OwnCertificates implements AutoCloseable {
         Instant now = clock.instant();
         try {
             CertificateAuthority ca = authority.read();
-            if (isDue(authority, ca.own().certificate(), hosts, now)) {
+            if (isDue(authority, ca, usage, hosts, now)) {
                 CertificateAuthority.Issued issued =
                         ca.issue(name, usage, hosts, now, authorities.validity());
                 Files.createDirectories(
                         Objects.requireNonNull(authority.issued().toAbsolutePath().getParent()));
-                SecretFile.write(authority.issued(), issued.certificatePem() + issued.keyPem());
-                LOG.info(
-                        "Issued {}, valid until {} for {}",
-                        authority.issued(),
-                        issued.certificate().getNotAfter().toInstant(),
-                        String.join(", ", hosts));
+                SecretFile.write(authority.issued(), ca.chainPem(issued, now) + issued.keyPem());
+                log(authority, issued.certificate(), hosts, ca.forbidden(hosts));
             }
             return "";
         } catch (IOException e) {
             String failure = "cannot issue " + authority.issued() + ": " + FileErrors.describe(e);
             if (!Files.exists(authority.issued())
-                    || !present(authority).getNotAfter().toInstant().isAfter(now)) {
+                    || !present(authority).getFirst().getNotAfter().toInstant().isAfter(now)) {
                 throw new IOException(failure, e);
             }
             return failure;
         }
     }
 
-    private boolean isDue(Authority authority, X509Certificate ca, Set<String> hosts, Instant now) {
+    private static void log(
+            Authority authority,
+            X509Certificate issued,
+            Set<String> hosts,
+            List<String> forbidden) {
+        LOG.info(
+                "Issued {}, valid until {} for {}",
+                authority.issued(),
+                issued.getNotAfter().toInstant(),
+                hosts.stream()
+                        .filter(host -> !forbidden.contains(host))
+                        .collect(Collectors.joining(", ")));
+        if (!forbidden.isEmpty()) {
+            LOG.warn(
+                    "{} is not valid for {}, which the name constraints in {} forbid",
+                    authority.issued(),
+                    String.join(", ", forbidden),
+                    authority.certificate());
+        }
+    }
+
+    private boolean isDue(
+            Authority authority,
+            CertificateAuthority ca,
+            Usage usage,
+            Set<String> hosts,
+            Instant now) {
         try {
-            X509Certificate present = present(authority);
-            present.verify(ca.getPublicKey());
+            List<X509Certificate> chain = present(authority);
+            X509Certificate present = chain.getFirst();
             Instant issued =
                     present.getNotBefore().toInstant().plus(CertificateAuthority.BACKDATING);
             Instant end = present.getNotAfter().toInstant();
             return now.isBefore(issued)
                     || !now.isBefore(issued.plus(authorities.validity().dividedBy(3)))
                     || !now.isBefore(issued.plus(Duration.between(issued, end).dividedBy(3)))
-                    || !Objects.requireNonNullElse(
-                                    present.getSubjectAlternativeNames(), List.<List<?>>of())
-                            .stream()
-                            .map(entry -> canonical(String.valueOf(entry.get(1))))
-                            .collect(Collectors.toSet())
-                            .containsAll(hosts);
-        } catch (IOException | GeneralSecurityException missingOrForeign) {
+                    || !ca.isCurrent(chain, usage, hosts, now);
+        } catch (IOException missingOrDamaged) {
             return true;
         }
     }
 
-    private static X509Certificate present(Authority authority) throws IOException {
-        return PemReader.credentials(authority.issued(), authority.issued(), null)
-                .chain()
-                .getFirst();
+    private static List<X509Certificate> present(Authority authority) throws IOException {
+        return PemReader.credentials(authority.issued(), authority.issued(), null).chain();
     }
 
     /** Every name by which this node may be reached. */

@@ -1,6 +1,6 @@
 package io.rotamq.server.tls;
 
-import java.security.GeneralSecurityException;
+import io.rotamq.formats.tls.CertificateChains;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -68,7 +68,7 @@ public final class ClientAuthorities {
             Stream<X509Certificate> sent =
                     presented.stream().filter(each -> each.getBasicConstraints() >= 0);
             return Stream.concat(trusted.stream(), sent)
-                    .filter(each -> hasSigned(each, issued))
+                    .filter(each -> CertificateChains.hasSigned(each, issued))
                     .sorted(Comparator.comparingLong(ClientAuthorities::expiry).reversed())
                     .toList();
         }
@@ -76,18 +76,6 @@ public final class ClientAuthorities {
 
     public static boolean isSelfIssued(X509Certificate certificate) {
         return certificate.getSubjectX500Principal().equals(certificate.getIssuerX500Principal());
-    }
-
-    private static boolean hasSigned(X509Certificate issuer, X509Certificate issued) {
-        if (!issuer.getSubjectX500Principal().equals(issued.getIssuerX500Principal())) {
-            return false;
-        }
-        try {
-            issued.verify(issuer.getPublicKey()); // the certificate remembers its last result
-            return true;
-        } catch (GeneralSecurityException otherKey) {
-            return false;
-        }
     }
 
     private static long expiry(X509Certificate certificate) {

@@ -1,12 +1,10 @@
 package io.rotamq.server.cli.access;
 
 import io.rotamq.formats.tls.CertificateAuthority;
-import io.rotamq.server.cli.remote.AdminClient;
 import io.rotamq.server.cli.remote.ListOptions;
 import io.rotamq.server.cli.remote.RemoteCommand;
 import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
-import io.rotamq.server.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +17,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Issues and revokes device certificates. */
 @Command(
@@ -76,44 +72,24 @@ public final class CertCommand extends RemoteCommand.WithUsage {
                 name.equals(CA) ? CA + "_" : name.replaceAll("[^\\p{L}\\p{N}._@-]|^[.-]", "_");
         try (NewFile key = NewFile.secret(output.file(base + ".key"));
                 NewFile certificate = NewFile.readable(output.file(base + ".pem"))) {
-            Path ca = output.file(CA + ".pem");
-            String files = "%1$s.pem, %1$s.key and %2$s".formatted(output.file(base), ca);
+            DeviceFiles files =
+                    new DeviceFiles(key, certificate, output.file(base), output.file(CA + ".pem"));
             return run(
                     api,
                     broker ->
-                            save(
+                            files.save(
                                     broker.post(PATH, Map.of("name", name, "validity", validity)),
-                                    key,
-                                    certificate,
-                                    ca),
+                                    context),
                     issued ->
                             printLine(
                                     "Issued to %s until %s: %s"
                                             .formatted(
                                                     name,
                                                     issued.path("expires-at").asString(),
-                                                    files)));
+                                                    files.names())));
         } catch (IOException e) {
             context.printError(e);
             return ExitStatus.FAILED;
-        }
-    }
-
-    /** Returns the answer without the key. */
-    private JsonNode save(JsonNode issued, NewFile key, NewFile certificate, Path caFile)
-            throws AdminClient.Failed {
-        try {
-            key.append(issued.path("private-key").asString());
-            certificate.append(issued.path("certificate").asString());
-            String ca = issued.path("ca").asString();
-            if (!Files.exists(caFile)) {
-                Files.writeString(caFile, ca);
-            } else if (!Files.readString(caFile).contains(ca)) {
-                context.warn(caFile + " is another CA's and was kept; --json prints this one");
-            }
-            return ((ObjectNode) issued).without("private-key");
-        } catch (IOException e) {
-            throw new AdminClient.Failed(FileErrors.describe(e), ExitStatus.FAILED);
         }
     }
 

@@ -20,7 +20,7 @@ final class NewFile implements AutoCloseable {
     private final Path path;
     private final FileChannel channel;
 
-    private NewFile(Path path, String permissions) throws IOException {
+    private NewFile(Path path) throws IOException {
         this.path = path;
         try {
             this.channel =
@@ -28,7 +28,7 @@ final class NewFile implements AutoCloseable {
                             path,
                             Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                             PosixFilePermissions.asFileAttribute(
-                                    PosixFilePermissions.fromString(permissions)));
+                                    PosixFilePermissions.fromString("rw-------")));
         } catch (FileAlreadyExistsException e) {
             throw new IOException(
                     path + " exists, and nothing is overwritten: choose another --output", e);
@@ -39,11 +39,18 @@ final class NewFile implements AutoCloseable {
 
     /** Readable by its owner only. */
     static NewFile secret(Path path) throws IOException {
-        return new NewFile(path, "rw-------");
+        return new NewFile(path);
     }
 
+    /** For a certificate, which is public: the command's umask does not apply. */
     static NewFile readable(Path path) throws IOException {
-        return new NewFile(path, "rw-r--r--");
+        NewFile file = secret(path);
+        try {
+            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-r--r--"));
+        } catch (IOException fixedModes) {
+            // As on a FAT memory stick, where the mount decides.
+        }
+        return file;
     }
 
     /** Returns once the text is on the disk. */

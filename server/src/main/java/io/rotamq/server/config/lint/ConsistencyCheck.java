@@ -1,5 +1,6 @@
 package io.rotamq.server.config.lint;
 
+import io.rotamq.formats.tls.CertificateAuthority;
 import io.rotamq.formats.tls.PemReader;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.Setting;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.security.cert.X509Certificate;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -121,16 +123,9 @@ public final class ConsistencyCheck {
         fileIsReadable(certificate);
         fileIsReadable(key);
         try {
-            X509Certificate own = authority.read().own().certificate();
-            if (others != null
-                    && trustedBy(others)
-                            .anyMatch(
-                                    other ->
-                                            other.getPublicKey().equals(own.getPublicKey())
-                                                    || other.getSubjectX500Principal()
-                                                            .equals(
-                                                                    own
-                                                                            .getIssuerX500Principal()))) {
+            List<CertificateAuthority> all =
+                    CertificateAuthority.readAll(authority.certificate(), authority.privateKey());
+            if (others != null && all.stream().anyMatch(each -> trusts(others, each))) {
                 throw values.conflict(
                         certificate,
                         "nodes and devices need separate CAs, or a device could join the cluster; "
@@ -140,6 +135,16 @@ public final class ConsistencyCheck {
         } catch (IOException e) {
             throw values.conflict(certificate, String.valueOf(e.getMessage()));
         }
+    }
+
+    private static boolean trusts(Path file, CertificateAuthority authority) {
+        X509Certificate own = authority.own().certificate();
+        return trustedBy(file)
+                .anyMatch(
+                        other ->
+                                other.getPublicKey().equals(own.getPublicKey())
+                                        || other.getSubjectX500Principal()
+                                                .equals(own.getIssuerX500Principal()));
     }
 
     /** An unusable file is reported by what it is meant for. */

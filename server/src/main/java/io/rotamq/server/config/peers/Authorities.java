@@ -2,6 +2,7 @@ package io.rotamq.server.config.peers;
 
 import io.rotamq.cluster.supervisor.Peer;
 import io.rotamq.formats.tls.CertificateAuthority;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.NumericTypes;
@@ -37,8 +38,15 @@ public record Authorities(
      * @param issued the node's own key and certificate from it, in one file to be replaced at once
      */
     public record Authority(Path certificate, Path privateKey, Path issued) {
+        /** The CA that signs the node's own certificate: of two, the old one, which all trust. */
         public CertificateAuthority read() throws IOException {
             return CertificateAuthority.read(certificate, privateKey);
+        }
+
+        /** The CA that signs devices: of two, the one that will remain. */
+        @Internal
+        public CertificateAuthority readNewest() throws IOException {
+            return CertificateAuthority.readAll(certificate, privateKey).getLast();
         }
     }
 
@@ -56,8 +64,9 @@ public record Authorities(
                     ValueTypes.file(),
                     "",
                     "The PEM file of the CA that issues device certificates, and from which this"
-                            + " node issues and renews its listeners' certificate unless"
-                            + " `tls.certificate` is set. Also the default of `tls.client-ca`.");
+                        + " node issues and renews its listeners' certificate unless"
+                        + " `tls.certificate` is set. An intermediate CA comes with its issuers."
+                        + " Also the default of `tls.client-ca`.");
     public static final Setting<Optional<Path>> CLIENT_KEY = key("tls.ca.private-key");
     public static final Setting<String> HOSTS =
             Setting.of(

@@ -147,9 +147,9 @@ public final class CertificateRoutes implements ApiModule {
                                     IssuedCertificate.value(false, now, name));
                     change.answer
                             .setAll(view(IssuedCertificate.of(record)))
-                            .put("certificate", issued.certificatePem())
+                            .put("certificate", ca.chainPem(issued, Instant.ofEpochMilli(now)))
                             .put("private-key", issued.keyPem())
-                            .put("ca", ca.own().certificatePem());
+                            .put("ca", ca.bundlePem());
                     warnIfUseless(change);
                 });
     }
@@ -161,7 +161,7 @@ public final class CertificateRoutes implements ApiModule {
                             + " one");
         }
         try {
-            return authority.read();
+            return authority.readNewest();
         } catch (IOException e) {
             throw ApiException.conflict(FileErrors.describe(e));
         }
