@@ -2,6 +2,7 @@ package io.rotamq.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.launcher.FreePort;
 import io.rotamq.server.cli.Main;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
@@ -17,14 +18,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The launcher keeps non-ASCII text whole where the locale is unset, C or not installed, and its
- * JVM options yield to the user's.
+ * The launcher keeps non-ASCII text whole where the locale is unset, C or not installed, keeps new
+ * files private, and its JVM options yield to the user's.
  */
+@Timeout(180)
 class LauncherTest {
     @TempDir Path directory;
 
@@ -104,6 +107,48 @@ class LauncherTest {
 
         assertThat(succeed("ROTAMQ_JAVA_OPTS='" + options + "' bin/rotamq --version"))
                 .startsWith("RotaMQ");
+    }
+
+    @Test
+    void storesBackupsAndKeysArePrivateWhateverTheUmask() throws Exception {
+        String script =
+                """
+                umask 000
+                mkdir -p files/existing; cd files
+                ../bin/rotamq cert init -o keys/devices >/dev/null 2>&1
+                ../bin/rotamq start --data existing --set storage.reserve=0 --set admin.port=%1$d \
+                    --set mqtt.port=0 --set websocket.port=0 >../log 2>&1 &
+                broker=$!; trap 'kill $broker; wait' EXIT
+                until grep -qs ready: ../log; do kill -0 $broker; sleep 0.1; done
+                ../bin/rotamq backup "$PWD/backups/monday" --admin 127.0.0.1:%1$d >/dev/null
+                ../bin/rotamq restore backups/monday --data restored >/dev/null
+                ls -d existing/store/db backups/monday/db restored/store/db >/dev/null
+                find * -perm /077 -printf '%%m %%p\n'
+                """
+                        .formatted(FreePort.take());
+
+        assertThat(succeed(script).lines())
+                .containsExactly("777 existing", "644 keys/devices/client-ca.pem");
+    }
+
+    @Test
+    void aJobKeepsTheCallersUmask() throws Exception {
+        try (TestBroker broker = TestBroker.start()) {
+            String script =
+                    """
+                    umask 002
+                    bin/rotamq work '$share/pool/jobs' --broker 127.0.0.1:%1$d \
+                        -- sh -c 'umask >seen.new; mv seen.new seen' >log 2>&1 &
+                    runner=$!; trap 'kill $runner; wait' EXIT
+                    until [[ -e seen ]]; do
+                        kill -0 $runner; mosquitto_pub -h 127.0.0.1 -p %1$d -t jobs -n; sleep 0.2
+                    done
+                    cat seen
+                    """
+                            .formatted(broker.port());
+
+            assertThat(succeed(script)).isEqualTo("0002\n");
+        }
     }
 
     private String succeed(String command) throws Exception {

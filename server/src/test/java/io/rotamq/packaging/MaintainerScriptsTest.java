@@ -44,6 +44,13 @@ class MaintainerScriptsTest {
         assertThat(takeActions()).containsExactly("restart");
     }
 
+    /** apt installs what is recommended, and Debian starts every service that it installs. */
+    @Test
+    void thePackagePullsInNoOtherService() throws IOException {
+        assertThat(Files.readAllLines(Shell.SOURCES.resolve("packaging/debian/control")))
+                .noneMatch(line -> line.matches("Recommends:.*|(Pre-)?Depends:.*etcd.*"));
+    }
+
     @Test
     void anUpgradeStopsTheOldVersionAndStartsTheNew() throws Exception {
         assertThat(dpkg("-i " + rotamq(2, Map.of())).status()).isZero();
