@@ -21,7 +21,8 @@ tls:
   # Names by which clients connect, besides those of the Services.
   hosts: []
   # A kubernetes.io/tls Secret for the MQTT listener, as cert-manager writes it, instead of a
-  # certificate from the folder's CA. A renewal needs no restart.
+  # certificate from the folder's CA. A renewal needs no restart. The workers trust its ca.crt,
+  # or the public CAs if it has none.
   secret: ""
 
 # Also serves MQTT on 1883 and WebSocket on 8083, both unencrypted.

@@ -59,7 +59,9 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: rotamq
-  annotations: {rotamq.io/nodes: "3"}
+  annotations:
+    rotamq.io/nodes: "3"
+    rotamq.io/rollout: "14aff189315547b3" # tells an upgrade whether it restarts pods
 spec:
   serviceName: rotamq-nodes
   replicas: 3

@@ -1,4 +1,5 @@
 """Turns the Compose file and the chart's objects into containers."""
+import base64
 import shutil
 from collections.abc import Iterator
 from pathlib import Path
@@ -34,6 +35,10 @@ class Release:
     def __init__(self, name: str, *options: object) -> None:
         text = run("helm", "template", "-n", NAMESPACE, name, ROOT / "deploy/helm", *options)
         self.objects: list[Object] = list(yaml.safe_load_all(text))
+        for each in self.objects:
+            if each["kind"] == "Secret":
+                for key, value in each["data"].items():
+                    (secret(each["metadata"]["name"]) / key).write_bytes(base64.b64decode(value))
 
     def specs(self, kind: str) -> list[Object]:
         return [each["spec"] for each in self.objects if each["kind"] == kind]
@@ -63,7 +68,7 @@ def pod(name: str, subdomain: str, spec: Object) -> Container:
     gets = [probe["httpGet"] for key, probe in container.items() if key.endswith("Probe")]
     # Like the kubelet, the probes verify no certificate.
     probes = [[*CURL, "-fk", f"{get.get('scheme', 'http')}://POD_IP:{get['port']}{get['path']}"] for get in gets]
-    return Container(f"{name}.{subdomain}", ENTRYPOINT + container["args"],
+    return Container(f"{name}.{subdomain}", container.get("command", ENTRYPOINT) + container["args"],
                      {each["name"]: value(each) for each in container["env"]},
                      {each["mountPath"]: WORK / name / each["name"] for each in container["volumeMounts"]}, probes)
 

@@ -8,7 +8,9 @@
 {{- end }}
 {{- if and .Values.tls.secret (not $workers.broker) }}
 {{- fail "workers.broker must be a HOST:PORT that the certificate of tls.secret names" }}
-{{- end -}}
+{{- end }}
+{{- /* Whether workers.args have a --ca-file of their own, before the job's command. */}}
+{{- $ownCa := regexMatch "\n--ca-file" (print "\n" (join "\n" $workers.args) | splitList "\n--\n" | first) -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -27,6 +29,16 @@ spec:
       containers:
         - name: worker
           image: {{ $workers.image | default .Values.image | quote }}
+          {{- if and .Values.tls.secret (not $ownCa) }}
+          # Only a private issuer writes ca.crt into the Secret, and perhaps after the chart is rendered.
+          command:
+            - tini
+            - -s
+            - --
+            - sh
+            - -c
+            - '[ ! -s /etc/rotamq/ca.crt ] || set -- --ca-file=/etc/rotamq/ca.crt "$@"; exec rotamq "$0" "$@"'
+          {{- end }}
           args:
             - work
             - {{ quote $group }}
@@ -68,6 +80,20 @@ spec:
         - {name: tmp, emptyDir: {}}
 {{- if $workers.keda.enabled }}
 {{- $parts := splitn "/" 3 $group }}
+{{- $pair := (lookup "v1" "Secret" .Release.Namespace (print $name "-keda")).data }}
+{{- if not $pair }}
+{{- $made := genSelfSignedCert "unused" nil nil 36500 }}
+{{- $pair = dict "tls.crt" (b64enc $made.Cert) "tls.key" (b64enc $made.Key) }}
+{{- end }}
+---
+# From 2.18 on, KEDA uses `ca` only in its tls mode, which insists on a client certificate. The admin
+# port asks for none, and nothing trusts this one.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ $name }}-keda
+type: kubernetes.io/tls
+data: {{ toJson $pair }}
 ---
 apiVersion: keda.sh/v1alpha1
 kind: TriggerAuthentication
@@ -77,6 +103,8 @@ spec:
   secretTargetRef:
     - {parameter: token, name: {{ include "rotamq.viewerSecret" . }}, key: token}
     - {parameter: ca, name: {{ include "rotamq.folderSecret" . }}, key: client-ca.pem}
+    - {parameter: cert, name: {{ $name }}-keda, key: tls.crt}
+    - {parameter: key, name: {{ $name }}-keda, key: tls.key}
 ---
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject
@@ -92,7 +120,8 @@ spec:
         url: https://{{ .Release.Name }}-admin.{{ .Release.Namespace }}.svc:8080/api/v1/group?share={{ urlquery $parts._1 }}&filter={{ urlquery $parts._2 }}&limit=1
         valueLocation: scale.useful-workers
         targetValue: {{ quote $workers.concurrency }}
-        authMode: bearer
+        authModes: bearer,tls
+        authMode: bearer # for a KEDA before 2.18, which does not read authModes
       authenticationRef: {name: {{ $name }}}
 {{- end }}
 {{- end }}
