@@ -5,6 +5,7 @@ import io.rotamq.core.durable.DeliveryRecord;
 import io.rotamq.core.durable.InboundRecord;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.SubscriptionRecord;
+import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.share.Group;
@@ -14,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * Compares the store with what has to be in it: at a crash, that nothing is missing; when all is at
@@ -149,6 +151,7 @@ final class StoreAudit {
             stored.computeIfAbsent(record.session(), n -> new HashSet<>())
                     .add(record.filter().toString());
         }
+        sessions.addAll(checkWillsOfCleanSessions(entries));
         simulation.check(
                 entries.sessions.keySet().equals(sessions),
                 "sessions are %s, not %s",
@@ -161,6 +164,23 @@ final class StoreAudit {
                 subscriptions);
         simulation.check(
                 entries.inbound.equals(inbound), "inbound is %s, not %s", entries.inbound, inbound);
+    }
+
+    /** Exactly those of the open connections are stored. Returns the ids of their records. */
+    private List<Long> checkWillsOfCleanSessions(Entries entries) {
+        List<SessionRecord> wills =
+                entries.sessions.values().stream().filter(SessionRecord::isWill).toList();
+        List<String> stored = wills.stream().map(SessionRecord::clientId).sorted().toList();
+        List<String> expected =
+                IntStream.range(0, node.shards())
+                        .mapToObj(shard -> node.shard(shard).lifecycle().all())
+                        .flatMap(List::stream)
+                        .filter(entry -> !entry.session().isDurable() && entry.will() != null)
+                        .map(SessionEntry::clientId)
+                        .sorted()
+                        .toList();
+        simulation.check(stored.equals(expected), "wills are of %s, not of %s", stored, expected);
+        return wills.stream().map(SessionRecord::id).toList();
     }
 
     /** The time while the process was down counts. */

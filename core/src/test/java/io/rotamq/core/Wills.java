@@ -131,7 +131,7 @@ final class Wills {
             } else if (owed) {
                 boolean lost =
                         fate.message.qos > 0
-                                && isKept(entry.getKey())
+                                && entry.getKey().told
                                 && !published.contains(fate.message.number);
                 missing += lost ? 1 : 0;
                 // Where the observer is owed wills, there may have been no room; that was counted.
@@ -155,12 +155,6 @@ final class Wills {
         if (record.offlineSince() == SessionRecord.CONNECTED || fate.lostAt < 0) {
             fate.lostAt = simulation.now;
         }
-    }
-
-    /** Those of sessions that are not stored end with the process. */
-    private static boolean isKept(Link link) {
-        ModelSession session = link.session;
-        return link.told && session != null && session.core.isDurable();
     }
 
     void seen(Published message) {

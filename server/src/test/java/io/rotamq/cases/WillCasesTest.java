@@ -188,6 +188,32 @@ class WillCasesTest extends CaseTest {
     }
 
     @Test
+    void aFullBacklogDoesNotKeepAWillFromPlainSubscribers() {
+        try (TestBroker full =
+                TestBroker.start(
+                        "sharing.backlog.overflow=reject_new",
+                        "sharing.backlog.max-messages=1",
+                        "sharing.backlog.high-water=1")) {
+            RawClient worker = full.client(ConnectPacket.v5("worker").lasting(3_600));
+            worker.subscribe("$share/pool/" + topic, 1);
+            worker.leave();
+            RawClient device = full.client(dying(will("offline").qos(1).retain()));
+            RawClient live = full.v5();
+            live.subscribe(topic, 1);
+            device.publish(PublishPacket.of(topic, "online").qos(1, 1).retain());
+            assertThat(live.receive().text()).isEqualTo("online");
+            assertThat(device.publish(topic, "refused", 1).code()).isEqualTo(0x97);
+
+            device.reset();
+
+            assertThat(live.receive().text()).isEqualTo("offline");
+            RawClient later = full.v5();
+            later.subscribe(topic, 1);
+            assertThat(later.receive().text()).isEqualTo("offline");
+        }
+    }
+
+    @Test
     @Tag("C63")
     void trafficToADeadSubscriberDoesNotKeepItAlive() {
         RawClient dead = broker.client(dying(will("dead")).keepAlive(1));

@@ -19,9 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Wills of sessions that outlive the process, when it is killed: once, and not before their time.
- */
+/** Wills when the process is killed: once, and not before their time. */
 @Timeout(120)
 class KilledWillsTest {
     private static final Duration QUIET = Duration.ofMillis(500);
@@ -106,9 +104,14 @@ class KilledWillsTest {
         v4.connect(ConnectPacket.v4("b").lasting(0).will(WillMessage.of("w/b", "old").qos(1)));
         restart();
         assertThat(comes(Duration.ofSeconds(20))).isEqualTo("old");
+        RawClient clean = RawClient.connect(broker.port());
+        clean.connect(ConnectPacket.v4("c").will(WillMessage.of("w/c", "clean").qos(1)));
+        restart();
+        assertThat(comes(Duration.ofSeconds(20))).isEqualTo("clean");
         nothingMore();
         v5.close();
         v4.close();
+        clean.close();
     }
 
     @Test

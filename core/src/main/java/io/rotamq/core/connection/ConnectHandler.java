@@ -315,6 +315,7 @@ public final class ConnectHandler {
                         aliases,
                         requested.requestProblemInformation());
         sessions.connected(opened.entry(), expiry, connect.will());
+        sessions.wills().store(opened.entry(), connect.will());
         AckHandler.settleExplicitly(
                 opened.entry().session(), policy.settlesAll(connect), loop.clock().wallMillis());
         client.attach(connect, opened.entry(), login.identity());

@@ -63,8 +63,8 @@ public record SessionRecord(
     }
 
     /**
-     * A will that is being published, detached from its session. It is stored as an expired
-     * session, which older versions handle correctly.
+     * A will without a stored session: one that is being published, or a clean session's. It is
+     * stored as an expired session, which older versions handle correctly.
      *
      * @param id a new id, not the session's
      */

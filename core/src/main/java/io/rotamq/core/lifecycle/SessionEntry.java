@@ -22,6 +22,9 @@ public final class SessionEntry {
     @Nullable Timer willTimer;
     @Nullable Timer expiryTimer;
 
+    /** The id of the record that holds the will of a clean session; 0 if there is none. */
+    long storedWill;
+
     /** Set during a takeover, when the client identifier must stay with this shard. */
     boolean keepsClientId;
 

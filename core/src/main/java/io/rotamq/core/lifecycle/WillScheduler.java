@@ -12,6 +12,8 @@ import io.rotamq.core.publish.PublishResult.Accepted;
 import io.rotamq.core.publish.PublishResult.Refused;
 import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Publisher;
+import io.rotamq.core.stream.delay.DelayedTopic;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.Will;
 import java.util.Objects;
@@ -35,6 +37,25 @@ public final class WillScheduler {
         cluster = sessions;
     }
 
+    /**
+     * Stores the will of a new connection whose session is not stored, so that the next start
+     * publishes it after a crash. In a cluster the registry has it. A full disk keeps no such
+     * client out.
+     */
+    @Internal
+    public void store(SessionEntry entry, @Nullable Will will) {
+        MessageStore messageStore = loop.storage().messageStore();
+        if (will != null
+                && cluster == null
+                && messageStore != null
+                && !entry.session().isDurable()
+                && loop.storage().canStore()) {
+            assert entry.storedWill == 0 : "a clean session has one connection";
+            entry.storedWill = messageStore.ids().next();
+            record(entry.storedWill, entry, will).put(messageStore.journal().record());
+        }
+    }
+
     /** Starts the pending will's delay, of which {@code elapsed} milliseconds have passed. */
     void schedule(SessionEntry entry, long elapsed) {
         Will will = entry.pendingWill;
@@ -49,10 +70,14 @@ public final class WillScheduler {
         }
     }
 
-    /** Publishes the pending will now; in a cluster, once the registry has granted it. */
+    /**
+     * Publishes the pending will now; in a cluster, once the registry has granted it. Without one,
+     * as after a normal DISCONNECT, a {@linkplain #store stored} will is deleted.
+     */
     public void publishPending(SessionEntry entry) {
         Will will = entry.takePendingWill();
         if (will == null) {
+            delete(takeStored(entry));
             return;
         }
         entry.session().memory().replaceWill(null);
@@ -76,17 +101,36 @@ public final class WillScheduler {
      * it is stored for its subscribers. The session's record must be updated in the same batch.
      */
     SessionRecord detach(SessionEntry entry, Will will) {
+        if (entry.storedWill != 0) {
+            return record(takeStored(entry), entry, will);
+        }
         MessageStore messageStore =
                 will.qos() > 0 && entry.session().isDurable()
                         ? loop.storage().messageStore()
                         : null;
         long id = messageStore == null ? 0 : messageStore.ids().next();
-        SessionRecord detached =
-                SessionRecord.ofWill(id, entry.clientId(), loop.clock().wallMillis(), will);
+        SessionRecord detached = record(id, entry, will);
         if (messageStore != null) {
             detached.put(messageStore.journal().record());
         }
         return detached;
+    }
+
+    private SessionRecord record(long id, SessionEntry entry, Will will) {
+        return SessionRecord.ofWill(id, entry.clientId(), loop.clock().wallMillis(), will);
+    }
+
+    private static long takeStored(SessionEntry entry) {
+        long id = entry.storedWill;
+        entry.storedWill = 0;
+        return id;
+    }
+
+    private void delete(long id) {
+        MessageStore messageStore = loop.storage().messageStore();
+        if (messageStore != null && id != 0) {
+            SessionRecord.deleteWill(messageStore.journal().record(), id);
+        }
     }
 
     /** Publishes a detached will, which may be a recovered one, and deletes its record. */
@@ -95,16 +139,12 @@ public final class WillScheduler {
                 publish(
                         Objects.requireNonNull(detached.will()),
                         new Publisher(detached.clientId()));
-        MessageStore messageStore = loop.storage().messageStore();
-        if (messageStore == null || detached.id() == 0) {
-            return;
-        }
-        Runnable delete =
-                () -> SessionRecord.deleteWill(messageStore.journal().record(), detached.id());
-        if (result instanceof Accepted accepted && accepted.commit() != null) {
-            accepted.commit().writeWith(delete);
+        if (detached.id() != 0
+                && result instanceof Accepted accepted
+                && accepted.commit() != null) {
+            accepted.commit().writeWith(() -> delete(detached.id()));
         } else {
-            delete.run();
+            delete(detached.id());
         }
     }
 
@@ -133,6 +173,9 @@ public final class WillScheduler {
         if (result instanceof Refused refused) {
             loop.meter()
                     .dropWithoutLoss(refused.dropReason(), 1, client, "will for " + will.topic());
+            if (!DelayedTopic.isDelayed(will.topic())) {
+                return pipeline.salvageWill(publish, publisher);
+            }
         }
         return result;
     }

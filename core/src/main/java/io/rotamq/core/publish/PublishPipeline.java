@@ -253,7 +253,35 @@ public final class PublishPipeline {
 
     /** Publishes a message that needs no acknowledgement, such as a will. */
     public PublishResult publishUnacknowledged(Publish publish, Publisher publisher) {
-        PublishResult result = publish(publish, publisher);
+        return submitted(publish(publish, publisher));
+    }
+
+    /**
+     * Gives a refused will to the plain subscribers and retains it, at QoS 0 if nothing can be
+     * stored. Nobody repeats a will, so they would otherwise take its client for online for good.
+     */
+    @Internal
+    public PublishResult salvageWill(Publish will, Publisher publisher) {
+        Routes.Match all = matches.match(will.topic());
+        Routes.Match plain = new Routes.Match(all.shards(), all.peers(), NO_ROUTES.groups());
+        PublishResult result = publish(plain, null, will, publisher, Source.BROKER);
+        if (result instanceof Refused) {
+            Publish unstored =
+                    new Publish(
+                            will.topic(),
+                            will.payload(),
+                            0,
+                            will.retain(),
+                            false,
+                            0,
+                            will.messageExpiry(),
+                            will.properties());
+            result = publish(plain, null, unstored, publisher, Source.BROKER);
+        }
+        return submitted(result);
+    }
+
+    private static PublishResult submitted(PublishResult result) {
         if (result instanceof Accepted accepted && accepted.commit() != null) {
             accepted.commit().submit();
         }
