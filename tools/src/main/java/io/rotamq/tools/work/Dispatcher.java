@@ -34,7 +34,10 @@ final class Dispatcher {
     /** How long after an ambiguous failure another job may come to be compared with it. */
     private static final long COMPARISON_MILLIS = 200;
 
-    /** A signal to the process group can end a command before the runner has noticed its own. */
+    /**
+     * A supervisor that signals all processes can end a command before the runner has noticed its
+     * own.
+     */
     private static final long SIGNAL_GRACE_MILLIS = 1_000;
 
     private final EventLoop loop;

@@ -1,7 +1,6 @@
 package io.rotamq.tools.work.handler;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.netty.channel.EventLoop;
 import java.io.IOException;
@@ -11,7 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -79,7 +77,7 @@ public final class CommandHandler implements JobHandler {
     }
 
     private Outcome run(Job job) throws InterruptedException {
-        ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+        ProcessBuilder builder = new ProcessBuilder(JobProcesses.inOwnSession(command)).inheritIO();
         for (String name : Job.METADATA) {
             String variable = "JOB_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
             String value = job.metadata().get(name);
@@ -93,6 +91,7 @@ public final class CommandHandler implements JobHandler {
         }
         addTrace(job.trace(), builder.environment());
         try (JobFiles files = new JobFiles(job, builder)) {
+            Watchdog.INSTANCE.prepare();
             Process process = reaper.start(builder);
             files.unlink();
             int status = awaitExit(process);
@@ -109,12 +108,19 @@ public final class CommandHandler implements JobHandler {
         }
     }
 
+    /** Unless the command succeeds, all that it has started ends, or it would overlap the retry. */
     private static int awaitExit(Process process) throws InterruptedException {
+        Watchdog.INSTANCE.watch(process);
+        int status = -1;
         try {
-            return process.waitFor();
-        } catch (InterruptedException e) {
-            terminate(process);
-            throw e;
+            status = process.waitFor();
+            return status;
+        } finally {
+            if (status != 0) {
+                new JobProcesses(process).end(KILL_DELAY);
+                process.onExit().join();
+            }
+            Watchdog.INSTANCE.forget(process);
         }
     }
 
@@ -132,24 +138,5 @@ public final class CommandHandler implements JobHandler {
     @Override
     public boolean canStopJobs() {
         return true;
-    }
-
-    /** Ends the process and its descendants, so that none of them overlaps the next attempt. */
-    private static void terminate(Process process) {
-        List<ProcessHandle> tree =
-                Stream.concat(Stream.of(process.toHandle()), process.descendants()).toList();
-        tree.forEach(ProcessHandle::destroy);
-        CompletableFuture.allOf(
-                        tree.stream()
-                                .map(ProcessHandle::onExit)
-                                .toArray(CompletableFuture<?>[]::new))
-                .completeOnTimeout(null, KILL_DELAY.toMillis(), MILLISECONDS)
-                .join();
-        tree.stream()
-                .filter(ProcessHandle::isAlive)
-                .flatMap(each -> Stream.concat(Stream.of(each), each.descendants()))
-                .toList()
-                .forEach(ProcessHandle::destroyForcibly);
-        process.onExit().join();
     }
 }
