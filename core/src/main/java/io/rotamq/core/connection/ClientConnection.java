@@ -74,7 +74,7 @@ public final class ClientConnection implements AttachedClient {
         this.connections = connections;
         this.sessions = sessions;
         this.connects = connects;
-        this.timer = new ConnectionTimer(loop);
+        this.timer = new ConnectionTimer(loop, transport);
         this.inbound =
                 new InboundQueue(
                         this,

@@ -2,6 +2,7 @@ package io.rotamq.core.connection;
 
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.loop.Timers.Timer;
+import io.rotamq.core.port.Connection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,13 +13,15 @@ final class ConnectionTimer {
     private static final long TOKEN_CHECK_MILLIS = 60_000;
 
     private final EventLoop loop;
+    private final Connection transport;
     private @Nullable Timer timer;
     private @Nullable Timer tokenExpiry;
     private long lastReceived;
     private boolean paused;
 
-    ConnectionTimer(EventLoop loop) {
+    ConnectionTimer(EventLoop loop, Connection transport) {
         this.loop = loop;
+        this.transport = transport;
     }
 
     void startConnectTimeout(Runnable expired) {
@@ -50,6 +53,11 @@ final class ConnectionTimer {
     private void check(long millis, Runnable expired) {
         if (paused) {
             received();
+        }
+        // A client cannot ping in the middle of its packet, and may not while it reads ours.
+        long sinceProgress = transport.millisSinceProgress();
+        if (sinceProgress < millis) {
+            lastReceived = Math.max(lastReceived, loop.now() - sinceProgress);
         }
         if (loop.now() - lastReceived >= millis) {
             expired.run();

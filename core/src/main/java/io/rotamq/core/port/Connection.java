@@ -86,6 +86,15 @@ public interface Connection {
         return false;
     }
 
+    /**
+     * The time since a part of an unfinished packet arrived, or since the peer took output that had
+     * been waiting for it; {@code Long.MAX_VALUE} if neither has happened.
+     */
+    @Internal
+    default long millisSinceProgress() {
+        return Long.MAX_VALUE;
+    }
+
     /** Back-pressure: stops or resumes reading from the peer. */
     void setReading(boolean reading);
 

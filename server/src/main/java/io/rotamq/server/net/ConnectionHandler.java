@@ -115,6 +115,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             boolean windowFull = responding && client != null && client.isSendWindowFull();
             onlyPubacks = true;
             decode(in);
+            if (packetsRead == 0) {
+                connection.progressed(loop.turnTime());
+            }
             // Prompt PUBACKs can wait while the window has room. Anything else would be slowed.
             if (windowFull || (responding && (!onlyPubacks || packetsRead == 0))) {
                 loop.coalescer().suspend();

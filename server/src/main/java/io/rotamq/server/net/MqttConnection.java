@@ -15,6 +15,7 @@ import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.codec.PacketEncoder;
 import io.rotamq.server.net.buffer.BurstAllowance;
 import io.rotamq.server.net.buffer.OutboundMemory;
+import io.rotamq.server.net.buffer.SendProgress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -37,6 +38,9 @@ final class MqttConnection implements Connection {
      */
     private static final int SHARED_PAYLOAD_BYTES = 16 * 1024;
 
+    /** From this size on a payload may take a slow line longer than a keep alive. */
+    private static final int LARGE_PAYLOAD_BYTES = 16 * 1024;
+
     private final ConnectionHandler handler;
     private final Channel channel;
     private final String listener;
@@ -57,9 +61,6 @@ final class MqttConnection implements Connection {
     /** The pending bytes currently counted in {@link OutboundMemory}. */
     private long counted;
 
-    /** Whether the loop polls this connection's backlog on each tick. */
-    private boolean watched;
-
     private boolean dirty;
 
     /** Set when the bound is exceeded, and cleared at the low-water mark. */
@@ -67,6 +68,15 @@ final class MqttConnection implements Connection {
 
     /** The allowance since the buffer became full; null until a QoS 0 message needs one. */
     private @Nullable BurstAllowance burst;
+
+    /** Null unless a large packet or a backlog is on its way, which the loop polls on each tick. */
+    private @Nullable SendProgress sending;
+
+    /** Whether a large packet has been encoded since the last flush. */
+    private boolean largePacket;
+
+    /** When a slow transfer last advanced, in {@link System#nanoTime}; 0 if none has. */
+    private long progressedAt;
 
     MqttConnection(
             ConnectionHandler handler,
@@ -150,6 +160,7 @@ final class MqttConnection implements Connection {
         byte[] payload = publish.payload();
         messagesSent++;
         bytesSent += payload.length;
+        largePacket |= payload.length >= LARGE_PAYLOAD_BYTES;
         ByteBuf out = null;
         int start = 0;
         try {
@@ -215,11 +226,18 @@ final class MqttConnection implements Connection {
             full = true;
             handler.pause(ConnectionHandler.SLOW_READER);
         }
-        if (recount() > 0 && !watched) {
-            watched = true;
-            handler.loop().watch(this);
+        if (recount() > 0 || largePacket) {
+            largePacket = false;
+            watch();
         }
         checkWritability();
+    }
+
+    private void watch() {
+        if (sending == null) {
+            sending = new SendProgress(channel, System.nanoTime());
+            handler.loop().watch(this);
+        }
     }
 
     /** Updates {@link OutboundMemory} and returns the pending bytes. */
@@ -232,11 +250,26 @@ final class MqttConnection implements Connection {
         return now;
     }
 
-    /** Called on each tick while bytes are pending; returns whether some still are. */
-    boolean pollBacklog() {
-        watched = recount() > 0;
+    /** Called on each tick while bytes are on their way; returns whether some still are. */
+    boolean pollBacklog(long nanos) {
+        SendProgress progress = Objects.requireNonNull(sending);
+        if (progress.hasAdvanced(nanos)) {
+            progressed(nanos);
+        }
+        boolean watched = recount() > 0 || !progress.isFinished();
+        sending = watched ? progress : null;
         checkWritability();
         return watched;
+    }
+
+    /** A part of a packet has arrived from the peer, or has reached it. */
+    void progressed(long nanos) {
+        progressedAt = nanos;
+    }
+
+    @Override
+    public long millisSinceProgress() {
+        return progressedAt == 0 ? Long.MAX_VALUE : (System.nanoTime() - progressedAt) / 1_000_000;
     }
 
     @Override

@@ -129,7 +129,7 @@ final class ShardLoop {
         return loops.outboundMemory();
     }
 
-    /** Polls the connection on each tick until its pending bytes are sent. */
+    /** Polls the connection on each tick until its pending bytes have arrived. */
     void watch(MqttConnection connection) {
         backlogged.add(connection);
     }
@@ -180,8 +180,8 @@ final class ShardLoop {
         }
         resumeReaders();
         scratch.releaseIfIdle();
-        backlogged.removeIf(connection -> !connection.pollBacklog());
         long now = System.nanoTime();
+        backlogged.removeIf(connection -> !connection.pollBacklog(now));
         coalescer.endPeriod(now);
         while (!closing.isEmpty() && closing.getFirst().closesAt() - now <= 0) {
             closing.removeFirst().closeNow();

@@ -1,4 +1,7 @@
-/** The bounds and pools of the memory that connections use for unread and unsent bytes. */
+/**
+ * The unread and unsent bytes of connections: the bounds and pools of their memory, and their
+ * progress.
+ */
 @Internal
 @NullMarked
 package io.rotamq.server.net.buffer;
