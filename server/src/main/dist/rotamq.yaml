@@ -65,10 +65,11 @@
 #  max-subscriptions-per-session: 10000
 #  memory: 40%              # of the heap, for all queued messages
 
-# Long queues and backlogs move to disk. Setting a limit on their length, or an overflow policy, makes it binding.
+# Long queues and backlogs move to disk. A number in place of auto, or a named overflow policy, makes their limits binding.
 #session:
 #  max-expiry: 4294967295   # seconds (this value: no expiry), or 7d
 #  max-inflight: 100
+#  max-queued-messages: auto
 #  max-queued-age: 0         # or 7d: older messages are dropped
 #  memory: 20%              # of the heap; identifiers, subscriptions and wills of all sessions
 

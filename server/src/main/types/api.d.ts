@@ -135,6 +135,7 @@ declare namespace Api {
     settings: object;
     "strategy-origin"?: string | null;
     "key-origin"?: string | null;
+    automatic: string[];
     "lifted-limits": string[];
     command: string;
     strategies: string[];

@@ -53,6 +53,7 @@ paths:
         properties:
           rules: {type: array, items: {$ref: "#/components/schemas/ListedRule"}}
           default: {$ref: "#/components/schemas/ListedRule"}
+          automatic: {type: array, description: "The keys of the options that are auto by default, where they have the value that auto starts from", items: {type: string}}
     put:
       operationId: setRule
       summary: Replace the rule for a share pattern and a filter pattern

@@ -218,6 +218,7 @@ components:
       required: [settings, strategies, read-only, members, jobs, cursors]
       properties:
         settings: {$ref: "#/components/schemas/GroupSettings"}
+        automatic: {type: array, description: "The keys of the options that are auto. In settings they have the value that auto starts from, which is a limit if it is sent back", items: {type: string}}
         lifted-limits: {type: array, description: The keys of the default limits in settings that do not hold while the backlog is on disk, items: {type: string}}
         strategy-origin: {type: [string, "null"], description: "Why a plain group has its strategy: a consumer's choice, a rule or the default"}
         key-origin: {type: [string, "null"], description: The same for the key of a plain key_shared group}

@@ -22,6 +22,7 @@ export function groupActions(group, page) {
 function editButton(group, page) {
   const options = groupOptions(group.strategies);
   const before = flatten(group.settings);
+  for (const key of group.automatic) before[key] = "auto";
   if (group.durable) delete before.key; // the stream's, and fixed
   return actionButton({
     label: "Edit options",

@@ -135,6 +135,7 @@ function groupStats(group, rate) {
 /** @param {Api.Group} group */
 function details(group) {
   const values = flatten(group.settings);
+  for (const key of group.automatic) values[key] = `auto (${values[key]})`;
   for (const key of group["lifted-limits"]) values[key] = "lifted while on disk";
   for (const key of /** @type {const} */ (["strategy", "key"])) {
     const origin = group[`${key}-origin`];

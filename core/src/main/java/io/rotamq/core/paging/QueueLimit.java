@@ -31,12 +31,10 @@ public record QueueLimit(
         OFFLINE_GRACE(
                 "it grows to its disk quota until the client has been offline for"
                         + " session.offline-grace"),
-        CONFIGURED(
-                "a limit or the overflow policy is not at its default, so the configured limit"
-                        + " holds"),
+        CONFIGURED("a limit or the overflow policy is not auto, so the configured limit holds"),
         KEY_LIMIT(
-                "backlog.max-lane-messages or backlog.overflow is not at its default, and a limit"
-                        + " per key holds only in memory"),
+                "backlog.max-lane-messages or backlog.overflow is not auto, and a limit per key"
+                        + " holds only in memory"),
         OFFLINE(
                 "the client has been offline for longer than session.offline-grace, so the queue"
                         + " has stopped growing"),

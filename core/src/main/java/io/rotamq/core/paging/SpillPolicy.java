@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether and how far the queue of a session or group spills to disk. A limit that the
- * operator has set always holds; a default one gives way to the room that the queue has. Stateless,
- * so any thread may ask.
+ * operator has set always holds; one that is auto gives way to the room that the queue has.
+ * Stateless, so any thread may ask.
  */
 @Internal
 public final class SpillPolicy {
@@ -85,7 +85,7 @@ public final class SpillPolicy {
     }
 
     /**
-     * The rule for a queue whose limits are the default ones.
+     * The rule for a queue whose limits are auto.
      *
      * @param client {@link Client#ACTIVE} for a group, which also grows without members
      * @param paging whether it pages already

@@ -117,37 +117,35 @@ public record GroupOption<T>(
                             The maximum number of sessions in a group. Further subscriptions are
                             refused (0x97 in MQTT 5). Lowering it removes no member.
                             """);
-    public static final GroupOption<Integer> MAX_MESSAGES =
-            option("backlog.max-messages", PLAIN, MESSAGES, 100_000)
+    public static final GroupOption<OrAuto<Integer>> MAX_MESSAGES =
+            auto("backlog.max-messages", MESSAGES, 100_000)
                     .declare(
                             "Backlog messages",
                             """
                             The maximum number of messages in a group's backlog, which holds those
-                            that no member can take yet. While it and `overflow` have
-                            their default values, a persistent group's backlog grows beyond it on
-                            disk.
+                            that no member can take yet. `auto`: 100000, but a persistent group's
+                            backlog grows beyond that on disk while `overflow` is `auto` too.
                             """);
-    public static final GroupOption<Long> MAX_BYTES =
-            option("backlog.max-bytes", PLAIN, new OptionType.Bytes(1024, 1L << 40), 256L << 20)
+    public static final GroupOption<OrAuto<Long>> MAX_BYTES =
+            auto("backlog.max-bytes", new OptionType.Bytes(1024, 1L << 40), 256L << 20)
                     .declare(
                             "Backlog size",
                             """
-                            The maximum size of a group's backlog. While it and `overflow` have
-                            their default values, a persistent group's backlog grows beyond it on
-                            disk.
+                            The maximum size of a group's backlog. `auto`: 256MiB, but a persistent
+                            group's backlog grows beyond that on disk while `overflow` is `auto`
+                            too.
                             """);
-    public static final GroupOption<Integer> MAX_LANE_MESSAGES =
-            option("backlog.max-lane-messages", PLAIN, MESSAGES, 10_000)
+    public static final GroupOption<OrAuto<Integer>> MAX_LANE_MESSAGES =
+            auto("backlog.max-lane-messages", MESSAGES, 10_000)
                     .declare(
                             "Backlog per key",
                             """
                             The maximum number of queued messages per routing key of `key_shared`.
-                            Capped at `max-messages`. While it and `overflow` have
-                            their default values, a persistent group's backlog grows beyond it on
-                            disk.
+                            Capped at `max-messages`. `auto`: 10000, but a persistent group's
+                            backlog grows beyond that on disk while `overflow` is `auto` too.
                             """);
-    public static final GroupOption<Overflow> OVERFLOW =
-            option("backlog.overflow", PLAIN, new OneOf<>(Overflow.class), Overflow.SLOW)
+    public static final GroupOption<OrAuto<Overflow>> OVERFLOW =
+            auto("backlog.overflow", new OneOf<>(Overflow.class), Overflow.SLOW)
                     .declare(
                             "Full backlog",
                             """
@@ -155,7 +153,8 @@ public record GroupOption<T>(
                             above the high-water mark; after `slow-limit`, as `drop_oldest`.
                             `drop_oldest`: the oldest message is dropped and counted. `reject_new`:
                             the new message is dropped and counted, and an MQTT 5 publisher gets
-                            0x97.
+                            0x97. `auto`: as `slow`, and limits that are `auto` give way to the room
+                            on disk.
                             """);
     public static final GroupOption<Integer> HIGH_WATER =
             option("backlog.high-water", PLAIN, MESSAGES, 1_000)
@@ -289,6 +288,10 @@ public record GroupOption<T>(
 
     private static <T> Draft<T> option(String key, Scope scope, OptionType<T> type, T standard) {
         return new Draft<>(key, scope, type, standard, 0);
+    }
+
+    private static <T> Draft<OrAuto<T>> auto(String key, OptionType<T> type, T standard) {
+        return option(key, PLAIN, new OptionType.Auto<>(type, standard), OrAuto.auto(standard));
     }
 
     public static List<GroupOption<?>> in(Scope... scopes) {

@@ -23,6 +23,7 @@ public record GroupSettings(
     /** The settings for these options, of which the operator has set the {@code fixed} limits. */
     public static GroupSettings of(String rule, GroupOptions options, Set<BacklogLimit> fixed) {
         BacklogLimits backlog = BacklogLimits.of(options, fixed);
+        boolean autoLane = options.get(GroupOption.MAX_LANE_MESSAGES).isAuto();
         return new GroupSettings(
                 rule,
                 new Choice(
@@ -32,7 +33,9 @@ public record GroupSettings(
                 options.get(GroupOption.OFFLINE_MEMBERS),
                 backlog,
                 options.get(GroupOption.MAX_MEMBERS),
-                options.with(GroupOption.MAX_LANE_MESSAGES, backlog.maximumLaneMessages())
+                options.with(
+                                GroupOption.MAX_LANE_MESSAGES,
+                                new OrAuto<>(backlog.maximumLaneMessages(), autoLane))
                         .with(GroupOption.HIGH_WATER, backlog.highWater()));
     }
 
@@ -206,7 +209,7 @@ public record GroupSettings(
         BYTES,
         KEY_MESSAGES;
 
-        public GroupOption<?> option() {
+        public GroupOption<? extends OrAuto<?>> option() {
             return switch (this) {
                 case MESSAGES -> GroupOption.MAX_MESSAGES;
                 case BYTES -> GroupOption.MAX_BYTES;
@@ -236,12 +239,12 @@ public record GroupSettings(
         public static final BacklogLimits DEFAULTS = of(GroupOptions.DEFAULTS, Set.of());
 
         private static BacklogLimits of(GroupOptions options, Set<BacklogLimit> fixed) {
-            int maximum = options.get(GroupOption.MAX_MESSAGES);
+            int maximum = options.get(GroupOption.MAX_MESSAGES).value();
             return new BacklogLimits(
-                    options.get(GroupOption.OVERFLOW),
+                    options.get(GroupOption.OVERFLOW).value(),
                     maximum,
-                    options.get(GroupOption.MAX_BYTES),
-                    Math.min(options.get(GroupOption.MAX_LANE_MESSAGES), maximum),
+                    options.get(GroupOption.MAX_BYTES).value(),
+                    Math.min(options.get(GroupOption.MAX_LANE_MESSAGES).value(), maximum),
                     Math.min(options.get(GroupOption.HIGH_WATER), maximum),
                     options.get(GroupOption.SLOW_LIMIT),
                     fixed);

@@ -7,6 +7,11 @@ import java.util.Optional;
 /** The type and range of a {@link GroupOption}. The server gives each its syntax. */
 @Internal
 public sealed interface OptionType<T> {
+    /** The type of the values other than {@code auto}. */
+    default OptionType<?> withoutAuto() {
+        return this instanceof Auto<?> auto ? auto.otherwise() : this;
+    }
+
     record Flag() implements OptionType<Boolean> {}
 
     record Count(int minimum, int maximum) implements OptionType<Integer> {}
@@ -17,6 +22,9 @@ public sealed interface OptionType<T> {
     record Millis(long maximum) implements OptionType<Long> {}
 
     record OneOf<E extends Enum<E>>(Class<E> constants) implements OptionType<E> {}
+
+    /** A value of another type, or {@code auto}, which starts from {@code standard}. */
+    record Auto<T>(OptionType<T> otherwise, T standard) implements OptionType<OrAuto<T>> {}
 
     record Topic() implements OptionType<Optional<TopicName>> {}
 

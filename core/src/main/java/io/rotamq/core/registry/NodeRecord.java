@@ -19,7 +19,7 @@ public record NodeRecord(
         int featureLevel) {
 
     /** The feature level of this release. What a level adds is used once all nodes have it. */
-    public static final int FEATURE_LEVEL = 2;
+    public static final int FEATURE_LEVEL = 3;
 
     public NodeRecord(
             long incarnation, String address, int protocol, String software, String adopter) {

@@ -169,8 +169,9 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
                     case OptionType.Bytes _, OptionType.Millis _ -> Long.valueOf(text);
                     case OptionType.OneOf<?> choice -> Enum.valueOf(choice.constants(), text);
                     case OptionType.Topic _ -> Optional.ofNullable(topic(text));
-                    case OptionType.Key _ ->
-                            throw new IllegalArgumentException("keys belong to streams");
+                    case OptionType.Key _, OptionType.Auto<?> _ ->
+                            throw new IllegalArgumentException(
+                                    "no subscription has " + option.key());
                 };
         return options.with(option, (T) value);
     }

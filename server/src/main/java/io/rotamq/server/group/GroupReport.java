@@ -126,6 +126,7 @@ final class GroupReport {
                                 ? null
                                 : plain.members().originOf(GroupOption.KEY));
         return view.putPOJO("settings", group.options())
+                .putPOJO("automatic", group.automatic())
                 .putPOJO("lifted-limits", pages ? group.defaultLimits() : List.of())
                 .putPOJO("strategies", GroupState.strategies(status != null))
                 .put(

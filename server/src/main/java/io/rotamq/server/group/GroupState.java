@@ -11,6 +11,7 @@ import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.server.config.settings.StreamOptions;
+import io.rotamq.server.config.sharing.OptionSettings;
 import io.rotamq.server.config.sharing.SharingRules;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -123,6 +124,11 @@ record GroupState(
         options.keySet().removeAll(Set.of("share", "filter", "type", "start"));
         options.put("paused", paused());
         return options;
+    }
+
+    /** The keys of the options that are {@code auto}. */
+    List<String> automatic() {
+        return status == null ? OptionSettings.automatic(settings.options()) : List.of();
     }
 
     /** The keys of the default limits that do not hold while a plain backlog is on disk. */

@@ -4,6 +4,7 @@ import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiRequest;
 import io.rotamq.server.config.lint.RulePatternWarnings;
 import io.rotamq.server.config.parser.Glob;
+import io.rotamq.server.config.sharing.OptionSettings;
 import io.rotamq.server.config.sharing.SharingRule;
 import io.rotamq.server.config.sharing.SharingRules;
 import java.io.IOException;
@@ -27,7 +28,8 @@ record RulesHandler(GroupDirectory groups) {
 
         defaults.putAll(SharingRules.describe(rules.defaults()));
         defaults.put("enabled", rules.enabledByDefault());
-        return Map.of("rules", all, "default", defaults);
+        List<String> automatic = OptionSettings.automatic(rules.defaults().options());
+        return Map.of("rules", all, "default", defaults, "automatic", automatic);
     }
 
     private static Map<String, Object> view(String origin, SharingRule rule) {

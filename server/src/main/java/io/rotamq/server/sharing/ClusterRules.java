@@ -50,7 +50,7 @@ final class ClusterRules {
                                         new Rule(
                                                 rule.share().pattern(),
                                                 rule.filter().pattern(),
-                                                rule.texts()))
+                                                RuleRecord.encode(rule)))
                         .toList(),
                 onChange);
     }
@@ -68,7 +68,7 @@ final class ClusterRules {
             texts.put("share", each.share());
             texts.put("filter", each.filter());
             try {
-                rules.add(SharingRule.runtime(texts));
+                rules.add(RuleRecord.decode(texts));
             } catch (ConfigurationException e) {
                 errors.add(
                         "the rule for share %s and filter %s cannot be applied on this node: %s"
@@ -90,7 +90,7 @@ final class ClusterRules {
                     if (merged && present != null) {
                         texts.putAll(present);
                     }
-                    texts.putAll(rule.texts());
+                    texts.putAll(RuleRecord.encode(rule));
                     return texts;
                 });
     }

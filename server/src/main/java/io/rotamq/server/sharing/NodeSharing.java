@@ -146,12 +146,12 @@ public final class NodeSharing implements Sharing {
                 rule.explicitOptions());
     }
 
-    /** A node ignores a whole rule that has an option which it does not know. */
+    /** A node ignores a whole rule that has an option or a value which it does not know. */
     private void refuseIfUnreadable(SharingRule rule) throws ConfigurationException {
         Cluster cluster = node.cluster();
         for (GroupOption<?> option : rule.declarations()) {
-            List<String> older =
-                    cluster == null ? List.of() : cluster.nodesBelow(option.featureLevel());
+            int level = RuleRecord.featureLevel(rule, option);
+            List<String> older = cluster == null ? List.of() : cluster.nodesBelow(level);
             if (!older.isEmpty()) {
                 throw ConfigurationException.at(
                         Origin.request(),

@@ -96,7 +96,7 @@ public final class StoredRules {
     private void put(Batch batch, SharingRule rule) {
         key(batch.put(Kind.RULE), rule.share(), rule.filter());
         batch.value().u8(VERSION).u64(++rank);
-        rule.texts().forEach((name, text) -> text(text(batch, name), text));
+        RuleRecord.encode(rule).forEach((name, text) -> text(text(batch, name), text));
         batch.end();
     }
 
@@ -133,7 +133,7 @@ public final class StoredRules {
                 String name = text(in);
                 texts.put(name, text(in));
             }
-            return new Ranked(rank, SharingRule.runtime(texts));
+            return new Ranked(rank, RuleRecord.decode(texts));
         } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
             throw new StoreException("a stored rule is damaged: restore a backup", e);
         } catch (ConfigurationException e) {

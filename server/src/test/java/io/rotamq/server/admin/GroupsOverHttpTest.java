@@ -326,7 +326,7 @@ class GroupsOverHttpTest {
                         + " to 1000000",
                 "{\"backlog\":{\"max-bytes\":\"x\"}}|backlog.max-bytes: \"x\" is not a size;"
                         + " allowed: a size from 1KiB to 1024GiB (plain number: bytes; KiB, MiB,"
-                        + " GiB)",
+                        + " GiB), or auto",
                 "{\"strategi\":\"sticky\"}|strategi: unknown setting; did you mean strategy?",
                 "{\"backlog\":5}|backlog: is a section, not a setting; allowed:"
                         + " backlog.max-messages, backlog.max-bytes, backlog.max-lane-messages,"

@@ -138,7 +138,7 @@ class DeclaredOptionsTest {
 
     /** A valid value other than the default. */
     private static String unusual(GroupOption<?> option) {
-        return switch (option.type()) {
+        return switch (option.type().withoutAuto()) {
             case OptionType.Flag _ -> Boolean.toString(option.defaultValue().equals(false));
             case OptionType.Count count -> Integer.toString(count.minimum() + 7);
             case OptionType.Bytes _ -> "7MiB";
@@ -150,6 +150,7 @@ class DeclaredOptionsTest {
             }
             case OptionType.Topic _ -> "unusual/" + option.key();
             case OptionType.Key _ -> "topic-level:7";
+            case OptionType.Auto<?> _ -> throw new AssertionError(option.key());
         };
     }
 }

@@ -36,10 +36,12 @@ class QueueLimitViewsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "session.queue-overflow=drop_oldest session.max-queued-messages=1000"
-                + " session.max-queued-bytes=16MiB, disk_quota null disk, offline_grace null disk",
+        "session.queue-overflow=auto session.max-queued-messages=AUTO"
+                + " session.max-queued-bytes=auto, disk_quota null disk, offline_grace null disk",
         "session.offline-grace=0, disk_quota null disk, offline 1000 disk",
-        "session.max-queued-messages=999, configured 999 disk, configured 999 disk",
+        "session.max-queued-messages=1000, configured 1000 disk, configured 1000 disk",
+        "session.max-queued-bytes=16MiB, configured null disk, configured null disk",
+        "session.queue-overflow=drop_oldest, configured 1000 disk, configured 1000 disk",
         "session.queue-overflow=drop_newest, configured 1000 disk, configured 1000 disk",
         "storage.queues.max-bytes=0, paging_off null memory, paging_off 1000 memory"
     })
@@ -59,12 +61,12 @@ class QueueLimitViewsTest {
     }
 
     @Test
-    void ofAGroupWhoseDefaultsChangeNothingWhenTheyAreWritten() {
+    void ofAGroup() {
         try (ApiBroker api =
                 broker(
-                        "sharing.backlog.overflow=slow sharing.backlog.max-messages=100000"
-                                + " sharing.backlog.max-bytes=256MiB"
-                                + " sharing.backlog.max-lane-messages=10000"
+                        "sharing.backlog.overflow=auto sharing.backlog.max-messages=auto"
+                                + " sharing.backlog.max-bytes=auto"
+                                + " sharing.backlog.max-lane-messages=auto"
                                 + " storage.queues.resident-messages=10")) {
             TestGroup group = new TestGroup(api, "plain", "key_shared");
             group.offlineWorker();
@@ -82,7 +84,7 @@ class QueueLimitViewsTest {
             api.call(
                     "PATCH",
                     "/group?share=" + group.name,
-                    "{'backlog':{'overflow':'slow','max-messages':500}}");
+                    "{'backlog':{'overflow':'auto','max-messages':500}}");
             group.publish(30, 30);
 
             assertThat(summary(group.view())).isEqualTo("configured 500 disk");

@@ -45,7 +45,7 @@ class ConfigurationErrorsTest {
                 "websocket.path|mqtt|\"mqtt\" is not a path that begins with /; allowed: a path"
                         + " that begins with /",
                 "session.queue-overflow|drop|\"drop\" is not one of the allowed values; allowed:"
-                        + " drop_oldest, drop_newest",
+                        + " drop_oldest, drop_newest, or auto",
                 "sharing.initial-pick|any|\"any\" is not one of the allowed values; allowed:"
                         + " random, local, hash_clientid, hash_topic",
                 "sharing.key|topic-level:0|\"topic-level:0\" is not a valid topic level; allowed:"

@@ -108,6 +108,9 @@ final class OptionFlags {
             case OptionType.OneOf<?> _ -> "NAME";
             case OptionType.Topic _ -> "TOPIC";
             case OptionType.Key _ -> "KEY";
+            case OptionType.Auto<?> auto ->
+                    label(auto.otherwise())
+                            + (auto.otherwise() instanceof OptionType.OneOf ? "" : "|auto");
         };
     }
 }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Prints the API's share groups as tables. */
 @Internal
@@ -117,7 +118,7 @@ public final class GroupTables {
         facts.add("rule", text(group, "rule"));
         facts.add("options", assignments(group.path("settings"), "backlog"));
         if (group.path("settings").has("backlog")) {
-            facts.add("backlog", assignments(group.path("settings").path("backlog")));
+            facts.add("backlog", assignments(withAuto(group, "settings").path("backlog")));
         }
         return facts;
     }
@@ -255,7 +256,7 @@ public final class GroupTables {
                     text(rule, "name"),
                     assignments(rule));
         }
-        JsonNode standard = answer.path("default");
+        JsonNode standard = withAuto(answer, "default");
         table.add("(others)", "", text(standard, "rule"), assignments(standard));
         table.print(out);
     }
@@ -337,6 +338,18 @@ public final class GroupTables {
             }
         }
         return String.join(" ", parts);
+    }
+
+    /** The options in that field of an answer, with {@code auto} where the answer says so. */
+    private static JsonNode withAuto(JsonNode answer, String field) {
+        JsonNode options = answer.path(field).deepCopy();
+        for (JsonNode key : answer.path("automatic")) {
+            String[] path = key.asString("").split("\\.", 2);
+            if (path.length == 2 && options.path(path[0]) instanceof ObjectNode section) {
+                section.put(path[1], "auto");
+            }
+        }
+        return options;
     }
 
     private static String assignment(Map.Entry<String, JsonNode> option) {

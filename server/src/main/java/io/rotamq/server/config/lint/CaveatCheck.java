@@ -1,5 +1,6 @@
 package io.rotamq.server.config.lint;
 
+import io.rotamq.core.port.OrAuto;
 import io.rotamq.formats.Numbers;
 import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.ConfigurationException;
@@ -205,11 +206,22 @@ final class CaveatCheck {
 
     private Optional<String> capped(Setting<?> setting, String key) {
         Setting<?> cap = Objects.requireNonNull(byKey.get(key), key);
-        return ((Number) values.get(setting)).longValue() > ((Number) values.get(cap)).longValue()
+        long most = number(values, cap);
+        return number(values, setting) > most && !isAuto(setting)
                 ? Optional.of(
                         "counts as %s, the value of %s; raise that too, or write %1$s"
-                                .formatted(shown(values, cap), key))
+                                .formatted(isAuto(cap) ? most : shown(values, cap), key))
                 : Optional.empty();
+    }
+
+    private boolean isAuto(Setting<?> setting) {
+        return values.get(setting) instanceof OrAuto<?> value && value.isAuto();
+    }
+
+    /** The value of a numeric setting, or the one that its {@code auto} starts from. */
+    static long number(Values values, Setting<?> setting) {
+        Object value = values.get(setting);
+        return ((Number) (value instanceof OrAuto<?> limit ? limit.value() : value)).longValue();
     }
 
     private void checkEntries(Setting<?> setting, EntryListType list, Values inherited)

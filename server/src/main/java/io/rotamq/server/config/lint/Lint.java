@@ -122,8 +122,8 @@ public final class Lint {
         }
     }
 
-    private void zero(Setting<? extends Number> limit, String effect) {
-        if (values.get(limit).longValue() == 0) {
+    private void zero(Setting<?> limit, String effect) {
+        if (CaveatCheck.number(values, limit) == 0) {
             notUnlimited(limit, effect);
         }
     }
@@ -151,7 +151,7 @@ public final class Lint {
                     BridgeSettings.BRIDGES,
                     "without cluster.replicas: 3, the loss of a bridge's node can lose its queue");
         }
-        if (configuration.sessions().fixedLength() || configuration.sessions().fixedBytes()) {
+        if (configuration.sessions().limitsQueues()) {
             values.warn(
                     BridgeSettings.BRIDGES,
                     "the session.max-queued limits bound their queues too, so a long outage loses"

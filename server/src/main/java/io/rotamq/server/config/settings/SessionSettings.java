@@ -3,6 +3,9 @@ package io.rotamq.server.config.settings;
 import static io.rotamq.server.config.parser.NumericTypes.GIB;
 import static io.rotamq.server.config.parser.NumericTypes.MIB;
 
+import io.rotamq.core.port.OrAuto;
+import io.rotamq.mqtt.Internal;
+import io.rotamq.server.config.parser.AutoType;
 import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.NumericTypes;
 import io.rotamq.server.config.parser.Section;
@@ -21,8 +24,7 @@ import java.util.List;
  * @param maxQueuedBytes per session
  * @param maxQueuedAge from a message's arrival; zero for no limit
  * @param memory for all sessions together, excluding their messages
- * @param fixedLength whether the operator has changed the limit on queued messages, or the overflow
- *     policy
+ * @param fixedLength whether the limit on queued messages, or the overflow policy, is not auto
  * @param fixedBytes the same for the limit on queued bytes
  * @param offlineGrace how long the queue of an offline session goes on growing
  */
@@ -40,6 +42,9 @@ public record SessionSettings(
 
     /** The Session Expiry Interval that means "does not expire". */
     public static final Duration NEVER = Duration.ofSeconds(0xFFFF_FFFFL);
+
+    private static final int MOST_QUEUED = 100_000_000;
+    private static final long MOST_QUEUED_BYTES = 1024 * GIB;
 
     /** Which message is dropped when a session's queue is full. */
     public enum QueueOverflow {
@@ -64,22 +69,22 @@ public record SessionSettings(
                     "The maximum number of unacknowledged QoS 1 and 2 deliveries per client, unless"
                             + " its Receive Maximum is lower. This is also the window of a share"
                             + " group's member.");
-    public static final Setting<Integer> MAX_QUEUED_MESSAGES =
+    public static final Setting<OrAuto<Integer>> MAX_QUEUED_MESSAGES =
             Setting.of(
                     "session.max-queued-messages",
-                    NumericTypes.integer(0, 100_000_000),
-                    "1000",
-                    "The maximum number of queued messages per session. While it and"
-                        + " `queue-overflow` have their default values, a queue [grows beyond"
-                        + " it](../operations/durability.md#queues-on-disk) until its client has"
+                    new AutoType<>(NumericTypes.integer(0, MOST_QUEUED), 1_000),
+                    OrAuto.AUTO,
+                    "The maximum number of queued messages per session. `auto`: 1000, but while"
+                        + " `queue-overflow` is `auto` too, a queue [grows beyond"
+                        + " that](../operations/durability.md#queues-on-disk) until its client has"
                         + " been offline for `offline-grace`.");
-    public static final Setting<Long> MAX_QUEUED_BYTES =
+    public static final Setting<OrAuto<Long>> MAX_QUEUED_BYTES =
             Setting.of(
                             "session.max-queued-bytes",
-                            NumericTypes.size(0, 1024 * GIB),
-                            "16MiB",
-                            "The maximum size of the queued messages per session. While it and"
-                                + " `queue-overflow` have their default values, a queue may use its"
+                            new AutoType<>(NumericTypes.size(0, MOST_QUEUED_BYTES), 16 * MIB),
+                            OrAuto.AUTO,
+                            "The maximum size of the queued messages per session. `auto`: 16MiB,"
+                                + " but while `queue-overflow` is `auto` too, a queue may use its"
                                 + " quota of disk or, while its client is connected, of memory.")
                     .with(Caveat.BARE_BYTES);
     static final Setting<Duration> OFFLINE_GRACE =
@@ -100,12 +105,15 @@ public record SessionSettings(
                                 + " broker downtime. Older messages are dropped within seconds and"
                                 + " counted as `queued_too_long`. 0: no limit.")
                     .with(Caveat.BARE_SECONDS);
-    static final Setting<QueueOverflow> QUEUE_OVERFLOW =
+    static final Setting<OrAuto<QueueOverflow>> QUEUE_OVERFLOW =
             Setting.of(
                     "session.queue-overflow",
-                    ValueTypes.choice(QueueOverflow.class),
-                    "drop_oldest",
-                    "Which message is dropped, and counted, when a session's queue is full.");
+                    new AutoType<>(
+                            ValueTypes.choice(QueueOverflow.class), QueueOverflow.DROP_OLDEST),
+                    OrAuto.AUTO,
+                    "Which message is dropped, and counted, when a session's queue is full. `auto`:"
+                        + " the oldest, and limits that are `auto` give way to the room that the"
+                        + " queue has.");
     static final Setting<Long> MEMORY =
             Setting.of(
                     "session.memory",
@@ -128,17 +136,27 @@ public record SessionSettings(
                             QUEUE_OVERFLOW,
                             MEMORY));
 
+    /** Whether a limit holds for queues on disk. The largest values stand for none. */
+    @Internal
+    public boolean limitsQueues() {
+        return (fixedLength && maxQueuedMessages < MOST_QUEUED)
+                || (fixedBytes && maxQueuedBytes < MOST_QUEUED_BYTES);
+    }
+
     static SessionSettings of(Values values) {
+        OrAuto<Integer> length = values.get(MAX_QUEUED_MESSAGES);
+        OrAuto<Long> bytes = values.get(MAX_QUEUED_BYTES);
+        OrAuto<QueueOverflow> overflow = values.get(QUEUE_OVERFLOW);
         return new SessionSettings(
                 values.get(MAX_EXPIRY),
                 values.get(MAX_INFLIGHT),
-                values.get(MAX_QUEUED_MESSAGES),
-                values.get(MAX_QUEUED_BYTES),
+                length.value(),
+                bytes.value(),
                 values.get(MAX_QUEUED_AGE),
-                values.get(QUEUE_OVERFLOW),
+                overflow.value(),
                 values.get(MEMORY),
-                !values.isDefault(MAX_QUEUED_MESSAGES) || !values.isDefault(QUEUE_OVERFLOW),
-                !values.isDefault(MAX_QUEUED_BYTES) || !values.isDefault(QUEUE_OVERFLOW),
+                length.holdsUnder(overflow),
+                bytes.holdsUnder(overflow),
                 values.get(OFFLINE_GRACE));
     }
 }

@@ -3,6 +3,7 @@ package io.rotamq.server.config.sharing;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.OptionType;
+import io.rotamq.core.port.OrAuto;
 import io.rotamq.mqtt.Internal;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Describes a {@link GroupOption} for its flag, and for the API's schema, which forms read. */
 @Internal
@@ -25,12 +27,19 @@ public final class OptionHelp {
 
     /** Empty unless they are the same for both kinds of group. */
     public static List<String> choices(GroupOption<?> option) {
-        return option.type() instanceof OptionType.OneOf<?> type
-                        && !option.equals(GroupOption.STRATEGY)
-                ? Arrays.stream(type.constants().getEnumConstants())
-                        .map(each -> each.name().toLowerCase(Locale.ROOT))
-                        .toList()
-                : List.of();
+        if (!(option.type().withoutAuto() instanceof OptionType.OneOf<?> type)
+                || option.equals(GroupOption.STRATEGY)) {
+            return List.of();
+        }
+        return Stream.concat(
+                        Arrays.stream(type.constants().getEnumConstants())
+                                .map(each -> each.name().toLowerCase(Locale.ROOT)),
+                        takesAuto(option) ? Stream.of(OrAuto.AUTO) : Stream.empty())
+                .toList();
+    }
+
+    private static boolean takesAuto(GroupOption<?> option) {
+        return option.type() instanceof OptionType.Auto;
     }
 
     /** The properties of the OpenAPI schemas that hold options, by the name of the schema. */
@@ -61,11 +70,12 @@ public final class OptionHelp {
     private static Map<String, Object> schema(GroupOption<?> option) {
         Map<String, Object> schema = new LinkedHashMap<>();
         schema.put("title", option.label());
-        schema.put("description", summary(option));
-        switch (option.type()) {
+        boolean orAuto = takesAuto(option) && choices(option).isEmpty();
+        schema.put("description", summary(option) + (orAuto ? " Or auto, the default." : ""));
+        switch (option.type().withoutAuto()) {
             case OptionType.Flag() -> schema.put("type", "boolean");
             case OptionType.Count(int minimum, int maximum) -> {
-                schema.put("type", "integer");
+                schema.put("type", takesAuto(option) ? List.of("integer", "string") : "integer");
                 schema.put("minimum", minimum);
                 schema.put("maximum", maximum);
             }

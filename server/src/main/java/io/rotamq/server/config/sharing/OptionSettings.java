@@ -6,8 +6,10 @@ import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.OptionType;
+import io.rotamq.core.port.OrAuto;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicName;
+import io.rotamq.server.config.parser.AutoType;
 import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.NumericTypes;
@@ -29,7 +31,8 @@ import java.util.stream.Stream;
 @Internal
 public final class OptionSettings {
     private static final Caveat BY_KEY = Caveat.needs("strategy: key_shared");
-    private static final Caveat SLOWS = Caveat.needs("sharing.backlog.overflow: slow");
+    private static final Caveat SLOWS =
+            Caveat.needs("sharing.backlog.overflow: auto", "sharing.backlog.overflow: slow");
     private static final Caveat WITHIN_BACKLOG = Caveat.cappedBy("sharing.backlog.max-messages");
     private static final Map<GroupOption<?>, List<Caveat>> CAVEATS =
             Map.of(
@@ -89,14 +92,29 @@ public final class OptionSettings {
         return tree;
     }
 
-    /** The value of an option as a number, a boolean or a text. */
+    /** The keys of the options that are {@code auto}, which {@link #describe} does not say. */
+    public static List<String> automatic(GroupOptions values) {
+        return GroupOption.ALL.stream()
+                .filter(option -> values.get(option) instanceof OrAuto<?> each && each.isAuto())
+                .map(GroupOption::key)
+                .toList();
+    }
+
+    /**
+     * The value in force as a number, a boolean or a text. For {@code auto} it is the value that it
+     * starts from, since programs expect a number there.
+     */
     public static <T> Object json(GroupOptions values, GroupOption<T> option) {
-        return json(of(option), values.get(option));
+        T value = values.get(option);
+        @SuppressWarnings("unchecked") // T is that OrAuto
+        T inForce = value instanceof OrAuto<?> each ? (T) OrAuto.fixed(each.value()) : value;
+        return json(of(option), inForce);
     }
 
     static <T> Object json(Setting<T> setting, T value) {
-        return value instanceof Integer || value instanceof Boolean
-                ? value
+        Object plain = value instanceof OrAuto<?> each && !each.isAuto() ? each.value() : value;
+        return plain instanceof Integer || plain instanceof Boolean
+                ? plain
                 : setting.type().show(value);
     }
 
@@ -142,7 +160,7 @@ public final class OptionSettings {
 
     private static Caveat[] caveats(GroupOption<?> option) {
         Stream<Caveat> ofType =
-                switch (option.type()) {
+                switch (option.type().withoutAuto()) {
                     case OptionType.Millis _ -> Stream.of(Caveat.BARE_SECONDS);
                     case OptionType.Bytes _ -> Stream.of(Caveat.BARE_BYTES);
                     default -> Stream.empty();
@@ -167,7 +185,12 @@ public final class OptionSettings {
                                     "a topic name without wildcards",
                                     (text, _) -> parseTopic(text));
                     case OptionType.Key() -> new RoutingKeyType();
+                    case OptionType.Auto<?> auto -> orAuto(auto);
                 };
+    }
+
+    private static <T> ValueType<OrAuto<T>> orAuto(OptionType.Auto<T> type) {
+        return new AutoType<>(syntax(type.otherwise()), type.standard());
     }
 
     private static ValueType<Long> millis(ValueType<Duration> duration) {

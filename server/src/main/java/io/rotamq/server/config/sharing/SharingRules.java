@@ -1,8 +1,10 @@
 package io.rotamq.server.config.sharing;
 
 import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.BacklogLimit;
+import io.rotamq.core.port.OrAuto;
 import io.rotamq.core.port.SharingPermission;
 import io.rotamq.core.port.SharingSettings.GroupRules;
 import io.rotamq.server.config.parser.ConfigurationException;
@@ -100,17 +102,14 @@ public final class SharingRules implements GroupRules {
     }
 
     private static GroupSettings settings(Values values, String label) {
-        // Any overflow policy but the default one applies at the default limits too.
-        boolean all = !values.isDefault(OptionSettings.of(GroupOption.OVERFLOW));
+        boolean stated = values.isSet(OptionSettings.of(GroupOption.ON_REJECT));
+        GroupOptions options = OptionSettings.read(values).withOnRejectStated(stated);
+        OrAuto<?> overflow = options.get(GroupOption.OVERFLOW);
         Set<BacklogLimit> fixed =
                 Arrays.stream(BacklogLimit.values())
-                        .filter(
-                                limit ->
-                                        all || !values.isDefault(OptionSettings.of(limit.option())))
+                        .filter(limit -> options.get(limit.option()).holdsUnder(overflow))
                         .collect(Collectors.toUnmodifiableSet());
-        boolean stated = values.isSet(OptionSettings.of(GroupOption.ON_REJECT));
-        return GroupSettings.of(
-                label, OptionSettings.read(values).withOnRejectStated(stated), fixed);
+        return GroupSettings.of(label, options, fixed);
     }
 
     private Values values(List<SharingRule> layers) {

@@ -161,7 +161,7 @@ class SharingRulesTest {
                         file()
                                 + ":5: sharing.rules[2].backlog.max-bytes: 1 is out of range;"
                                 + " allowed: a size from 1KiB to 1024GiB (plain number: bytes; KiB,"
-                                + " MiB, GiB)");
+                                + " MiB, GiB), or auto");
         assertThat(error("sharing.rules:\n  - share: a\n    offline-member: keep\n"))
                 .isEqualTo(
                         file()
