@@ -67,6 +67,9 @@ record ImportCommand(CommandContext context) {
                         : "Not carried over as written:");
         imported.notes().forEach(note -> out.println("  " + Table.escapeControls(note)));
         out.println(
+                "Some defaults differ, such as the limit of 1 MiB per packet; see \"What behaves"
+                        + " differently\" in docs/get-started/migrating.md.");
+        out.println(
                 "The admin port is off, and with it the dashboard, metrics, health checks and"
                         + " commands such as rotamq status. To turn it on, set admin.tokens-file"
                         + " (see rotamq token create) and admin.enabled.");

@@ -2,6 +2,7 @@ package io.rotamq.server.mosquitto;
 
 import io.rotamq.mqtt.topic.SharePattern;
 import io.rotamq.mqtt.topic.TopicFilter;
+import io.rotamq.server.config.lint.AclWarnings;
 import io.rotamq.server.config.parser.Glob;
 import io.rotamq.server.config.settings.SecuritySettings.AclRule;
 import io.rotamq.server.config.settings.SecuritySettings.Action;
@@ -14,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -130,7 +132,21 @@ final class AclImport {
                 .flatMap(AclImport::wildcardGuards)
                 .forEach(rules::add);
         rules.addAll(patterns);
-        return rules.isEmpty() ? List.of(deny(Glob.ANY, Glob.ANY, "#")) : List.copyOf(rules);
+        return rules.isEmpty()
+                ? List.of(deny(Glob.ANY, Glob.ANY, "#"))
+                : withoutOverridden(List.copyOf(rules));
+    }
+
+    /** A rule that never decides did not in Mosquitto either, and would cause a warning. */
+    private static List<AclRule> withoutOverridden(List<AclRule> rules) {
+        AclWarnings warnings = new AclWarnings(rules);
+        List<AclRule> kept =
+                IntStream.range(0, rules.size())
+                        .filter(index -> !warnings.isOverridden(index))
+                        .mapToObj(rules::get)
+                        .toList();
+        // Only so many rules are compared, and now others are among them.
+        return kept.size() == rules.size() ? kept : withoutOverridden(kept);
     }
 
     /** Mosquitto grants no pattern to a client with + or # in its identifier or user name. */

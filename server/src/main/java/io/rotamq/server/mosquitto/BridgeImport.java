@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class BridgeImport {
     private static final int MAX_NAME = 60;
     private static final int MAX_DELAY_SECONDS = 86_400;
+    private static final int MOSQUITTO_INFLIGHT = 20;
+    private static final int MAX_INFLIGHT = 10_000;
     private static final List<String> TLS_FILES =
             List.of("bridge_cafile", "bridge_capath", "bridge_certfile", "bridge_keyfile");
 
@@ -34,13 +36,15 @@ final class BridgeImport {
                     + "|bridge_max_packet_size 0|bridge_tls_version tlsv1.2";
 
     private final Report report;
+    private final Options global;
     private final Set<String> names = new HashSet<>();
     private final StringBuilder yaml = new StringBuilder();
     private final Map<String, String> passwords = new LinkedHashMap<>();
     private final List<Directive> tlsFiles = new ArrayList<>();
 
-    BridgeImport(List<MosquittoBridge> bridges, Report report) throws IOException {
+    BridgeImport(List<MosquittoBridge> bridges, Options global, Report report) throws IOException {
         this.report = report;
+        this.global = global;
         for (MosquittoBridge bridge : bridges) {
             add(bridge);
         }
@@ -82,6 +86,7 @@ final class BridgeImport {
         put("client-id", clientId);
         login(bridge, name);
         session(bridge.options());
+        inflight(global.get("max_inflight_messages"));
         reconnect(bridge.options().get("restart_timeout"));
         notification(bridge, clientId);
         tls(bridge.options(), tls);
@@ -181,6 +186,11 @@ final class BridgeImport {
         put("protocol", protocol.equals("mqttv50") ? "5" : "3.1.1");
         flag(options, "try_private", true, "bridge-bit");
         flag(options, "cleansession", false, "clean-start");
+        if (options.flag("cleansession", false) && !options.has("local_cleansession")) {
+            report.add(
+                    Objects.requireNonNull(options.get("cleansession")),
+                    "applies at the remote broker only; outbound messages are always queued");
+        }
         flag(options, "bridge_outgoing_retain", true, "outgoing-retain");
         Directive keepAlive = options.get("keepalive_interval");
         if (keepAlive != null) {
@@ -195,11 +205,31 @@ final class BridgeImport {
         }
     }
 
-    /** One number is a constant delay; two are the least and the greatest. */
+    /** Mosquitto's global limit also applies to its bridges. 0 means none. */
+    private void inflight(@Nullable Directive line) throws IOException {
+        long wanted = line == null ? MOSQUITTO_INFLIGHT : line.integer();
+        boolean fits = wanted > 0 && wanted <= MAX_INFLIGHT;
+        if (line != null && !fits) {
+            report.add(line, "a bridge has at most " + MAX_INFLIGHT + " messages in flight");
+        }
+        put("max-inflight", String.valueOf(fits ? wanted : MAX_INFLIGHT));
+    }
+
+    /**
+     * One number is a constant delay; two are the least and the greatest. A third is how long a
+     * connection must last before the delay starts again from the least.
+     */
     private void reconnect(@Nullable Directive line) throws IOException {
         List<String> seconds = line == null ? List.of("5", "30") : line.words();
-        if (line != null && !String.join(" ", seconds).matches("[0-9]{1,9}( [0-9]{1,9})?")) {
-            throw line.error("restart_timeout must be one or two numbers of seconds");
+        if (line != null && !String.join(" ", seconds).matches("[0-9]{1,9}( [0-9]{1,9}){0,2}")) {
+            throw line.error("restart_timeout must be one to three numbers of seconds");
+        }
+        if (line != null && seconds.size() == 3) {
+            report.add(
+                    line,
+                    "both delays are carried over; the third number is not, since a connection"
+                            + " counts as stable after 10 s or its first message");
+            seconds = seconds.subList(0, 2);
         }
         int least = Math.clamp(Integer.parseInt(seconds.getFirst()), 1, MAX_DELAY_SECONDS);
         int greatest = Math.clamp(Integer.parseInt(seconds.getLast()), least, MAX_DELAY_SECONDS);

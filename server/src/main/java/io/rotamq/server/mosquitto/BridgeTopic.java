@@ -39,9 +39,14 @@ record BridgeTopic(
         }
         int qos = words.get(2).isEmpty() ? 0 : Integer.parseInt(words.get(2));
         BridgeTopic topic =
-                new BridgeTopic(words.get(0), direction, qos, words.get(3), words.get(4), "");
+                new BridgeTopic(
+                        words.get(0), direction, Math.min(qos, 1), words.get(3), words.get(4), "");
         topic.check(line);
-        return topic.supportedPart(line, report);
+        BridgeTopic supported = topic.supportedPart(line, report);
+        if (qos == 2 && supported != null) {
+            report.add(line, "QoS 2 becomes QoS 1, so a message may arrive twice");
+        }
+        return supported;
     }
 
     /** Always five. The pattern may be {@code #}, which elsewhere begins a comment. */

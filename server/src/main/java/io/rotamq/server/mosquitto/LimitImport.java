@@ -1,9 +1,11 @@
 package io.rotamq.server.mosquitto;
 
+import io.rotamq.formats.Numbers;
 import io.rotamq.server.config.Assignment;
 import io.rotamq.server.config.ConfigurationReader;
 import io.rotamq.server.config.parser.ConfigurationException;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,6 +19,10 @@ final class LimitImport {
             Map.of("h", 1L, "d", 24L, "w", 7 * 24L, "m", 30 * 24L, "y", 365 * 24L);
 
     private final Map<String, String> settings = new TreeMap<>();
+
+    /** The lowest so far, by key. */
+    private final Map<String, Long> limits = new HashMap<>();
+
     private final Report report;
 
     LimitImport(Report report) {
@@ -80,14 +86,26 @@ final class LimitImport {
 
     private void limit(Directive line, String key, long value) {
         try {
-            ConfigurationReader.read(null, Map.of(), List.of(Assignment.set(key + "=" + value)));
-            settings.merge(
-                    key,
-                    String.valueOf(value),
-                    (earlier, later) -> Long.parseLong(earlier) < value ? earlier : later);
+            String text = withUnit(key, value);
+            if (limits.merge(key, value, Math::min) == value) {
+                settings.put(key, text);
+            }
         } catch (ConfigurationException outOfRange) {
             report.add(line, "outside the range of " + key);
         }
+    }
+
+    /** As {@code config show} has it, since a size or duration without a unit gets a warning. */
+    private static String withUnit(String key, long value) throws ConfigurationException {
+        String shown =
+                ConfigurationReader.read(null, Map.of(), List.of(Assignment.set(key + "=" + value)))
+                        .lines()
+                        .stream()
+                        .filter(each -> each.key().equals(key))
+                        .findFirst()
+                        .orElseThrow()
+                        .value();
+        return key.endsWith("-bytes") && Numbers.isBare(shown) ? shown + "B" : shown;
     }
 
     /** Here {@code m} means months. */

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,9 +52,8 @@ final class ListenerImport {
         for (String name : NAMES) {
             MosquittoListener listener = placed.get(name);
             settings.put(name + ".enabled", String.valueOf(enabled.contains(listener)));
-            if (listener != null) {
-                settings.put(name + ".host", listener.host());
-                settings.put(name + ".port", String.valueOf(listener.port()));
+            if (listener != null && enabled.contains(listener)) {
+                settings.putAll(address(name, listener));
             }
         }
         for (MosquittoListener listener : enabled) {
@@ -64,8 +64,35 @@ final class ListenerImport {
                 settings.put("security.username-as-client-id", "true");
             }
         }
-        settings.putAll(tls);
+        if (usesTls()) {
+            settings.putAll(tls);
+        }
         return settings;
+    }
+
+    /** What disabled listeners would need. In force, these settings would only cause warnings. */
+    Map<String, String> unusedSettings() throws IOException {
+        Map<String, String> settings = new LinkedHashMap<>();
+        for (String name : NAMES) {
+            MosquittoListener listener = placed.get(name);
+            if (listener != null && !enabled.contains(listener)) {
+                settings.putAll(address(name, listener));
+            }
+        }
+        if (!usesTls()) {
+            settings.putAll(tls);
+        }
+        return settings;
+    }
+
+    private boolean usesTls() {
+        return enabled.stream().anyMatch(MosquittoListener::hasTls);
+    }
+
+    private static Map<String, String> address(String name, MosquittoListener listener)
+            throws IOException {
+        return new TreeMap<>(
+                Map.of(name + ".host", listener.host(), name + ".port", "" + listener.port()));
     }
 
     /** Translatable listeners first, then those on the network, then those that need a login. */

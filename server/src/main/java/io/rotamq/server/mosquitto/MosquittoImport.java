@@ -80,7 +80,7 @@ public record MosquittoImport(
             settings.put("security.filter-deliveries", "true");
         }
 
-        BridgeImport bridges = new BridgeImport(conf.bridges(), report);
+        BridgeImport bridges = new BridgeImport(conf.bridges(), conf.global(), report);
         List<String> notes = new ArrayList<>(report.lines());
         if (byCertificate
                 && passwordFile == null
@@ -98,7 +98,7 @@ public record MosquittoImport(
             secrets.put(USERS_FILE, usersFile(hashes));
         }
         return new MosquittoImport(
-                toYaml(settings, acl) + bridges.yaml(),
+                toYaml(settings, acl) + bridges.yaml() + asComments(listeners.unusedSettings()),
                 secrets,
                 notes,
                 !listeners.enabled().isEmpty(),
@@ -156,6 +156,17 @@ public record MosquittoImport(
         StringBuilder yaml = new StringBuilder(HEADER);
         sections.forEach((name, body) -> yaml.append('\n').append(name).append(":\n").append(body));
         return yaml.toString();
+    }
+
+    private static String asComments(Map<String, String> unused) {
+        StringJoiner lines =
+                new StringJoiner(
+                                "",
+                                "\n# To enable a disabled listener, uncomment all of these.\n",
+                                "")
+                        .setEmptyValue("");
+        unused.forEach((key, value) -> lines.add("#" + key + ": " + YamlText.scalar(value) + "\n"));
+        return lines.toString();
     }
 
     private static String toYaml(AclRule rule) {

@@ -29,6 +29,7 @@ class ImportBridgesTest {
                             addresses: ["mqtt://far:1883"]
                             client-id: edge
                             protocol: 3.1.1
+                            max-inflight: 20
                             reconnect: {min-delay: 5s, max-delay: 30s}
                             notification:
                               topic: "$SYS/broker/connection/edge/state"
@@ -49,11 +50,14 @@ class ImportBridgesTest {
                     keepalive_interval 1 | keep-alive: 5
                     restart_timeout 20 | min-delay: 20s, max-delay: 20s
                     restart_timeout 2 90 | min-delay: 2s, max-delay: 90s
+                    restart_timeout 5 30 60 | min-delay: 5s, max-delay: 30s
+                    max_inflight_messages 2 | '    max-inflight: 2'
+                    max_inflight_messages 0 | '    max-inflight: 10000'
                     notifications_local_only true | local-only: true
                     bridge_tls_use_os_certs true | mqtts://far:1883
                     bridge_tls_use_os_certs true;bridge_insecure true | verify-hostname: false
                     bridge_tls_use_os_certs true;bridge_alpn mqtt | alpn: mqtt
-                    topic "b c/#" in 2 | {pattern: "b c/#", direction: in, qos: 2}
+                    topic "b c/#" in 2 | {pattern: "b c/#", direction: in, qos: 1}
                     topic $SYS/# both | {pattern: "$SYS/#", direction: out, qos: 0}
                     connection Über/1;address b;topic b | name: ber-1
                     connection up;address b;topic b | name: up-2
@@ -81,6 +85,10 @@ class ImportBridgesTest {
         "bridge_identity me;bridge_psk beef, left out: pre-shared keys, false",
         "bridge_require_ocsp true, left out: OCSP, false",
         "start_type lazy, conf:5: start_type: the bridge stays connected, true",
+        "restart_timeout 5 30 60, conf:5: restart_timeout: both delays are carried over, true",
+        "topic b out 2, conf:5: topic: QoS 2 becomes QoS 1, true",
+        "cleansession true, conf:5: cleansession: applies at the remote broker only, true",
+        "max_inflight_messages 0, conf:5: max_inflight_messages: a bridge has at most, true",
         "bridge_certfile c.pem, the bridge has no TLS, true",
         "bridge_bind_address 10.0.0.1, conf:5: bridge_bind_address: no equivalent, true",
         "topic $SYS/# in, conf:5: topic: nothing comes in, true",
@@ -126,6 +134,7 @@ class ImportBridgesTest {
         "address far:0, HOST:PORT",
         "address mqtt://far:1883, HOST:PORT",
         "restart_timeout soon, seconds",
+        "restart_timeout 5 30 60 90, seconds",
         "bridge_protocol_version 5, mqttv50"
     })
     void invalidInputWritesNothing(String line, String message) throws IOException {

@@ -63,6 +63,25 @@ class ImportCommandTest {
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "persistent_client_expiration 14d;max_queued_bytes 1000000;sys_interval 30",
+                "max_queued_messages 0;max_queued_bytes 0;connection up;address far;topic a out 2",
+                "listener 9001;protocol websockets;mount_point a/",
+                "listener 8883;certfile a.pem;keyfile a.pem;cafile a.pem;require_certificate"
+                        + " true;use_identity_as_username true;mount_point a/",
+                "acl_file acl"
+            })
+    void warnsOfNothingThatItWroteItself(String lines) throws Exception {
+        write("acl", "user ann;topic #;topic read a/b;pattern $SYS/%c;pattern %u/#;pattern %u/a");
+
+        Cli result = run("listener 1883;password_file passwd;" + lines);
+
+        assertThat(result.status()).isZero();
+        assertThat(result.err()).isEmpty();
+    }
+
     @Test
     void aListenerOptionDoesNotReachTheListenerOfAnotherFile() throws Exception {
         Files.createDirectory(directory.resolve("conf.d"));

@@ -56,6 +56,11 @@ public final class AclWarnings {
                 .or(() -> missingAllow(index));
     }
 
+    /** Whether an earlier rule decides all that the rule at that index would. */
+    public boolean isOverridden(int index) {
+        return shadowed(index).isPresent();
+    }
+
     private static Optional<String> placeholder(AclRule rule) {
         if (rule.topic().contains("${")) {
             return Optional.of(
