@@ -72,6 +72,10 @@ public final class Connection {
         @Internal
         default void opened() {}
 
+        /** Bytes have arrived, or a full socket has taken more: the broker is alive. */
+        @Internal
+        default void progressed() {}
+
         /** {@link #isWritable} has become true. */
         @Internal
         default void writable() {}
@@ -105,6 +109,7 @@ public final class Connection {
                 bootstrap(
                                 loop,
                                 endpoint,
+                                listener,
                                 pipeline ->
                                         pipeline.addLast(
                                                 new MqttDecoder(maxPacketBytes),
@@ -138,6 +143,7 @@ public final class Connection {
                 bootstrap(
                                 loop,
                                 endpoint,
+                                listener,
                                 pipeline -> addHandlers(pipeline, endpoint, options, inbound))
                         .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BUFFER)
                         .connect(host, endpoint.address().port());
@@ -170,7 +176,10 @@ public final class Connection {
     }
 
     private static Bootstrap bootstrap(
-            EventLoopGroup loop, Endpoint endpoint, Consumer<ChannelPipeline> handlers) {
+            EventLoopGroup loop,
+            Endpoint endpoint,
+            Listener listener,
+            Consumer<ChannelPipeline> handlers) {
         BrokerAddress address = endpoint.address();
         return new Bootstrap()
                 .group(loop)
@@ -180,6 +189,7 @@ public final class Connection {
                         new ChannelInitializer<>() {
                             @Override
                             protected void initChannel(Channel channel) {
+                                channel.pipeline().addLast(new ProgressHandler(listener));
                                 SslContext tls = endpoint.tls();
                                 if (tls != null) {
                                     channel.pipeline()
