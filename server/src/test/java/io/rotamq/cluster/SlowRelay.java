@@ -7,17 +7,21 @@ import java.net.Socket;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Forwards loopback TCP connections at 5 Mbit/s at most. */
-final class SlowRelay implements AutoCloseable {
-    private static final long BYTES_PER_SECOND = 5_000_000 / 8;
-
+/** Forwards loopback TCP connections at a limited rate, by default 5 Mbit/s. */
+public final class SlowRelay implements AutoCloseable {
+    private final long bytesPerSecond;
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
 
     SlowRelay(int target) throws IOException {
+        this(target, 5_000_000 / 8);
+    }
+
+    public SlowRelay(int target, long bytesPerSecond) throws IOException {
+        this.bytesPerSecond = bytesPerSecond;
         Thread.ofVirtual().start(() -> accept(target));
     }
 
-    String address() {
+    public String address() {
         return "127.0.0.1:" + server.getLocalPort();
     }
 
@@ -34,13 +38,13 @@ final class SlowRelay implements AutoCloseable {
         }
     }
 
-    private static void forward(Socket from, Socket to) {
+    private void forward(Socket from, Socket to) {
         byte[] buffer = new byte[16 << 10];
         try (from;
                 to) {
             int read;
             while ((read = from.getInputStream().read(buffer)) >= 0) {
-                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(read) / BYTES_PER_SECOND);
+                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(read) / bytesPerSecond);
                 to.getOutputStream().write(buffer, 0, read);
             }
         } catch (IOException closed) {

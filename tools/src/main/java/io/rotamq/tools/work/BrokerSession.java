@@ -67,6 +67,7 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
     private final Dispatcher dispatcher;
     private final WorkStatus status;
     private final Consumer<Subscription> onSubscribed;
+    private final KeepAlive keepAlive = new KeepAlive();
 
     /** Deliveries that wait for SUBACK to say how to settle them. */
     private final List<MqttPublishMessage> early = new ArrayList<>();
@@ -84,8 +85,7 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
 
     private boolean flushScheduled;
     private boolean reading = true;
-    private int silentPings;
-    private int unansweredPings;
+    private boolean receivingPacket;
     private boolean unsubscribed;
     private boolean unsubscribing;
     private boolean finalPingSent;
@@ -136,9 +136,19 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
             Packets.properties(connect).add(new UserProperty(RENEW_LOGIN, "password"));
         }
         send(connect);
+        awaitSubAck(0);
+    }
+
+    /** The jobs of a resumed session come first, which takes long on a slow line. */
+    private void awaitSubAck(int earlyJobs) {
         loop.schedule(
                 () -> {
-                    if (terms == null) {
+                    if (terms != null || ended.isDone()) {
+                        return;
+                    }
+                    if (accepted != null && (receivingPacket || early.size() > earlyJobs)) {
+                        awaitSubAck(early.size());
+                    } else {
                         end(Kind.LOST, "no answer within " + HANDSHAKE_SECONDS + " s");
                     }
                 },
@@ -147,11 +157,18 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
     }
 
     @Override
+    public void progressed() {
+        receivingPacket = true;
+        keepAlive.progressed();
+    }
+
+    @Override
     public void received(MqttMessage packet) {
         if (ended.isDone()) {
             return;
         }
-        silentPings = 0;
+        receivingPacket = false;
+        keepAlive.received(packet);
         switch (packet.fixedHeader().messageType()) {
             case CONNACK -> connected(packet);
             case SUBACK -> subscriptionAnswered(packet);
@@ -159,7 +176,7 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
             case PUBACK -> accepted().publishes().answered(packet);
             case AUTH -> loginAnswered(packet);
             case UNSUBACK -> unsubscribing = false;
-            case PINGRESP -> unansweredPings--;
+            case PINGRESP -> {}
             case DISCONNECT ->
                     end(
                             Packets.reasonCode(packet) == SESSION_TAKEN_OVER
@@ -231,8 +248,8 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
             finalPingSent = false;
         } else if (!finalPingSent) {
             finalPingSent = true;
-            ping();
-        } else if (unansweredPings == 0) {
+            send(MqttMessage.PINGREQ);
+        } else if (keepAlive.arePingsAnswered()) {
             disconnect();
         }
     }
@@ -299,9 +316,11 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
             refused(connAck);
             return;
         }
-        int keepAlive = Packets.property(connAck, MqttProperties.SERVER_KEEP_ALIVE, 0);
-        long period = 500L * (keepAlive > 0 ? keepAlive : settings.client().keepAliveSeconds());
-        timer = loop.scheduleWithFixedDelay(this::keepAlive, period, period, MILLISECONDS);
+        int granted = Packets.property(connAck, MqttProperties.SERVER_KEEP_ALIVE, 0);
+        long period = 500L * (granted > 0 ? granted : settings.client().keepAliveSeconds());
+        timer =
+                loop.scheduleWithFixedDelay(
+                        () -> checkBroker(period), period, period, MILLISECONDS);
         sessionSeconds =
                 Integer.toUnsignedLong(
                         Packets.property(
@@ -414,17 +433,12 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
         }
     }
 
-    private void keepAlive() {
-        if (reading && silentPings++ == 2) {
+    private void checkBroker(long periodMillis) {
+        if (reading && keepAlive.isOverdue(periodMillis)) {
             end(Kind.LOST, "no answer to PINGREQ");
         } else {
-            ping();
+            send(MqttMessage.PINGREQ);
         }
-    }
-
-    private void ping() {
-        unansweredPings++;
-        send(MqttMessage.PINGREQ);
     }
 
     /** The packets of one turn of the event loop share a system call. */
@@ -433,6 +447,7 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
             return;
         }
         Connection open = Objects.requireNonNull(connection);
+        keepAlive.sent(packet);
         open.write(packet);
         if (!flushScheduled) {
             flushScheduled = true;
