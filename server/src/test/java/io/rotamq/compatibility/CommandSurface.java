@@ -5,6 +5,9 @@ import io.rotamq.server.config.Assignment;
 import io.rotamq.server.config.ConfigurationReader;
 import io.rotamq.server.config.LoadedConfiguration;
 import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.server.config.parser.Setting;
+import io.rotamq.server.config.settings.Settings;
+import io.rotamq.server.config.parser.AutoType;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -32,7 +35,17 @@ final class CommandSurface {
                         .forEach(key -> lines.add(setting.key() + "[]." + key));
             }
         }
+        // A default that is now called auto must still start from its released value.
+        for (Setting<?> setting : Settings.ALL) {
+            if (setting.type() instanceof AutoType<?> type) {
+                lines.add(setting.key() + ": " + standard(type));
+            }
+        }
         return lines;
+    }
+
+    private static <T> String standard(AutoType<T> type) {
+        return type.otherwise().show(type.standard());
     }
 
     /**
