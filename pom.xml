@@ -48,10 +48,10 @@
     <epoll.scope>runtime</epoll.scope>
 
     <!-- The newest Netty whose native transport can be had with it. -->
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <failsafe.version>3.3.2</failsafe.version>
-    <grpc.version>1.82.0</grpc.version>
+    <grpc.version>1.85.1</grpc.version>
     <helidon.version>4.5.0</helidon.version>
     <httpclient.version>5.6.4</httpclient.version>
     <jackson.version>3.3.0</jackson.version>
