@@ -1,6 +1,7 @@
 package io.rotamq.bench.fault;
 
 import io.netty.channel.EventLoopGroup;
+import io.rotamq.bench.fault.history.Event;
 import io.rotamq.tools.client.BrokerAddress;
 import java.time.Duration;
 import java.util.List;

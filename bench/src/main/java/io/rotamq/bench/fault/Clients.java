@@ -2,6 +2,9 @@ package io.rotamq.bench.fault;
 
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.rotamq.bench.fault.history.Checker;
+import io.rotamq.bench.fault.history.Event;
+import io.rotamq.bench.fault.history.Subscription;
 import io.rotamq.launcher.Wait;
 import io.rotamq.tools.client.BrokerAddress;
 import java.io.IOException;
@@ -153,6 +156,46 @@ final class Clients implements AutoCloseable {
         all().forEach(each -> run(each::goOffline));
         run(() -> done.complete(null));
         done.join();
+    }
+
+    /**
+     * Prepares the traffic for a backup. QoS 2 clients go offline, since a restore would undo their
+     * later exchanges. So do the subscribers of what moves between stores by itself, or they would
+     * get what the backup lacks. The other subscribers that are offline return, mostly at another
+     * node, so that their sessions move.
+     */
+    void prepareForBackup() {
+        publishers.stream().filter(each -> each.qos == 2).forEach(each -> run(each::goOffline));
+        subscribers.forEach(
+                (subscription, members) -> {
+                    if (isOfflineDuringBackup(subscription)) {
+                        members.forEach(each -> run(each::goOffline));
+                    }
+                });
+        burst();
+        // The burst's delayed messages then fall due as the backup begins.
+        Wait.pause(FaultWorkload.DELAY.minusMillis(250));
+        subscribers.forEach(
+                (subscription, members) -> {
+                    if (!isOfflineDuringBackup(subscription)) {
+                        members.forEach(each -> run(each::goOnline));
+                    }
+                });
+        Wait.pause(Duration.ofMillis(250));
+    }
+
+    private static boolean isOfflineDuringBackup(Subscription subscription) {
+        return subscription.qos() == 2 || !FaultWorkload.prefixOf(subscription.topic()).isEmpty();
+    }
+
+    /** The number of acknowledgements so far. */
+    int mark() {
+        return checker.mark();
+    }
+
+    /** Stops expecting what was acknowledged after the mark. All clients must be offline. */
+    void restoredTo(int mark) {
+        record(new Event.Restored(mark));
     }
 
     void reconnectAll() {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.netty.handler.codec.mqtt.MqttConnAckMessage;
 import io.netty.handler.codec.mqtt.MqttMessage;
+import io.rotamq.bench.fault.history.Event;
 import io.rotamq.tools.client.Connection;
 import io.rotamq.tools.client.Endpoint;
 import io.rotamq.tools.client.Packets;

@@ -38,7 +38,10 @@ enum Fault {
     RESTORE_DIRECTORY,
     /** Two disks are lost and replaced. The third node keeps running, and is told to recover. */
     LOST_MAJORITY,
-    /** All disks are lost. The cluster is restored from the backup of one node, or of each. */
+    /**
+     * All disks are lost after a backup under traffic, of one node or of each. It is restored on
+     * that node or another.
+     */
     RESTORE_BACKUP,
     /**
      * The stream gets another number of slots, and one node or all die while its partitions move.

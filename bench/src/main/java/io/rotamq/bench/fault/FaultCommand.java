@@ -1,5 +1,6 @@
 package io.rotamq.bench.fault;
 
+import io.rotamq.bench.fault.history.Subscription;
 import io.rotamq.bench.process.Node;
 import io.rotamq.launcher.BrokerLauncher;
 import io.rotamq.launcher.Wait;
@@ -56,7 +57,7 @@ public final class FaultCommand implements Callable<Integer> {
             names = "--workloads",
             split = ",",
             paramLabel = "NAME",
-            description = "Default: all of streams, plain, groups, qos2.")
+            description = "Default: all of streams, plain, groups, qos2, delayed, bridges.")
     private List<FaultWorkload> workloads = new ArrayList<>(List.of(FaultWorkload.values()));
 
     @Option(
@@ -134,16 +135,11 @@ public final class FaultCommand implements Callable<Integer> {
                                         Files.createDirectories(parent), "rotamq-faults-"));
                 NodeImage image = new NodeImage(workspace, root)) {
             print("seed " + seed + "; logs and history in " + workspace.directory());
-            String yaml =
-                    FaultWorkload.CONFIGURATION
-                            + (workloads.contains(FaultWorkload.STREAMS)
-                                    ? FaultWorkload.STREAM_CONFIGURATION
-                                    : "");
             Testbed testbed =
                     new Testbed(
                             workspace,
                             broker == null ? image.build(plantEarlyAck) : BrokerLauncher.in(broker),
-                            yaml,
+                            workloads,
                             settings,
                             faults,
                             externalEtcd);

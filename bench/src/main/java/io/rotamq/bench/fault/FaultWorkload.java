@@ -1,5 +1,6 @@
 package io.rotamq.bench.fault;
 
+import io.rotamq.bench.fault.history.Subscription;
 import java.time.Duration;
 import java.util.List;
 
@@ -11,7 +12,9 @@ enum FaultWorkload {
     STREAMS,
     PLAIN,
     GROUPS,
-    QOS2;
+    QOS2,
+    DELAYED,
+    BRIDGES;
 
     /** Reads the whole stream after the last round, to find what was delivered but not kept. */
     static final Subscription REPLAY =
@@ -19,6 +22,14 @@ enum FaultWorkload {
 
     static final Subscription KEYED =
             new Subscription("keyed", "group", 3, 1, Subscription.Order.PER_CONNECTION);
+
+    static final Subscription RELEASED =
+            new Subscription("delayed", "delayed", 1, 1, Subscription.Order.PER_CONNECTION);
+
+    static final Subscription BRIDGED =
+            new Subscription("bridged", "bridged", 1, 1, Subscription.Order.PER_CONNECTION);
+
+    static final Duration DELAY = Duration.ofSeconds(2);
 
     /** Of sessions, messages and the stream's records: longer than a run, shorter than a jump. */
     static final Duration LIFETIME = Duration.ofDays(1);
@@ -58,7 +69,17 @@ enum FaultWorkload {
                     List.of(
                             unordered("qos2-plain", "qos2", 1, 2),
                             unordered("qos2-group", "qos2", 2, 2));
+            case DELAYED -> List.of(RELEASED);
+            case BRIDGES -> List.of(BRIDGED);
         };
+    }
+
+    /** What publishers put before the topics under this first level, and subscribers do not see. */
+    static String prefixOf(String topic) {
+        if (topic.equals(RELEASED.topic())) {
+            return "$delayed/" + DELAY.toSeconds() + "/";
+        }
+        return topic.equals(BRIDGED.topic()) ? RemoteBroker.OUTBOUND_PREFIX : "";
     }
 
     private static Subscription unordered(String name, String topic, int members, int qos) {

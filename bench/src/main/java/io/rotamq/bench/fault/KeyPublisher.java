@@ -11,6 +11,8 @@ import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
 import io.netty.handler.codec.mqtt.MqttQoS;
+import io.rotamq.bench.fault.history.Event;
+import io.rotamq.bench.fault.history.MessageId;
 import io.rotamq.tools.client.Packets;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -29,7 +31,7 @@ final class KeyPublisher extends FailoverClient {
     static final int KEYS = 6;
 
     final String topic;
-    private final int qos;
+    final int qos;
     private final Duration interval;
     private final Queue<MessageId> ready = new ArrayDeque<>();
     private final Map<Integer, MessageId> inFlight = new LinkedHashMap<>();
@@ -123,7 +125,10 @@ final class KeyPublisher extends FailoverClient {
                 new MqttPublishMessage(
                         new MqttFixedHeader(
                                 MqttMessageType.PUBLISH, duplicate, MqttQoS.valueOf(qos), false, 0),
-                        new MqttPublishVariableHeader(message.key(), identifier, properties),
+                        new MqttPublishVariableHeader(
+                                FaultWorkload.prefixOf(topic) + message.key(),
+                                identifier,
+                                properties),
                         Unpooled.wrappedBuffer(Long.toString(message.sequence()).getBytes(UTF_8))));
     }
 

@@ -154,8 +154,11 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
                     testbed.node(victim)::recover);
         }
         testbed.nodes().forEach(Node::awaitReady);
-        if (fault == Fault.MOVE_PARTITIONS) {
-            new PartitionMove(testbed, clients).awaitEnd();
+        switch (fault) {
+            case MOVE_PARTITIONS -> new PartitionMove(testbed, clients).awaitEnd();
+            case LOST_MAJORITY, RESTORE_DIRECTORY, RESTORE_BACKUP ->
+                    testbed.remote().ifPresent(each -> each.resumeInbound(testbed.node(victim)));
+            default -> {}
         }
         clients.verify();
         testbed.awaitHealthy();
@@ -293,13 +296,16 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
     private void restore(Testbed testbed, Clients clients, Random random) throws IOException {
         Restore restore = new Restore(testbed, random.nextBoolean());
         Node source = testbed.node(victim);
-        clients.disconnectAll();
         clients.note("RESTORE with " + (restore.emptyEtcd() ? "an empty etcd" : "a new prefix"));
         if (fault == Fault.RESTORE_DIRECTORY) {
+            clients.disconnectAll();
             restore.fromDirectory(
                     source, () -> stopOrKill(testbed, List.of(source), clients, random));
         } else {
-            restore.fromBackups(random.nextInt(3) == 0 ? testbed.nodes() : List.of(source));
+            restore.fromBackups(
+                    random.nextInt(3) == 0 ? testbed.nodes() : List.of(source),
+                    random.nextInt(Testbed.NODES),
+                    clients);
         }
     }
 

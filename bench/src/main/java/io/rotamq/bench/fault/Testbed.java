@@ -15,10 +15,12 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Three nodes from a cluster folder and any external etcd, each on a host of a private network. */
@@ -64,17 +66,16 @@ final class Testbed {
     private final Network.Host etcdHost;
     private final List<Node> nodes = new ArrayList<>();
     private final Etcd etcd;
+    private final @Nullable RemoteBroker remote;
     private int prefixes;
 
     /**
-     * Prepares the processes without starting them, with the disks and clocks that the faults need.
-     *
-     * @param yaml is added to the folder's configuration
+     * Prepares the nodes and etcd without starting them, and what the workloads and faults need.
      */
     Testbed(
             Workspace workspace,
             BrokerLauncher launcher,
-            String yaml,
+            List<FaultWorkload> workloads,
             List<String> settings,
             List<Fault> faults,
             boolean externalEtcd)
@@ -89,7 +90,18 @@ final class Testbed {
         etcdHost = network.addHost();
         prepareFor(faults);
         Folder folder = Folder.create(workspace, launcher, peers);
-        Files.writeString(folder.configuration(), yaml, StandardOpenOption.APPEND);
+        remote =
+                workloads.contains(FaultWorkload.BRIDGES)
+                        ? RemoteBroker.start(workspace, network.addHost())
+                        : null;
+        Files.writeString(
+                folder.configuration(),
+                FaultWorkload.CONFIGURATION
+                        + (workloads.contains(FaultWorkload.STREAMS)
+                                ? FaultWorkload.STREAM_CONFIGURATION
+                                : "")
+                        + (remote == null ? "" : remote.configuration()),
+                StandardOpenOption.APPEND);
         String etcdSetting;
         if (externalEtcd) {
             EtcdProcess process =
@@ -106,8 +118,12 @@ final class Testbed {
                     prepareNode(
                             i,
                             launcher,
-                            Commands.of(folder.settingsFor(nameOf(i)), etcdSetting),
+                            Commands.of(
+                                    folder.settingsFor(nameOf(i)),
+                                    folder.tokensSetting(),
+                                    etcdSetting),
                             settings));
+            nodes.getLast().useToken(folder.token());
         }
     }
 
@@ -155,6 +171,7 @@ final class Testbed {
             node.launch();
         }
         awaitHealthy();
+        remote().ifPresent(each -> each.awaitSubscribed(node(0)));
     }
 
     /** Launches the processes of a plan, and tells the listener each one's name. */
@@ -238,6 +255,11 @@ final class Testbed {
 
     Etcd etcd() {
         return etcd;
+    }
+
+    /** Empty without the workload of bridges. */
+    Optional<RemoteBroker> remote() {
+        return Optional.ofNullable(remote);
     }
 
     void cut(int node, int peer) throws IOException {

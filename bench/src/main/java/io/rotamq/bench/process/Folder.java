@@ -6,18 +6,32 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** A cluster folder, whose nodes run their own etcd and use mutual TLS. */
-public record Folder(Path configuration) {
+public record Folder(Path configuration, String token) {
+    private static final Pattern TOKEN = Pattern.compile("admin token: +(\\S+)");
 
     /** Runs {@code rotamq cluster init}; {@code peers} are NAME=HOST[:PORT]. */
     public static Folder create(Workspace workspace, BrokerLauncher launcher, List<String> peers)
             throws IOException {
         Path folder = Files.createTempDirectory(workspace.directory(), "conf-");
-        workspace.run(
-                launcher.command(
-                        "cluster", "init", "--peers", String.join(",", peers), "--output", folder));
-        return new Folder(folder.resolve("rotamq.yaml"));
+        String printed =
+                workspace.run(
+                        launcher.command(
+                                "cluster",
+                                "init",
+                                "--peers",
+                                String.join(",", peers),
+                                "--output",
+                                folder));
+        String token = TOKEN.matcher(printed).results().findFirst().orElseThrow().group(1);
+        return new Folder(folder.resolve("rotamq.yaml"), token);
+    }
+
+    /** Makes a node require {@link #token}, without which most routes serve only loopback. */
+    public String tokensSetting() {
+        return "admin.tokens-file=" + configuration.resolveSibling("tokens");
     }
 
     /** With clients and the admin port in plain text and without a login, as {@link Node} needs. */

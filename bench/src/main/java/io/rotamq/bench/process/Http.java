@@ -19,8 +19,9 @@ final class Http {
     private Http() {}
 
     /** Returns the response body, or throws IOException unless the status is 2xx. */
-    static String send(String method, URI uri, @Nullable String json) throws IOException {
-        HttpRequest request =
+    static String send(String method, URI uri, @Nullable String json, @Nullable String token)
+            throws IOException {
+        HttpRequest.Builder request =
                 HttpRequest.newBuilder(uri)
                         .timeout(Duration.ofSeconds(30))
                         .header("Content-Type", "application/json")
@@ -28,11 +29,13 @@ final class Http {
                                 method,
                                 json == null
                                         ? HttpRequest.BodyPublishers.noBody()
-                                        : HttpRequest.BodyPublishers.ofString(json))
-                        .build();
+                                        : HttpRequest.BodyPublishers.ofString(json));
+        if (token != null) {
+            request.header("Authorization", "Bearer " + token);
+        }
         try {
             HttpResponse<String> response =
-                    CLIENT.send(request, HttpResponse.BodyHandlers.ofString());
+                    CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofString());
             if (response.statusCode() / 100 != 2) {
                 throw new IOException(
                         method + " " + uri + ": " + response.statusCode() + " " + response.body());

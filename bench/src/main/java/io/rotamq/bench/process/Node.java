@@ -34,6 +34,7 @@ public final class Node implements Target {
     private final Path data;
     private final Map<String, BrokerAddress> endpoints = new ConcurrentHashMap<>();
     private @Nullable Child process;
+    private @Nullable String token;
     private boolean ready;
 
     /**
@@ -82,6 +83,11 @@ public final class Node implements Target {
     /** Changes a setting from the next start on. */
     public void set(String key, String value) {
         overrides.put(key, value);
+    }
+
+    /** Sends this admin token with each request. */
+    public void useToken(String adminToken) {
+        token = adminToken;
     }
 
     /** Runs {@code rotamq restore} for the stopped node. */
@@ -163,7 +169,7 @@ public final class Node implements Target {
 
     /** Like {@link #request}, for a response that is not JSON. */
     public String text(String method, String path, @Nullable String body) throws IOException {
-        return Http.send(method, admin().resolve(path), body);
+        return Http.send(method, admin().resolve(path), body, token);
     }
 
     /** Its view of the cluster. */

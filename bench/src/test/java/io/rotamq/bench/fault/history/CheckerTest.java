@@ -1,4 +1,4 @@
-package io.rotamq.bench.fault;
+package io.rotamq.bench.fault.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,6 +29,17 @@ class CheckerTest {
         assertThat(checker.missing(STREAM, mark)).containsExactly(A1);
         assertThat(checker.missing(KEYED, mark)).containsExactly(A1, A2);
         assertThat(checker.stalledKeys(mark)).containsExactly("other/a", "t/a");
+    }
+
+    @Test
+    void aRestoreOwesWhatWasAcknowledgedBeforeItsBackupBeganAndAfterTheRestore() {
+        publish(0, A1);
+        int backup = checker.mark();
+        publish(0, A2);
+        checker.accept(new Event.Restored(backup));
+        publish(1, B1);
+
+        assertThat(checker.missing(KEYED, checker.mark())).containsExactly(A1, B1);
     }
 
     @Test

@@ -1,4 +1,4 @@
-package io.rotamq.bench.fault;
+package io.rotamq.bench.fault.history;
 
 /**
  * Clients that together must get every acknowledged message under a first topic level.
@@ -6,9 +6,9 @@ package io.rotamq.bench.fault;
  * @param name also the share name, if there is more than one member
  * @param qos of publishes and deliveries; 2 forbids duplicates
  */
-record Subscription(String name, String topic, int members, int qos, Order order) {
+public record Subscription(String name, String topic, int members, int qos, Order order) {
     /** Which first deliveries of a key must be in order. */
-    enum Order {
+    public enum Order {
         NONE,
         /** Those that were published on the same connection. */
         PER_CONNECTION,
@@ -16,7 +16,7 @@ record Subscription(String name, String topic, int members, int qos, Order order
         STREAM
     }
 
-    String filter() {
+    public String filter() {
         return (members > 1 ? "$share/" + name + "/" : "") + topic + "/#";
     }
 

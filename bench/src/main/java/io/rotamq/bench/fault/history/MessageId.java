@@ -1,7 +1,7 @@
-package io.rotamq.bench.fault;
+package io.rotamq.bench.fault.history;
 
 /** Identifies a message: its topic is the key and its payload the sequence number. */
-record MessageId(String key, long sequence) {
+public record MessageId(String key, long sequence) {
     @Override
     public String toString() {
         return key + "#" + sequence;

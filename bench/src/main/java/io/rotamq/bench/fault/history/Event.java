@@ -1,4 +1,4 @@
-package io.rotamq.bench.fault;
+package io.rotamq.bench.fault.history;
 
 import org.jspecify.annotations.Nullable;
 
@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * Something that a client saw. A key's next message is sent only after the reply to the previous
  * one.
  */
-sealed interface Event {
+public sealed interface Event {
     /** A PUBLISH, first or repeated, on the publisher's numbered connection. */
     record Sent(MessageId message, int connection) implements Event {}
 
@@ -21,6 +21,9 @@ sealed interface Event {
     /** A positive CONNACK; a session is expected once a persistent client has had one. */
     record Connected(String client, String node, boolean sessionExpected, boolean sessionPresent)
             implements Event {}
+
+    /** The cluster goes back to a backup that began after so many acknowledgements. */
+    record Restored(int mark) implements Event {}
 
     /** Context for the reader of the history, which the checker ignores. */
     record Note(String text) implements Event {}

@@ -1,4 +1,4 @@
-package io.rotamq.bench.fault;
+package io.rotamq.bench.fault.history;
 
 import static java.util.Objects.requireNonNull;
 
@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * Checks the guarantees against the clients' events, and nothing else. A message that was not
  * acknowledged may arrive at any time or never. Thread-safe.
  */
-final class Checker {
+public final class Checker {
     private final Map<String, Progress> subscriptions = new LinkedHashMap<>();
     private final Map<MessageId, Integer> lastConnection = new HashMap<>();
     private final Set<MessageId> acknowledged = new HashSet<>();
@@ -34,7 +34,7 @@ final class Checker {
             Map<MessageId, Integer> undelivered,
             Map<OrderScope, Long> highest) {}
 
-    Checker(List<Subscription> expected) {
+    public Checker(List<Subscription> expected) {
         expected.forEach(
                 each ->
                         subscriptions.put(
@@ -46,7 +46,7 @@ final class Checker {
                                         new HashMap<>())));
     }
 
-    synchronized void accept(Event event) {
+    public synchronized void accept(Event event) {
         switch (event) {
             case Event.Sent sent -> {
                 lastConnection.put(sent.message(), sent.connection());
@@ -60,17 +60,18 @@ final class Checker {
                             "session lost: " + connected.client() + " at " + connected.node());
                 }
             }
+            case Event.Restored restored -> forgetAfter(restored.mark());
             case Event.Note _ -> {}
         }
     }
 
     /** The number of acknowledgements so far, which marks this point of the history. */
-    synchronized int mark() {
+    public synchronized int mark() {
         return acknowledged.size();
     }
 
     /** The keys without an acknowledgement after the mark. */
-    synchronized List<String> stalledKeys(int mark) {
+    public synchronized List<String> stalledKeys(int mark) {
         return lastAcknowledgement.entrySet().stream()
                 .filter(entry -> entry.getValue() <= mark)
                 .map(Map.Entry::getKey)
@@ -78,7 +79,7 @@ final class Checker {
     }
 
     /** The messages acknowledged up to the mark that the subscription has not got. */
-    synchronized List<MessageId> missing(Subscription subscription, int mark) {
+    public synchronized List<MessageId> missing(Subscription subscription, int mark) {
         return requireNonNull(subscriptions.get(subscription.name()))
                 .undelivered()
                 .entrySet()
@@ -89,11 +90,11 @@ final class Checker {
     }
 
     /** What no later event can put right. */
-    synchronized List<String> violations() {
+    public synchronized List<String> violations() {
         return List.copyOf(violations);
     }
 
-    synchronized String summary() {
+    public synchronized String summary() {
         return acknowledged.size()
                 + " acknowledged, "
                 + deliveries
@@ -111,6 +112,14 @@ final class Checker {
                 progress.undelivered().put(message, mark());
             }
         }
+    }
+
+    /** A backup need not have later messages, and their offsets are then given out again. */
+    private void forgetAfter(int mark) {
+        subscriptions
+                .values()
+                .forEach(each -> each.undelivered().values().removeIf(number -> number > mark));
+        positions.clear();
     }
 
     private void deliver(Event.Delivered delivery) {
