@@ -1,4 +1,4 @@
-// Started by BridgeDashboardTest, whose broker has a bridge that works and one to a broker that is down.
+// Started by BridgeDashboardTest, whose broker has a bridge that works, and two to brokers that are down and full.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { connect } from "./support/broker.js";
@@ -24,8 +24,8 @@ test("shows why a bridge is down, and what it has queued", async (t) => {
   await see("nothing listens at this address", card("Needs attention"));
 
   await open("bridges");
-  await eventually(() => column("State"), ["Connecting", "Connected"]);
-  await eventually(() => column("Queued"), ["13", "0"]);
+  await eventually(() => column("State"), ["Connecting", "Connected", "Connected"]);
+  await eventually(() => column("Queued"), ["13", "0", "0"]);
   await checkLayout("bridges");
   await link("backup").click();
   await eventually(() => stat("Queued"), "13");
@@ -44,4 +44,15 @@ test("pauses a bridge, and discards its dead letter", async () => {
   await eventually(() => property("Connected"), "No");
   await confirm("Resume");
   await see("with MQTT 5.0");
+});
+
+test("shows a short session, and skips the message that holds up a bridge", async (t) => {
+  const sensor = await connect(t, "alarm");
+  await sensor.publishAsync("alarm", "on", { qos: 1 });
+  await open("bridge", { bridge: "hub" });
+  await see("keeps the bridge's session for only 1h");
+  await see("holds up the others");
+  await checkLayout("bridge-blocked");
+  await confirm("Skip");
+  await see("an operator has skipped it", card("Dead letters"));
 });

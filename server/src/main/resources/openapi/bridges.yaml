@@ -24,6 +24,19 @@ paths:
       operationId: resumeBridge
       summary: Let a paused bridge connect again
       x-answer: {$ref: "#/components/schemas/Bridge"}
+  /api/v1/bridges/{name}/skip:
+    post:
+      operationId: skipBridgeMessage
+      summary: Make the message that holds up a bridge a dead letter
+      x-body:
+        type: object
+        properties:
+          topic: {type: string, description: Only if the message is on this topic}
+      x-answer:
+        type: object
+        required: [skipped]
+        properties:
+          skipped: {$ref: "#/components/schemas/BridgeMessage"}
   /api/v1/bridges/{name}/dead-letters:
     get:
       operationId: listBridgeDeadLetters
@@ -47,14 +60,25 @@ paths:
       x-answer: {$ref: "#/components/schemas/DeadLettersDecided"}
 components:
   schemas:
+    BridgeMessage:
+      type: [object, "null"]
+      description: A message that has failed more than once, and holds up those behind it.
+      required: [direction, topic, bytes, attempts]
+      properties:
+        direction: {type: string, enum: [out, in]}
+        topic: {type: string, description: On the side that is to take it.}
+        bytes: {type: integer}
+        attempts: {type: integer}
     Bridge:
       type: object
-      required: [name, state, node, problem, last-error, connection, queue, counts, addresses, topics, dead-letters]
+      required: [name, state, node, problem, notices, blocking, last-error, connection, queue, counts, addresses, topics, dead-letters]
       properties:
         name: {type: string}
         state: {type: string, enum: [connected, paused, connecting, removing, starting, standby, removed]}
         node: {type: string}
         problem: {type: [string, "null"], description: What keeps messages from crossing now.}
+        notices: {type: array, items: {type: string}, description: "What an operator should know, although messages cross."}
+        blocking: {$ref: "#/components/schemas/BridgeMessage"}
         last-error:
           type: [object, "null"]
           required: [text, at]
@@ -63,12 +87,13 @@ components:
             at: {type: string, format: date-time}
         connection:
           type: [object, "null"]
-          required: [address, protocol, client-id, since]
+          required: [address, protocol, client-id, since, session-expiry-seconds]
           properties:
             address: {type: string}
             protocol: {type: string, enum: ["5.0", "3.1.1"]}
             client-id: {type: string}
             since: {type: string, format: date-time}
+            session-expiry-seconds: {type: [integer, "null"], description: As granted; null with MQTT 3.1.1.}
         queue:
           type: object
           description: The outbound messages that the remote broker has not acknowledged.
@@ -80,12 +105,13 @@ components:
         counts:
           type: object
           description: On that node since its start.
-          required: [sent, received, dead-lettered, connections]
+          required: [sent, received, dead-lettered, connections, sessions-lost]
           properties:
             sent: {type: integer}
             received: {type: integer}
             dead-lettered: {type: integer}
             connections: {type: integer}
+            sessions-lost: {type: integer}
         addresses: {type: array, items: {type: string}}
         topics:
           type: array

@@ -18,7 +18,7 @@ export function bridgeBadge({ state, problem }) {
  * @param {Api.Bridge} bridge
  */
 export function bridgeRows(bridge) {
-  const { problem, queue, "dead-letters": letters } = bridge;
+  const { problem, blocking, queue, "dead-letters": letters } = bridge;
   /** @param {string} label @param {"warn" | "bad"} tone @param {string} text @param {string} fix */
   const row = (label, tone, text, fix) => ({
     key: `${label} ${bridge.name}`,
@@ -30,6 +30,9 @@ export function bridgeRows(bridge) {
   const queued = `${plural(queue.messages, "message")} queued.`;
   return [
     ...(problem ? [row("Bridge", bridge.connection ? "warn" : "bad", problem, queued)] : []),
+    ...(blocking
+      ? [row("Bridge blocked", "warn", `A message on ${blocking.topic} fails.`, "Skip it on its page.")]
+      : []),
     ...(bridge.state === "paused" ? [row("Bridge paused", "warn", queued, "Resume it on its page.")] : []),
     ...(letters ? [row("Dead letters", "warn", plural(letters, "dead letter"), "Redrive or discard them.")] : []),
   ];

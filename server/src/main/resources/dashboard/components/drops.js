@@ -33,6 +33,7 @@ const CAUSES = {
   unreadable: "Its page on disk could not be read",
   not_delayed: "A $delayed publish was malformed, or could not be stored",
   bridge_loop: "It came round to a bridge again, or crossed too many",
+  bridge_session_lost: "A remote broker lost a bridge's session; counted once",
   stream_limit: "Refused at a limit of its stream",
   authorization_unavailable: "The authorization service gave no answer",
   connection_closed: "Its rate-limited publisher was disconnected for an error or a revoked login",

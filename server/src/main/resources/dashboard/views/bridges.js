@@ -30,9 +30,9 @@ function bridgesTable(bridges) {
   return table(bridges, (bridge) => bridge.name, {
     Bridge: bridgeLink,
     State: bridgeBadge,
-    "Remote broker": ({ connection, addresses, problem }) => [
+    "Remote broker": ({ connection, addresses, problem, notices }) => [
       name(connection?.address ?? addresses.join(", ")),
-      h("small", problem),
+      h("small", problem ?? notices[0]),
     ],
     Queued: (bridge) => bridge.queue.messages,
     Oldest: oldest,
@@ -70,6 +70,8 @@ export function bridgeView(page) {
       content,
       heading(bridge.name, [link("All bridges", "bridges"), " ", bridgeBadge(bridge)], pauseButton(bridge, path, page)),
       bridge.problem && notice(bridge.connection ? "warn" : "bad", bridge.problem),
+      bridge.blocking && blockingNotice(bridge.blocking, path, page),
+      ...bridge.notices.map((text) => notice("warn", text)),
       h(
         "div.stats",
         stat("Queued", bridge.queue.messages, bytes(bridge.queue.bytes)),
@@ -89,12 +91,13 @@ export function bridgeView(page) {
 }
 
 /** @param {Api.Bridge} bridge */
-function connectionDetails({ connection, addresses, node, "last-error": error }) {
+function connectionDetails({ connection, addresses, node, counts, "last-error": error }) {
   return properties([
     ["Remote broker", name(connection?.address ?? (addresses.join(", ") || NONE))],
     ["Connected", connection ? `since ${dateTime(connection.since)}, with MQTT ${connection.protocol}` : "No"],
     ["Client identifier", name(connection?.["client-id"] ?? NONE)],
     ["Node", node],
+    ["Sessions lost", number(counts["sessions-lost"])],
     ["Last error", error ? [error.text, h("small", dateTime(error.at))] : NONE],
   ]);
 }
@@ -107,6 +110,21 @@ function topicsTable({ topics }) {
     "At the remote broker": (topic) => name(topic.remote),
     QoS: (topic) => topic.qos,
   });
+}
+
+/** @param {NonNullable<Api.Bridge["blocking"]>} message @param {string} path @param {Page} page */
+function blockingNotice({ direction, topic, attempts }, path, page) {
+  const skip = actionButton({
+    label: "Skip",
+    question: () => "Make this message a dead letter, so that those behind it can cross?",
+    async run() {
+      await change("POST", `${path}/skip`, { body: { topic } });
+      page.refresh();
+      return "Message skipped.";
+    },
+  });
+  const failed = ` has failed ${number(attempts)} times, and holds up the others. `;
+  return notice("warn", `An ${direction}bound message on `, name(topic), failed, skip);
 }
 
 /** @param {Api.Bridge} bridge @param {string} path @param {Page} page */

@@ -22,10 +22,14 @@ class BridgeDashboardTest {
         String down =
                 "  - {name: backup, addresses: '127.0.0.1:%d', topics: [{pattern: 'sensors/#'}]}"
                         .formatted(FreePort.take());
-        try (Site remote =
+        try (ScriptedBroker cloud = new ScriptedBroker();
+                Site remote =
                         new Site(directory.resolve("remote"), "", "limits.max-packet-size=1KiB");
                 Site site =
-                        new Site(directory, Site.bridge(remote.port, topics) + down).connected()) {
+                        new Site(
+                                        directory,
+                                        Site.bridge(remote.port, topics) + down + refusing(cloud))
+                                .connected()) {
             return BrowserSuite.run(
                     "bridges.test.js",
                     directory,
@@ -35,5 +39,23 @@ class BridgeDashboardTest {
                             "MQTT_URL",
                             "mqtt://127.0.0.1:" + site.port));
         }
+    }
+
+    /** A bridge to a broker that keeps a session for an hour, and is full for good. */
+    private static String refusing(ScriptedBroker cloud) {
+        cloud.serve(
+                peer -> {
+                    peer.connAck("1100000E10");
+                    while (true) {
+                        ScriptedBroker.Frame frame = peer.read();
+                        if (frame.type() == ScriptedBroker.PUBLISH) {
+                            peer.acknowledge(frame, 0x97);
+                        } else {
+                            peer.grant(frame);
+                        }
+                    }
+                });
+        return "\n  - {name: hub, addresses: '127.0.0.1:%d', topics: [{pattern: alarm, direction: both}]}"
+                .formatted(cloud.port());
     }
 }

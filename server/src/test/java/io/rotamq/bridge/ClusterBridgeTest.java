@@ -56,6 +56,10 @@ class ClusterBridgeTest {
     }
 
     private Site node(EtcdProcess etcd, String cluster, String name, String yaml) throws Exception {
+        return node(etcd.port(), cluster, name, yaml);
+    }
+
+    private Site node(int etcdPort, String cluster, String name, String yaml) throws Exception {
         return opened(
                 new Site(
                         directory.resolve(name),
@@ -66,7 +70,30 @@ class ClusterBridgeTest {
                         "cluster.link.port=0",
                         "cluster.bootstrap-wait=0s",
                         "cluster.etcd.lease-ttl=20s", // outlasts a busy machine
-                        "cluster.etcd.endpoints=" + etcd.endpoint()));
+                        "cluster.etcd.endpoints=127.0.0.1:" + etcdPort));
+    }
+
+    @Test
+    void withoutEtcdABridgeRunsOnlyWithAMajorityOfTheNodes() throws Exception {
+        EtcdProcess etcd = opened(EtcdProcess.start(directory));
+        TcpRelay toEtcd = opened(TcpRelay.to(etcd.port()));
+        Site remote = opened(new Site(directory.resolve("remote"), ""));
+        String yaml = Site.bridge(remote.port, TOPICS);
+        Site n1 = node(toEtcd.port(), "local", "n1", yaml).connected();
+        Site n2 = node(etcd, "local", "n2", "");
+        n2.await("/node", "n1");
+        Series up = new Series(remote.subscriber("up"));
+        RawClient near = n1.client();
+
+        toEtcd.refuse(true);
+        Series.publish(near, "up", 0, 10);
+        up.receiveUntil(10);
+        n2.close();
+
+        n1.awaitText("/problem", "cannot reach a majority");
+        Series.publish(near, "up", 10, 20);
+        toEtcd.refuse(false);
+        up.receiveUntil(20);
     }
 
     @Test

@@ -323,6 +323,22 @@ class FaultyRemoteTest {
     }
 
     @Test
+    void aBrokerThatTimesOutDuringALargeMessageIsExplained() throws Exception {
+        try (Site site = site("keep-alive: 1")) {
+            Peer peer = remote.next().accept("");
+            site.client().publish("up/large", "x".repeat(60_000), 1);
+            peer.expectPublish("up/large");
+            for (int i = 0; i < 3; i++) {
+                assertThat(peer.read().type()).isEqualTo(ScriptedBroker.PINGREQ);
+            }
+
+            peer.socket.close();
+
+            site.awaitText("/last-error/text", "on a slow line, raise keep-alive");
+        }
+    }
+
+    @Test
     void stepsDownToTheVersionThatTheBrokerHas() throws Exception {
         try (Site site = site()) {
             assertThat(remote.next().send("20020001").level).isEqualTo(5);

@@ -12,20 +12,19 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ServerSocketFactory;
 
 /** A remote broker whose every packet the test writes itself. */
 final class ScriptedBroker implements AutoCloseable {
     static final int PUBLISH = 3;
     static final int PUBACK = 4;
-
-    private static final int SUBSCRIBE = 8;
-    private static final int PINGREQ = 12;
+    static final int SUBSCRIBE = 8;
+    static final int PINGREQ = 12;
 
     private final ServerSocket server;
-    private final List<Socket> sockets = new ArrayList<>();
+    private final List<Socket> sockets = new CopyOnWriteArrayList<>();
 
     ScriptedBroker() throws IOException {
         this(ServerSocketFactory.getDefault());
@@ -53,6 +52,27 @@ final class ScriptedBroker implements AutoCloseable {
         return new Peer(accept());
     }
 
+    /** Gives each connection to the script in turn, and closes it afterwards. */
+    void serve(Script script) {
+        Thread.ofVirtual()
+                .start(
+                        () -> {
+                            while (!server.isClosed()) {
+                                try (Socket socket = accept()) {
+                                    socket.setSoTimeout(0);
+                                    script.run(new Peer(socket));
+                                } catch (IOException ended) {
+                                    // The bridge connects again, or the test is over.
+                                }
+                            }
+                        });
+    }
+
+    /** What a broker does with one connection. */
+    interface Script {
+        void run(Peer peer) throws IOException;
+    }
+
     @Override
     public void close() throws IOException {
         server.close();
@@ -75,6 +95,11 @@ final class ScriptedBroker implements AutoCloseable {
             return new String(body, 2, topicEnd() - 2, UTF_8);
         }
 
+        /** Whether the text is in it, as a topic, filter or payload. */
+        boolean contains(String text) {
+            return new String(body, UTF_8).contains(text);
+        }
+
         int packetId() {
             return ByteBuffer.wrap(body).getChar(type() == PUBLISH ? topicEnd() : 0);
         }
@@ -94,20 +119,36 @@ final class ScriptedBroker implements AutoCloseable {
 
         /** Accepts with these CONNACK properties, and grants what the bridge asks for. */
         Peer accept(String properties) throws IOException {
+            connAck(properties);
+            for (Frame frame = read(); frame.type() != PINGREQ; frame = read()) {
+                assertThat(frame.type()).isEqualTo(SUBSCRIBE);
+                grant(frame);
+            }
+            return send("D000");
+        }
+
+        /** Without a session. */
+        void connAck(String properties) throws IOException {
             Bytes connack = new Bytes().raw("0000");
             if (level == 5) {
                 connack.varint(properties.length() / 2).raw(properties);
             }
             send(connack.packet(0x20));
-            for (Frame frame = read(); frame.type() != PINGREQ; frame = read()) {
-                assertThat(frame.type()).isEqualTo(SUBSCRIBE);
+        }
+
+        /** Answers as a broker that takes everything. */
+        void grant(Frame frame) throws IOException {
+            if (frame.type() == SUBSCRIBE) {
                 send(
                         new Bytes()
                                 .u16(frame.packetId())
                                 .raw(level == 5 ? "0001" : "01")
                                 .packet(0x90));
+            } else if (frame.type() == PINGREQ) {
+                send("D000");
+            } else if (frame.type() == PUBLISH && (frame.first() & 6) != 0) {
+                acknowledge(frame, 0);
             }
-            return send("D000");
         }
 
         Frame read() throws IOException {
@@ -122,6 +163,9 @@ final class ScriptedBroker implements AutoCloseable {
 
         Frame expectPublish(String topic) throws IOException {
             Frame frame = read();
+            for (; frame.type() == PINGREQ; frame = read()) {
+                grant(frame);
+            }
             assertThat(frame.type()).isEqualTo(PUBLISH);
             assertThat(frame.topic()).isEqualTo(topic);
             return frame;

@@ -68,6 +68,11 @@ public enum LossCause {
     BRIDGE_HOPS(
             "They had crossed as many bridges as max-hops allows.",
             "Remove the cycle of bridges, or raise the bridge's max-hops."),
+    BRIDGE_SESSION_LOST(
+            "The remote broker lost the bridge's session. Each such loss counts as one message,"
+                    + " since the number that waited in it is unknown.",
+            "Enable persistence at the remote broker, and let it keep a session for longer than an"
+                    + " outage lasts."),
     UNREADABLE(
             "They could not be read back from disk.",
             "Check the disk, and look for page_unreadable in the node's log."),
@@ -118,6 +123,7 @@ public enum LossCause {
             case RETENTION -> RETENTION;
             case UNREADABLE -> UNREADABLE;
             case BRIDGE_LOOP -> BRIDGE_HOPS;
+            case BRIDGE_SESSION_LOST -> BRIDGE_SESSION_LOST;
             case NOT_DELAYED -> NOT_DELAYED;
         };
     }

@@ -67,7 +67,9 @@ public enum DropReason {
     /** A publish to {@code $delayed} was malformed, or could not be stored. */
     NOT_DELAYED,
     /** It came to a bridge that it had crossed before, or had crossed too many. */
-    BRIDGE_LOOP;
+    BRIDGE_LOOP,
+    /** A remote broker has lost a bridge's session. Counted once, since its queue is unknown. */
+    BRIDGE_SESSION_LOST;
 
     /** Label value of the metric, in snake case. */
     public String label() {

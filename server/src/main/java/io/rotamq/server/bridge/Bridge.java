@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class Bridge {
 
     private static final long ATTACH_RETRY_MILLIS = 500;
+    private static final String CUT_OFF =
+            "this node cannot reach a majority of the cluster, and leaves the bridge to the others";
 
     private final BridgeContext context;
     private final BridgeLog log;
@@ -133,6 +135,9 @@ final class Bridge {
             lease.tick(queueing && forwarder != null ? forwarder.state() : null);
         }
         if (lease != null && !lease.isHeld()) {
+            if (session != null && lease.isCutOff()) {
+                log.error(CUT_OFF);
+            }
             var _ = detach();
         } else if (session == null && !stopped && context.now() >= attachAt) {
             session = new Attachment().local;
@@ -168,24 +173,34 @@ final class Bridge {
 
     BridgeStatus status(String node, LocalNode.Queue queue) {
         State state = state();
-        String problem =
-                forwarder != null
-                        ? forwarder.problem()
-                        : state == State.STARTING
-                                ? attachFailure
-                                : "no node that answers runs the bridge; check etcd and the other"
-                                        + " nodes";
+        BridgeStatus.Connection connection = forwarder == null ? null : forwarder.link.connection();
         return new BridgeStatus(
                 definition.name(),
                 state,
                 node,
-                problem,
+                problem(state),
+                connection == null || definition.inbound().isEmpty()
+                        ? List.of()
+                        : connection.notices(definition.client()),
+                forwarder == null ? null : forwarder.blocking(),
                 log.lastError(),
-                forwarder == null ? null : forwarder.link.connection(),
+                connection,
                 BridgeStatus.Queue.of(queue),
                 log.counts(),
                 definition.addresses().stream().map(RemoteAddress::toString).toList(),
                 BridgeStatus.Topic.of(definition));
+    }
+
+    private @Nullable String problem(State state) {
+        if (forwarder != null) {
+            return forwarder.problem();
+        }
+        if (state == State.STARTING) {
+            return attachFailure;
+        }
+        return lease != null && lease.isCutOff()
+                ? CUT_OFF
+                : "no node that answers runs the bridge; check etcd and the other nodes";
     }
 
     private State state() {

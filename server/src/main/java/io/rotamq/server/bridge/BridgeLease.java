@@ -1,10 +1,12 @@
 package io.rotamq.server.bridge;
 
 import io.rotamq.core.cluster.Cluster;
+import io.rotamq.core.cluster.membership.Peer;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.server.bridge.local.BridgeState;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the node that runs a bridge: the one that holds a leased key. The key only prevents
  * contention; it is the ownership of the session that keeps two nodes from sending one queue. So a
- * holder goes on while the registry is away. On the bridges' thread.
+ * holder goes on while the registry is away, but only with a majority of the nodes: a successor
+ * could not tell it to stop, and they would take the remote session from each other. On the
+ * bridges' thread.
  *
  * <p>A second key keeps the bridge's identity, for a holder that finds no session: without
  * replication, that may be on a node which is down.
@@ -20,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 final class BridgeLease {
 
     private static final long POLL_MILLIS = 500;
+
+    /** A node that is cut off for less keeps the bridge. */
+    private static final long GRACE_MILLIS = 1_500;
+
     private static final String READY = " ready";
 
     private final BridgeContext context;
@@ -40,6 +48,14 @@ final class BridgeLease {
     private boolean released;
     private long pollAt;
 
+    /** When the registry last answered a read. */
+    private long answeredAt;
+
+    /** Since when it has lacked a majority; {@code Long.MAX_VALUE} while it has one. */
+    private long minoritySince = Long.MAX_VALUE;
+
+    private boolean cutOff;
+
     BridgeLease(BridgeContext context, Cluster cluster, String bridge) {
         this.context = context;
         this.cluster = cluster;
@@ -50,7 +66,23 @@ final class BridgeLease {
     }
 
     boolean isHeld() {
-        return held;
+        return held && !cutOff;
+    }
+
+    boolean isCutOff() {
+        return cutOff;
+    }
+
+    /** Without replication, the registry's word is enough: while it answers, nobody takes over. */
+    private void checkMajority(long now) {
+        List<Peer> others = cluster.membership().liveOrLost();
+        long reachable = 1 + others.stream().filter(Peer::isReachable).count();
+        minoritySince =
+                2 * reachable > 1 + others.size() ? Long.MAX_VALUE : Math.min(minoritySince, now);
+        cutOff =
+                minoritySince < now - GRACE_MILLIS
+                        && (cluster.settings().replicated() || answeredAt < now - GRACE_MILLIS);
+        held &= !cutOff;
     }
 
     /** The identifier and the pause as the last holder has left them. */
@@ -69,6 +101,7 @@ final class BridgeLease {
      * @param state null until this node's session queues the bridge's messages
      */
     void tick(@Nullable BridgeState state) {
+        checkMajority(context.now());
         if (busy || released || context.now() < pollAt) {
             return;
         }
@@ -91,7 +124,11 @@ final class BridgeLease {
     }
 
     private void found(Registry.@Nullable Entry entry, String value) {
-
+        answeredAt = context.now();
+        if (cutOff) {
+            idle();
+            return;
+        }
         if (entry == null) {
             storedIdentity = null; // the registry may have lost everything
         }

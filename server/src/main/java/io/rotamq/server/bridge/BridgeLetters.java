@@ -170,6 +170,7 @@ final class BridgeLetters {
         if (running == null || chosen.isEmpty()) {
             return CompletableFuture.completedFuture(List.of());
         }
+        running.outbound.relay.forgetRefusals();
         for (Letter letter : chosen) {
             StoredDeadLetter stored = letter.stored();
             boolean outbound = Direction.REMOTE.equals(stored.added().get("dead-letter-consumer"));

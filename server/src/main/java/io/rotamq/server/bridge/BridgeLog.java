@@ -19,6 +19,7 @@ final class BridgeLog {
     long received;
     long deadLetters;
     long connections;
+    long sessionsLost;
 
     private final Meter meter;
     private final LogSubject subject;
@@ -54,11 +55,16 @@ final class BridgeLog {
         meter.event(ERROR, new Cause(subject, text), text);
     }
 
+    void sessionLost(String text) {
+        sessionsLost++;
+        error(text);
+    }
+
     BridgeStatus.@Nullable Failure lastError() {
         return lastError;
     }
 
     BridgeStatus.Counts counts() {
-        return new BridgeStatus.Counts(sent, received, deadLetters, connections);
+        return new BridgeStatus.Counts(sent, received, deadLetters, connections, sessionsLost);
     }
 }

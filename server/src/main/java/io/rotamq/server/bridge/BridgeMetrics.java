@@ -22,6 +22,14 @@ public record BridgeMetrics(Bridges bridges) implements MetricsSource {
                     "1 while an operator has paused the bridge",
                     bridge.state() == State.PAUSED ? 1 : 0);
             of.gauge(
+                    "rotamq_bridge_blocked",
+                    "1 while one message holds up those behind it",
+                    bridge.blocking() == null ? 0 : 1);
+            of.gauge(
+                    "rotamq_bridge_notices",
+                    "What an operator should know, although messages cross",
+                    bridge.notices().size());
+            of.gauge(
                     "rotamq_bridge_queued_messages",
                     "Messages that the remote broker has not acknowledged",
                     bridge.queue().messages());
@@ -43,6 +51,10 @@ public record BridgeMetrics(Bridges bridges) implements MetricsSource {
                     "rotamq_bridge_connections_total",
                     "Connections made to the remote broker",
                     bridge.counts().connections());
+            of.counter(
+                    "rotamq_bridge_sessions_lost_total",
+                    "Sessions with subscriptions that the remote broker has lost",
+                    bridge.counts().sessionsLost());
         }
     }
 

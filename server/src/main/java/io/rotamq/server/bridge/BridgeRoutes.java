@@ -10,6 +10,7 @@ import io.rotamq.server.api.NodeQuery;
 import io.rotamq.server.api.Nodes;
 import io.rotamq.server.api.Route;
 import io.rotamq.server.stream.DeadLetterService;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The admin API of bridges. Any node answers for the one that runs a bridge. */
@@ -35,10 +37,17 @@ public final class BridgeRoutes implements ApiModule {
     private final BridgeLetters letters;
     private final NodeQuery<Boolean, NodeBridges> list;
     private final NodeQuery<Pause, Boolean> pause;
+    private final NodeQuery<Skip, Skipped> skip;
 
     record NodeBridges(Set<String> configured, List<BridgeStatus> bridges) {}
 
     record Pause(String name, boolean paused) {}
+
+    /** A null topic stands for any. */
+    record Skip(String name, @Nullable String topic) {}
+
+    /** Null from a node that has no such message. */
+    record Skipped(BridgeStatus.@Nullable Blocking skipped) {}
 
     record Listing(List<ObjectNode> items, List<String> unreachable) {}
 
@@ -48,6 +57,8 @@ public final class BridgeRoutes implements ApiModule {
         this.letters = new BridgeLetters(bridges, nodes, deadLetters);
         this.list = nodes.register("bridges", Boolean.class, NodeBridges.class, this::listHere);
         this.pause = nodes.register("pause-bridge", Pause.class, Boolean.class, this::pauseHere);
+        this.skip =
+                nodes.register("skip-bridge-message", Skip.class, Skipped.class, this::skipHere);
         bridges.askOthersBy(this::configuredAnywhere);
     }
 
@@ -59,7 +70,8 @@ public final class BridgeRoutes implements ApiModule {
                                 Route.get("/api/v1/bridges", _ -> listing()),
                                 Route.get(ONE, request -> show(request.path("name"))),
                                 Route.post(ONE + "/pause", request -> pause(request, true)),
-                                Route.post(ONE + "/resume", request -> pause(request, false))));
+                                Route.post(ONE + "/resume", request -> pause(request, false)),
+                                Route.post(ONE + "/skip", this::skip)));
         routes.addAll(letters.routes());
         return routes;
     }
@@ -129,6 +141,40 @@ public final class BridgeRoutes implements ApiModule {
                             .formatted(name, show(name).path("state").asString("")));
         }
         return show(name);
+    }
+
+    private Skipped skip(ApiRequest request) throws ApiException, IOException {
+        String name = request.path("name");
+        String topic = request.fields("topic").get("topic");
+        String node = show(name).path("node").asString("");
+        Answers<Skipped> answers = skip.askAll(new Skip(name, topic), PAUSE_TIMEOUT);
+        for (Skipped each : answers.byNode().values()) {
+            if (each.skipped() != null) {
+                return each;
+            }
+        }
+        if (answers.unreachable().contains(node)) {
+            throw ApiException.unavailable(
+                    "node %s, which runs bridge %s, has not answered".formatted(node, name));
+        }
+        throw ApiException.conflict(
+                "no message%s holds up bridge %s"
+                        .formatted(topic == null ? "" : " on %.200s".formatted(topic), name));
+    }
+
+    private Skipped skipHere(Skip request) throws ApiException {
+        return Futures.await(
+                bridges.with(
+                        request.name(),
+                        bridge -> {
+                            Forwarder running = bridge.forwarder();
+                            return running == null
+                                    ? CompletableFuture.completedFuture(new Skipped(null))
+                                    : running.skip(request.topic())
+                                            .thenApply(
+                                                    message -> new Skipped(message.orElse(null)));
+                        },
+                        () -> new Skipped(null)));
     }
 
     /** Whether this node runs the bridge, and has stored the change. */

@@ -19,6 +19,7 @@ import io.rotamq.server.config.bridge.TopicMapping;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,9 @@ final class Direction implements Relay.Outcomes {
     static final String LOCAL = "local";
 
     final Relay relay;
+
+    /** Told of each message that is given up, as it was received. */
+    Consumer<Publish> onRefusal = _ -> {};
 
     private final BridgeContext context;
     private final LocalSession session;
@@ -123,8 +127,36 @@ final class Direction implements Relay.Outcomes {
         }
     }
 
+    /** Null unless one message holds up those behind it. */
+    BridgeStatus.@Nullable Blocking blocking() {
+        Transfer first = relay.blocking();
+        return first == null
+                ? null
+                : new BridgeStatus.Blocking(
+                        outbound ? "out" : "in",
+                        first.message().topic().toString(),
+                        first.message().payload().length,
+                        first.attempts());
+    }
+
     boolean matches(TopicName topic) {
         return mappingOf(topic) != null;
+    }
+
+    /** Whether it may carry messages to this topic of the receiving side. */
+    boolean publishes(TopicName topic) {
+        for (TopicMapping each : mappings) {
+            if (each.share() == null && to(each).filter().matches(topic)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** What the topic is called on the receiving side; null if it does not cross. */
+    @Nullable TopicName translate(TopicName topic) {
+        TopicMapping mapping = mappingOf(topic);
+        return mapping == null ? null : from(mapping).translate(topic, to(mapping));
     }
 
     private @Nullable TopicMapping mappingOf(TopicName topic) {
@@ -200,6 +232,7 @@ final class Direction implements Relay.Outcomes {
             done.run();
             return;
         }
+        onRefusal.accept(original);
         Failure failure =
                 new Failure(
                         transfer.attempts(),

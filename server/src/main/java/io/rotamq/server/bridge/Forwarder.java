@@ -2,16 +2,20 @@ package io.rotamq.server.bridge;
 
 import io.rotamq.core.port.DropReason;
 import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.bridge.local.BridgeState;
 import io.rotamq.server.bridge.local.LocalNode;
 import io.rotamq.server.bridge.local.LocalSession;
 import io.rotamq.server.bridge.relay.Transfer;
 import io.rotamq.server.bridge.remote.Dialer;
+import io.rotamq.server.bridge.remote.RemoteSession;
 import io.rotamq.server.config.bridge.BridgeDefinition;
 import io.rotamq.server.config.bridge.TopicMapping;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -23,6 +27,9 @@ final class Forwarder implements RemoteLink.Owner {
     /** Above this, the remote broker is not read. */
     private static final int MAX_INBOUND_BYTES = 8 << 20;
 
+    /** Up to this, more of the queue is read to find a message to probe with. */
+    private static final int MAX_SEARCHED_BYTES = 8 << 20;
+
     /** An ACL may take a subscription away at any time, or allow it again. */
     private static final long REVIEW_MILLIS = 2_000;
 
@@ -31,11 +38,15 @@ final class Forwarder implements RemoteLink.Owner {
     final RemoteLink link;
 
     private final BridgeContext context;
+    private final BridgeLog log;
     private final LocalSession session;
+    private final RetainedMirror mirror;
+    private final InboundRetained retained;
     private BridgeDefinition bridge;
     private BridgeState state;
     private boolean stopping;
     private boolean connectedBefore;
+    private boolean sessionAbsent;
     private int subscribing;
     private long reviewAt;
 
@@ -46,6 +57,7 @@ final class Forwarder implements RemoteLink.Owner {
             BridgeDefinition bridge,
             BridgeState state) {
         this.context = context;
+        this.log = log;
         this.session = session;
         this.bridge = bridge;
         this.state = state;
@@ -53,6 +65,11 @@ final class Forwarder implements RemoteLink.Owner {
         this.outbound = new Direction(context, session, log, true, state.id());
         this.inbound = new Direction(context, session, log, false, state.id());
         this.link = new RemoteLink(context, log, outbound, inbound, this);
+        this.mirror = new RetainedMirror(new MirrorOwner(), state.deletions());
+        this.retained =
+                new InboundRetained(
+                        context.local().node().admin(), session, inbound, outbound, mirror);
+        outbound.onRefusal = this::refused;
         outbound.configure(List.copyOf(state.outbound()), 0);
         inbound.configure(List.copyOf(state.inbound()), 0);
     }
@@ -67,6 +84,7 @@ final class Forwarder implements RemoteLink.Owner {
 
     CompletableFuture<?> configure(BridgeDefinition next, boolean replay) {
         bridge = next;
+        retained.configure(next);
         outbound.configure(next.outbound(), next.flow().maxHops());
         inbound.configure(next.inbound(), next.flow().maxHops());
         CompletableFuture<?> saved =
@@ -117,7 +135,7 @@ final class Forwarder implements RemoteLink.Owner {
     /** Completes once the remote connection has drained and ended. */
     CompletableFuture<Void> stop() {
         stopping = true;
-        return connect();
+        return connect().thenRun(this::saveDeletions);
     }
 
     void close() {
@@ -140,9 +158,28 @@ final class Forwarder implements RemoteLink.Owner {
         link.tick();
         outbound.relay.send();
         writable();
+        if (outbound.relay.lacksProbe() && outbound.relay.bytes() < MAX_SEARCHED_BYTES) {
+            session.widen(outbound.relay.held());
+        }
+        if (session.hasOverflowed()) {
+            mirror.missed();
+        }
+        mirror.tick(context.now());
+        if (link.session() == null || context.now() >= reviewAt) {
+            saveDeletions();
+        }
         if (context.now() >= reviewAt && !stopping) {
             reviewAt = context.now() + REVIEW_MILLIS;
             var _ = session.subscribe(bridge.outbound(), false).thenAccept(this::forgetMappings);
+        }
+    }
+
+    private void saveDeletions() {
+        if (!mirror.deletions().isEmpty() || !state.deletions().isEmpty()) {
+            BridgeState next = state.withDeletions(mirror.deletions());
+            if (!next.equals(state)) {
+                var _ = save(next);
+            }
         }
     }
 
@@ -163,8 +200,25 @@ final class Forwarder implements RemoteLink.Owner {
         if (message.qos() == 0 && !message.retain() && !link.isExpectedUp()) {
             outbound.drop(DropReason.OFFLINE, message, false);
             acknowledge.run();
+        } else if (message.qos() == 0 && session.isFull()) {
+            outbound.drop(DropReason.SLOW_READER, message, false);
+            if (message.retain()) {
+                mirror.dropped(message);
+            }
+            acknowledge.run();
         } else {
-            outbound.forward(message, acknowledge);
+            send(message, acknowledge);
+        }
+    }
+
+    private void send(Publish message, Runnable acknowledge) {
+        outbound.forward(
+                message, message.retain() ? mirror.track(message, acknowledge) : acknowledge);
+    }
+
+    private void refused(Publish message) {
+        if (message.retain()) {
+            mirror.refused(message.topic());
         }
     }
 
@@ -177,15 +231,32 @@ final class Forwarder implements RemoteLink.Owner {
                 && inbound.relay.bytes() > MAX_INBOUND_BYTES / 2) {
             // Reading must go on: the outbound queue's acknowledgements may be what makes room.
             inbound.drop(DropReason.SLOW_READER, message, false);
+            notRetained(message);
+        } else if (superseded(message)) {
+            inbound.forward(withoutRetain(message), acknowledge);
+            notRetained(message);
         } else {
-            inbound.forward(superseded(message) ? withoutRetain(message) : message, acknowledge);
+            inbound.forward(message, acknowledge);
         }
         limitReading();
     }
 
     /** If each side took the other's retained message, they would only have swapped them. */
     private boolean superseded(Publish message) {
-        return message.retain() && outbound.relay.willRetain(message.topic());
+        TopicName topic = message.retain() ? inbound.translate(message.topic()) : null;
+        return topic != null && mirror.willRetain(topic);
+    }
+
+    private void notRetained(Publish message) {
+        RemoteSession remote = link.session();
+        if (message.retain() && remote != null) {
+            remote.missedRetained();
+        }
+    }
+
+    @Override
+    public RemoteSession.RetainedState retained() {
+        return retained;
     }
 
     private static Publish withoutRetain(Publish message) {
@@ -221,18 +292,53 @@ final class Forwarder implements RemoteLink.Owner {
         }
     }
 
-    /** A broker that has lost the session may have lost its retained messages too. */
     @Override
-    public void up(boolean sessionPresent) {
-        if (connectedBefore && !sessionPresent) {
+    public void sessionAbsent() {
+        sessionAbsent = true;
+        beginSession();
+        if (!state.connected() || bridge.client().cleanStart() || state.inbound().isEmpty()) {
+            return;
+        }
+        String text =
+                "the remote broker has lost the bridge's session, with any inbound messages that"
+                        + " waited in it";
+        log.sessionLost(text);
+        if (state.inbound().stream().anyMatch(each -> each.qos() > 0)) {
+            inbound.drop(DropReason.BRIDGE_SESSION_LOST, text, true);
+        }
+        var _ = save(state.withInbound(Set.of()));
+    }
+
+    private void beginSession() {
+        var _ = save(state.withSessionSince(System.currentTimeMillis()));
+    }
+
+    @Override
+    public void up(RemoteSession remote) {
+        if (state.sessionSince() == 0) {
+            beginSession();
+        }
+        retained.sessionSince(state.sessionSince());
+        // A broker that has lost the session may have lost its retained messages too.
+        if (connectedBefore && sessionAbsent) {
             var _ = session.subscribe(bridge.outbound(), true);
         }
+        mirror.connected(connectedBefore && !sessionAbsent);
+        if (!retained.isTwoWay()) {
+            mirror.resume();
+        }
+        boolean subscribes = bridge.inbound().stream().anyMatch(each -> each.share() == null);
+        if (retained.isTwoWay() || (subscribes && remote.connection().isSessionPresent())) {
+            remote.refreshRetained();
+        }
         connectedBefore = true;
+        sessionAbsent = false;
         notifyLocally(true);
     }
 
     @Override
     public void down() {
+        mirror.disconnected();
         notifyLocally(false);
     }
 
@@ -255,6 +361,28 @@ final class Forwarder implements RemoteLink.Owner {
         }
     }
 
+    BridgeStatus.@Nullable Blocking blocking() {
+        BridgeStatus.Blocking out = outbound.blocking();
+        return out == null ? inbound.blocking() : out;
+    }
+
+    /**
+     * Makes the blocking message a dead letter, and completes with it once that is stored.
+     *
+     * @param topic null for any
+     */
+    CompletableFuture<Optional<BridgeStatus.Blocking>> skip(@Nullable String topic) {
+        for (Direction each : List.of(outbound, inbound)) {
+            BridgeStatus.Blocking message = each.blocking();
+            if (message != null && (topic == null || topic.equals(message.topic()))) {
+                CompletableFuture<Optional<BridgeStatus.Blocking>> done = new CompletableFuture<>();
+                each.relay.skip(() -> done.complete(Optional.of(message)));
+                return done;
+            }
+        }
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
+
     @Nullable String problem() {
         String refusal = inbound.relay.refusal();
         if (link.problem() != null) {
@@ -263,5 +391,50 @@ final class Forwarder implements RemoteLink.Owner {
         return refusal == null
                 ? session.refusal()
                 : "this broker refuses inbound messages for now: " + refusal;
+    }
+
+    /** Gives the mirror this broker's retained messages, and the way out. */
+    private final class MirrorOwner implements RetainedMirror.Owner {
+        @Override
+        public List<TopicName> retainedTopics() {
+            List<TopicName> topics = new ArrayList<>();
+            for (TopicMapping each : bridge.outbound()) {
+                context.local()
+                        .node()
+                        .admin()
+                        .forEachRetained(each.local().filter(), found -> topics.add(found.topic()));
+            }
+            return topics;
+        }
+
+        @Override
+        public CompletableFuture<LocalNode.Retained> read(List<TopicName> topics) {
+            // Without its flag, a retained message would only be a repeat.
+            RemoteSession remote = link.session();
+            boolean retains = remote != null && remote.limits().retain();
+            return context.local()
+                    .retained(bridge.name(), retains ? topics : List.of())
+                    .thenApplyAsync(found -> found, context);
+        }
+
+        @Override
+        public boolean isTwoWay(TopicName topic) {
+            return inbound.publishes(topic);
+        }
+
+        @Override
+        public int unsent() {
+            return outbound.relay.held() - outbound.relay.inFlight();
+        }
+
+        @Override
+        public void send(Publish message) {
+            Forwarder.this.send(message, () -> {});
+        }
+
+        @Override
+        public void confirm(Runnable arrived) {
+            Objects.requireNonNull(link.session()).confirm(arrived);
+        }
     }
 }

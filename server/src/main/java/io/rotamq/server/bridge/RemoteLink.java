@@ -7,6 +7,7 @@ import io.rotamq.server.bridge.relay.EchoFilter;
 import io.rotamq.server.bridge.relay.Relay.Blame;
 import io.rotamq.server.bridge.relay.Transfer;
 import io.rotamq.server.bridge.remote.Dialer;
+import io.rotamq.server.bridge.remote.RefusedRequests;
 import io.rotamq.server.bridge.remote.RemoteConnection;
 import io.rotamq.server.bridge.remote.RemoteSession;
 import io.rotamq.server.config.bridge.BridgeDefinition;
@@ -40,7 +41,12 @@ final class RemoteLink implements RemoteSession.Owner {
 
         void subscribed(Set<TopicMapping> mappings);
 
-        void up(boolean sessionPresent);
+        /** The remote broker has accepted a connection, and has no session for it. */
+        void sessionAbsent();
+
+        void up(RemoteSession session);
+
+        RemoteSession.RetainedState retained();
 
         void down();
 
@@ -53,6 +59,7 @@ final class RemoteLink implements RemoteSession.Owner {
     private final Direction inbound;
     private final Owner owner;
     private final EchoFilter echoes = new EchoFilter();
+    private final RefusedRequests refused;
 
     /** Null while no connection is wanted. */
     private Dialer.@Nullable Login login;
@@ -81,6 +88,7 @@ final class RemoteLink implements RemoteSession.Owner {
         this.outbound = outbound;
         this.inbound = inbound;
         this.owner = owner;
+        this.refused = new RefusedRequests(context::now);
     }
 
     /**
@@ -101,6 +109,8 @@ final class RemoteLink implements RemoteSession.Owner {
             }
         }
         login = next;
+        refused.clear();
+        outbound.relay.forgetRefusals();
         delay = 0;
         dialAt = 0;
         CompletableFuture<Void> ended =
@@ -144,15 +154,12 @@ final class RemoteLink implements RemoteSession.Owner {
         keepsSession = !bridge.client().cleanStart();
         connectedAt = context.now();
         carriedBefore = log.sent + log.received;
+        if (!accepted.isSessionPresent()) {
+            owner.sessionAbsent();
+        }
         session =
                 new RemoteSession(
-                        accepted,
-                        bridge,
-                        owner.subscribed(),
-                        outbound.relay,
-                        echoes,
-                        context::now,
-                        this);
+                        accepted, bridge, refused, outbound.relay, echoes, context::now, this);
         session.start();
     }
 
@@ -182,7 +189,8 @@ final class RemoteLink implements RemoteSession.Owner {
                         open.address().toString(),
                         open.isMqtt5() ? "5.0" : "3.1.1",
                         Objects.requireNonNull(login).clientId(),
-                        Instant.now().truncatedTo(ChronoUnit.MILLIS).toString());
+                        Instant.now().truncatedTo(ChronoUnit.MILLIS).toString(),
+                        open.sessionExpiry());
         failure = null;
         log.connected(
                 "to %s with MQTT %s as %s"
@@ -190,8 +198,18 @@ final class RemoteLink implements RemoteSession.Owner {
                                 connection.address(),
                                 connection.protocol(),
                                 connection.clientId()));
-        owner.up(open.isSessionPresent());
+        owner.up(session);
         outbound.relay.connected(session);
+    }
+
+    @Override
+    public Set<TopicMapping> subscribed() {
+        return owner.subscribed();
+    }
+
+    @Override
+    public RemoteSession.RetainedState retained() {
+        return owner.retained();
     }
 
     @Override
@@ -223,7 +241,7 @@ final class RemoteLink implements RemoteSession.Owner {
         String text = Objects.requireNonNull(session).connection().address() + ": " + cause;
         TopicName suspect = blame == Blame.NONE ? null : outbound.relay.suspect();
         if (suspect != null) {
-            text += "; it is full, or refuses a message on %.200s".formatted(suspect);
+            text += "; " + suspicion(suspect);
         }
         boolean unexpected = draining == null;
         if (context.now() - connectedAt > STABLE_MILLIS
@@ -236,12 +254,27 @@ final class RemoteLink implements RemoteSession.Owner {
         ended(unexpected ? blame : Blame.NONE, cause);
     }
 
+    private static String suspicion(TopicName topic) {
+        return "it is full, or refuses a message on %.200s".formatted(topic);
+    }
+
+    /** The broker is there, so only the message waits, and the other direction goes on. */
+    private void reconnectSoon() {
+        BridgeDefinition.Flow flow = Objects.requireNonNull(login).bridge().flow();
+        long min = flow.minReconnectDelay().toMillis();
+        outbound.relay.postpone(min, flow.maxReconnectDelay().toMillis());
+        delay = 0;
+        dialAt = context.now() + min;
+    }
+
     private void ended(Blame blame, String cause) {
         boolean wasUp = connection != null;
         session = null;
         connection = null;
         echoes.disconnected();
-        outbound.relay.disconnected(blame, cause);
+        if (outbound.relay.disconnected(blame, cause)) {
+            reconnectSoon();
+        }
         if (keepsSession) {
             inbound.relay.remove(each -> each.original() != null && each.message().qos() > 0);
         }
@@ -282,6 +315,11 @@ final class RemoteLink implements RemoteSession.Owner {
     }
 
     /** Null unless messages can cross. */
+    @Nullable RemoteSession session() {
+        return connection == null ? null : session;
+    }
+
+    /** Null unless messages can cross. */
     BridgeStatus.@Nullable Connection connection() {
         return connection;
     }
@@ -291,10 +329,18 @@ final class RemoteLink implements RemoteSession.Owner {
             return failure;
         }
         String refusal = outbound.relay.refusal();
-        String problem =
-                refusal == null
-                        ? session.problem()
-                        : "it refuses messages for now (" + refusal + ")";
+        TopicName suspect = outbound.relay.suspect();
+        TopicName suspended = outbound.relay.suspendedTopic();
+        String problem = session.problem();
+        if (refusal != null) {
+            problem = "it refuses messages for now (" + refusal + ")";
+        } else if (suspect != null) {
+            problem = suspicion(suspect);
+        } else if (suspended != null) {
+            problem =
+                    "it closes the connection over messages on %.200s, so they become dead letters"
+                            .formatted(suspended);
+        }
         return problem == null ? null : connection.address() + ": " + problem;
     }
 }

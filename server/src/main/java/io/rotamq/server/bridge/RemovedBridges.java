@@ -43,6 +43,8 @@ final class RemovedBridges {
                         + " delete '$bridge/"
                         + name
                         + "'",
+                List.of(),
+                null,
                 null,
                 null,
                 BridgeStatus.Queue.of(queue),

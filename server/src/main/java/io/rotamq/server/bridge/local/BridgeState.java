@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.client.BridgeSessions;
 import io.rotamq.mqtt.topic.TopicFilter;
+import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.config.bridge.TopicMapping;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -22,34 +23,54 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id random; 0 in a new session
  * @param connected whether the bridge has ever been connected
+ * @param sessionSince when the remote session began, in milliseconds since 1970; 0 if unknown
  * @param outbound the mappings that queued messages may need, though no longer configured
  * @param inbound the mappings that the remote session is subscribed to
+ * @param deletions the topics whose retained message was deleted at QoS 0, and may remain there
  */
 public record BridgeState(
         long id,
         boolean paused,
         boolean connected,
+        long sessionSince,
         Set<TopicMapping> outbound,
-        Set<TopicMapping> inbound) {
+        Set<TopicMapping> inbound,
+        Set<TopicName> deletions) {
 
-    public static final BridgeState NEW = new BridgeState(0, false, false, Set.of(), Set.of());
+    public static final BridgeState NEW =
+            new BridgeState(0, false, false, 0, Set.of(), Set.of(), Set.of());
+
+    /** Each is a subscription, and in a cluster a key in etcd. */
+    private static final int MAX_DELETIONS = 1_000;
 
     public BridgeState {
         outbound = Set.copyOf(outbound);
         inbound = Set.copyOf(inbound);
+        deletions = Set.copyOf(deletions);
     }
 
     public BridgeState withIdentity(long nextId, boolean nextPaused) {
-        return new BridgeState(nextId, nextPaused, connected, outbound, inbound);
+        return new BridgeState(
+                nextId, nextPaused, connected, sessionSince, outbound, inbound, deletions);
     }
 
     public BridgeState withOutbound(Collection<TopicMapping> mappings) {
-        return new BridgeState(id, paused, connected, Set.copyOf(mappings), inbound);
+        return new BridgeState(
+                id, paused, connected, sessionSince, Set.copyOf(mappings), inbound, deletions);
     }
 
     /** After a connection has settled its subscriptions. */
     public BridgeState withInbound(Set<TopicMapping> mappings) {
-        return new BridgeState(id, paused, true, outbound, mappings);
+        return new BridgeState(id, paused, true, sessionSince, outbound, mappings, deletions);
+    }
+
+    public BridgeState withDeletions(Collection<TopicName> topics) {
+        Set<TopicName> kept = topics.stream().limit(MAX_DELETIONS).collect(Collectors.toSet());
+        return new BridgeState(id, paused, connected, sessionSince, outbound, inbound, kept);
+    }
+
+    public BridgeState withSessionSince(long millis) {
+        return new BridgeState(id, paused, connected, millis, outbound, inbound, deletions);
     }
 
     Set<String> filters(String name) {
@@ -61,8 +82,12 @@ public record BridgeState(
         if (connected) {
             parts.add("connected");
         }
+        if (sessionSince != 0) {
+            parts.add("since/" + sessionSince);
+        }
         outbound.forEach(each -> parts.add("out/" + encode(each)));
         inbound.forEach(each -> parts.add("in/" + encode(each)));
+        deletions.forEach(each -> parts.add("deleted/" + escape(each)));
         return parts.build().map(part -> prefix(name) + part).collect(Collectors.toSet());
     }
 
@@ -81,8 +106,20 @@ public record BridgeState(
                         .orElse(0),
                 parts.contains("paused"),
                 parts.contains("connected"),
+                below("since/", parts)
+                        .filter(each -> each.matches("[0-9]{1,18}"))
+                        .mapToLong(Long::parseLong)
+                        .findAny()
+                        .orElse(0),
                 mappings(below("out/", parts)),
-                mappings(below("in/", parts)));
+                mappings(below("in/", parts)),
+                below("deleted/", parts)
+                        .map(
+                                each ->
+                                        TopicName.parse(
+                                                URLDecoder.decode(each, UTF_8).getBytes(UTF_8)))
+                        .filter(Objects::nonNull)
+                        .collect(Collectors.toSet()));
     }
 
     private static String prefix(String name) {
@@ -110,8 +147,12 @@ public record BridgeState(
                         mapping.remote().prefix(),
                         mapping.remote().filter(),
                         Objects.requireNonNullElse(mapping.share(), ""))
-                .map(field -> URLEncoder.encode(field.toString(), UTF_8).replace("+", "%20"))
+                .map(BridgeState::escape)
                 .collect(Collectors.joining("/"));
+    }
+
+    private static String escape(Object field) {
+        return URLEncoder.encode(field.toString(), UTF_8).replace("+", "%20");
     }
 
     private static @Nullable TopicMapping decode(String text) {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +31,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class LocalConnection implements Connection {
 
-    /** The session bounds its QoS 1 deliveries itself. */
-    private static final long MAX_QOS_0_BYTES = 8 << 20;
+    /**
+     * Above the bridge's own limit, so that it sees what is dropped. The session bounds its QoS 1
+     * deliveries itself.
+     */
+    private static final long MAX_QOS_0_BYTES = 2 * LocalSession.MAX_QOS_0_BYTES;
 
     private static final ConnectionInfo INFO = new ConnectionInfo("bridge", "127.0.0.1:0", null);
     private static final Authenticator.Result LOGIN =
@@ -55,6 +59,7 @@ final class LocalConnection implements Connection {
     private final Executor bridgeThread;
     private final Listener listener;
     private final AtomicLong qos0Bytes = new AtomicLong();
+    private final AtomicBoolean overflowed = new AtomicBoolean();
     private volatile Shard shard;
 
     // Owned by the shard.
@@ -223,7 +228,16 @@ final class LocalConnection implements Connection {
 
     @Override
     public boolean isWritable() {
-        return qos0Bytes.get() < MAX_QOS_0_BYTES;
+        boolean writable = qos0Bytes.get() < MAX_QOS_0_BYTES;
+        if (!writable) {
+            overflowed.set(true);
+        }
+        return writable;
+    }
+
+    /** Any thread: whether the session may have dropped QoS 0 since the last call. */
+    boolean hasOverflowed() {
+        return overflowed.getAndSet(false);
     }
 
     @Override

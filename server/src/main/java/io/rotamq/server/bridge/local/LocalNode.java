@@ -10,14 +10,18 @@ import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.SubscribeResult;
 import io.rotamq.core.session.Subscription;
+import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.strategy.Message;
+import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.SubscribeRequest;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.clock.SteadyClock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
@@ -51,6 +55,17 @@ public record LocalNode(Node node, IntFunction<ScheduledExecutorService> executo
         }
     }
 
+    /**
+     * The retained state of some topics, as a bridge's session would be sent it now.
+     *
+     * @param drained whether the session has delivered its whole queue; if not, there is no state
+     * @param messages an empty one for a topic that has none; no entry for a message that the
+     *     bridge has published itself, or may not receive
+     */
+    public record Retained(boolean drained, Map<TopicName, Publish> messages) {
+        static final Retained NOT_DRAINED = new Retained(false, Map.of());
+    }
+
     static String clientId(String bridge) {
         return BridgeSessions.ID_PREFIX + bridge;
     }
@@ -78,6 +93,42 @@ public record LocalNode(Node node, IntFunction<ScheduledExecutorService> executo
                 oldest == null ? 0 : Math.max(0, oldest.age(SteadyClock.SYSTEM.millis())),
                 entry.client() != null,
                 filters);
+    }
+
+    public CompletableFuture<Retained> retained(String bridge, List<TopicName> topics) {
+        return ask(bridge, entry -> retained(entry.session(), topics), Retained.NOT_DRAINED);
+    }
+
+    private Retained retained(Session session, List<TopicName> topics) {
+        if (session.queued() > 0) {
+            return Retained.NOT_DRAINED;
+        }
+        Map<TopicName, Publish> messages = new HashMap<>();
+        for (TopicName topic : topics) {
+            Message message = node.admin().retained(topic).orElse(null);
+            List<Grant> grants = message == null ? List.of() : session.plainGrants(message);
+            if (message == null) {
+                messages.put(
+                        topic,
+                        new Publish(
+                                topic, new byte[0], 0, true, false, 0, -1, Publish.NO_PROPERTIES));
+            } else if (!grants.isEmpty()) {
+                messages.put(topic, asDelivered(message, grants.getFirst()));
+            }
+        }
+        return new Retained(true, messages);
+    }
+
+    private Publish asDelivered(Message message, Grant grant) {
+        return new Publish(
+                message.topic(),
+                message.publish().payload(),
+                grant.qosOf(message),
+                true,
+                false,
+                0,
+                Objects.requireNonNullElse(node.admin().remainingExpiry(message), -1L),
+                message.publish().properties());
     }
 
     /** Lets the session have so many deliveries in flight, and describes it. */

@@ -43,6 +43,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalSession implements Receiver, LocalConnection.Listener {
 
+    /** Of the outbound QoS 0 messages that a bridge holds. */
+    static final long MAX_QOS_0_BYTES = 8 << 20;
+
+    private static final int MAX_WINDOW = 65_535;
     private static final int REQUEST_ID = Relay.LAST_PACKET_ID + 1;
     private static final long MAX_UNHANDLED_BYTES = 256 << 10;
     private static final int STEP_BYTES = 64;
@@ -87,6 +91,8 @@ public final class LocalSession implements Receiver, LocalConnection.Listener {
     private @Nullable List<Publish> early = new ArrayList<>();
 
     private List<Consumer<LocalConnection>> steps = new ArrayList<>();
+    private int window;
+    private long qos0Bytes;
     private long stepBytes;
     private long unhandledBytes;
     private @Nullable Limits limits;
@@ -115,6 +121,7 @@ public final class LocalSession implements Receiver, LocalConnection.Listener {
         this.thread = thread;
         this.timer = timer;
         this.owner = owner;
+        this.window = Math.max(MIN_WINDOW, bridge.flow().maxInflight());
         this.connection = new LocalConnection(local, clientId(), thread, this);
     }
 
@@ -126,7 +133,7 @@ public final class LocalSession implements Receiver, LocalConnection.Listener {
         ConnectProperties properties =
                 new ConnectProperties(
                         ConnectProperties.NEVER,
-                        window(),
+                        MAX_WINDOW,
                         Long.MAX_VALUE,
                         0,
                         false,
@@ -146,8 +153,12 @@ public final class LocalSession implements Receiver, LocalConnection.Listener {
                         null));
     }
 
-    private int window() {
-        return Math.max(MIN_WINDOW, bridge.flow().maxInflight());
+    /** Lets the session deliver more, if the messages that the bridge holds fill its window. */
+    public void widen(int held) {
+        if (held >= window && window < MAX_WINDOW) {
+            window = Math.min(2 * held, MAX_WINDOW);
+            var _ = local.widen(bridge.name(), window);
+        }
     }
 
     /** Whether that definition needs no other CONNECT than this session's. */
@@ -162,7 +173,7 @@ public final class LocalSession implements Receiver, LocalConnection.Listener {
             case Publish message when early != null -> early.add(message);
             case Publish message when !closing -> deliver(message);
             case Puback(var id, var code, var details) -> {
-                repeating |= code.isError() && !Relay.isPermanent(code.code());
+                repeating |= code.isError() && !isFinal(code.code());
                 owner.answered(id, code.code(), code.isError() ? text(code, details) : null);
             }
             case Connack connack -> answered(connack);
@@ -204,7 +215,7 @@ public final class LocalSession implements Receiver, LocalConnection.Listener {
         if (closing) {
             disconnect();
         } else {
-            var _ = local.widen(bridge.name(), window()).thenAcceptAsync(this::attached, thread);
+            var _ = local.widen(bridge.name(), window).thenAcceptAsync(this::attached, thread);
         }
     }
 
@@ -219,9 +230,28 @@ public final class LocalSession implements Receiver, LocalConnection.Listener {
 
     private void deliver(Publish message) {
         int id = message.packetId();
+        if (message.qos() > 0) {
+            owner.received(message, () -> acknowledge(id));
+            return;
+        }
+        long bytes = Transfer.bytes(message);
         owner.received(
                 message,
-                message.qos() == 0 ? () -> connection.release(message) : () -> acknowledge(id));
+                () -> {
+                    qos0Bytes -= bytes;
+                    connection.release(message);
+                });
+        qos0Bytes += bytes;
+    }
+
+    /** Whether the bridge holds as much QoS 0 as it may. */
+    public boolean isFull() {
+        return qos0Bytes >= MAX_QOS_0_BYTES;
+    }
+
+    /** Whether the session may have dropped QoS 0 since the last call. */
+    public boolean hasOverflowed() {
+        return connection.hasOverflowed();
     }
 
     /** A broker's PUBACKs come a few at a time, and each batch costs a wake-up and a commit. */
@@ -338,6 +368,18 @@ public final class LocalSession implements Receiver, LocalConnection.Listener {
     @Override
     public boolean isWritable() {
         return unhandledBytes < MAX_UNHANDLED_BYTES;
+    }
+
+    /** This broker answers 0x83 only for what it will never take. */
+    @Override
+    public boolean isFinal(int reasonCode) {
+        return Relay.isPermanent(reasonCode)
+                || reasonCode == ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR.code();
+    }
+
+    @Override
+    public void confirm(Runnable arrived) {
+        add(0, _ -> thread.execute(arrived));
     }
 
     @Override

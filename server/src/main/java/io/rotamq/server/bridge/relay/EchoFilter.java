@@ -57,10 +57,10 @@ public final class EchoFilter {
         expected.clear();
     }
 
-    /** Call while connected and reading, when echoes would have come. */
-    public void expire(long now) {
+    /** Takes the time until which the broker is known to have read what was sent. */
+    public void expire(long read) {
         while (!expected.isEmpty()
-                && now - expected.firstEntry().getValue().sentAt > EXPECTED_MILLIS) {
+                && read - expected.firstEntry().getValue().sentAt > EXPECTED_MILLIS) {
             expected.pollFirstEntry();
         }
     }
@@ -75,7 +75,8 @@ public final class EchoFilter {
         return found != null;
     }
 
-    private static long fingerprint(Publish message) {
+    /** Of its topic and payload. */
+    public static long fingerprint(Publish message) {
         CRC32 high = new CRC32();
         CRC32C low = new CRC32C();
         high.update(message.payload());

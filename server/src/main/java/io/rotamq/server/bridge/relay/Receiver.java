@@ -19,5 +19,13 @@ public interface Receiver {
         return null;
     }
 
+    /** Whether the reason code of a PUBACK says that repeating the message cannot help. */
+    default boolean isFinal(int reasonCode) {
+        return Relay.isPermanent(reasonCode);
+    }
+
     void publish(Publish message);
+
+    /** Runs the action once the broker has read all that was sent so far, if it ever does. */
+    void confirm(Runnable arrived);
 }

@@ -2,16 +2,19 @@ package io.rotamq.server.bridge.relay;
 
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
+import io.rotamq.server.bridge.relay.Failures.Kind;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>MQTT 3 refuses a message by closing the connection. So after a lost connection the window
  * starts at one, and a message that is alone in flight at such a loss comes under {@link
- * Suspicion}.
+ * Suspicion}. So does one that is refused with 0x83, which may be for now or for good.
  */
 public final class Relay {
 
@@ -36,10 +39,10 @@ public final class Relay {
     /** A connection that outlives a message by more than this was not closed because of it. */
     private static final long BLAME_MILLIS = 5_000;
 
-    /**
-     * Valid but unwanted; not authorized; topic name invalid; too large; payload format invalid.
-     */
-    private static final Set<Integer> PERMANENT = Set.of(0x83, 0x87, 0x90, 0x95, 0x99);
+    private static final int IMPLEMENTATION_SPECIFIC = 0x83;
+
+    /** Not authorized; topic name invalid; too large; payload format invalid. */
+    private static final Set<Integer> PERMANENT = Set.of(0x87, 0x90, 0x95, 0x99);
 
     /** What becomes of transfers. */
     public interface Outcomes {
@@ -60,6 +63,7 @@ public final class Relay {
 
     private final LongSupplier clock;
     private final Outcomes outcomes;
+    private final Failures failures = new Failures();
     private final Deque<Transfer> waiting = new ArrayDeque<>();
     private final SequencedMap<Integer, Transfer> inFlight = new LinkedHashMap<>();
 
@@ -71,11 +75,14 @@ public final class Relay {
     /** Not null while its probe is in flight, which is then the only message. */
     private @Nullable Suspicion probing;
 
+    /** Whether nothing may join the message that is in flight. */
+    private boolean isolated;
+
     private boolean draining;
     private int window = Integer.MAX_VALUE;
     private int lastPacketId;
     private long lastSequence;
-    private long largestAccepted;
+    private long qos0BlamedUntil = Long.MIN_VALUE;
     private long bytes;
     private @Nullable String refusal;
     private long refusedAt;
@@ -135,20 +142,32 @@ public final class Relay {
             }
             requeue();
         }
-        if (inFlight.isEmpty() && sendProbe(to, now)) {
+        Suspicion suspicion = waiting.getFirst().suspicion;
+        if (suspicion != null
+                && inFlight.isEmpty()
+                && (sendProbe(to, suspicion, now) || suspicion.isPostponed(now))) {
             return;
         }
         int limit = refusal() != null ? 1 : Math.min(window, to.limits().window());
         while (!waiting.isEmpty() && inFlight.size() < limit && to.isWritable()) {
-            send(to, waiting.remove(), now);
+            Transfer next = waiting.getFirst();
+            boolean doubtful = failures.topics.isDoubtful(next.message(), now);
+            if (doubtful && failures.topics.isSuspended(next, now)) {
+                giveUp(waiting.remove(), "messages on its topic end the connection");
+            } else if (inFlight.isEmpty() || !(doubtful || isolated)) {
+                isolated = doubtful;
+                send(to, waiting.remove(), now);
+            } else {
+                return;
+            }
         }
     }
 
-    private boolean sendProbe(Receiver to, long now) {
-        Suspicion suspicion = waiting.getFirst().suspicion;
-        Transfer probe = suspicion == null ? null : suspicion.probe(waiting, now);
+    private boolean sendProbe(Receiver to, Suspicion suspicion, long now) {
+        Transfer probe = suspicion.probe(waiting, now);
         if (probe != null) {
             bytes += probe.bytes();
+            isolated = true;
             send(to, probe.copy(), now);
             probing = inFlight.isEmpty() ? null : suspicion;
         }
@@ -165,7 +184,7 @@ public final class Relay {
         }
         int qos = Math.min(message.qos(), to.limits().maximumQos());
         boolean again = qos > 0 && transfer.packetId != 0;
-        if (qos > 0 && (!again || inFlight.containsKey(transfer.packetId))) {
+        if ((qos > 0 || isolated) && (!again || inFlight.containsKey(transfer.packetId))) {
             transfer.packetId = nextPacketId();
         }
         Publish packet =
@@ -181,16 +200,28 @@ public final class Relay {
         String obstacle = to.obstacle(packet);
         if (obstacle != null) {
             giveUp(transfer, obstacle);
-        } else if (qos == 0) {
-            to.publish(packet);
-            deliver(transfer);
+            return;
+        }
+        to.publish(packet);
+        if (qos == 0) {
+            qos0BlamedUntil = now + BLAME_MILLIS;
+        }
+        if (qos > 0 || isolated) {
+            awaitAnswer(to, transfer, qos, now);
         } else {
-            if (inFlight.isEmpty()) {
-                oldestSince = now;
-                oldestOvertaken = false;
-            }
-            inFlight.put(transfer.packetId, transfer);
-            to.publish(packet);
+            deliver(transfer);
+        }
+    }
+
+    private void awaitAnswer(Receiver to, Transfer transfer, int qos, long now) {
+        int packetId = transfer.packetId;
+        if (inFlight.isEmpty()) {
+            oldestSince = now;
+            oldestOvertaken = false;
+        }
+        inFlight.put(packetId, transfer);
+        if (qos == 0) {
+            to.confirm(() -> answered(packetId, 0, null));
         }
     }
 
@@ -212,9 +243,10 @@ public final class Relay {
         if (transfer == null) {
             return;
         }
+        long now = clock.getAsLong();
         oldestOvertaken = !oldest;
         if (oldest) {
-            oldestSince = clock.getAsLong();
+            oldestSince = now;
         }
         transfer.strikes = 0;
         if (probing != null) {
@@ -222,39 +254,58 @@ public final class Relay {
             probing = null;
             finish(transfer);
         } else if (reason == null) {
-            accepted(transfer);
-        } else if (isPermanent(reasonCode)) {
-            giveUp(transfer, reason);
+            accepted(transfer, now);
         } else {
-            refusal = reason;
-            refusedAt = clock.getAsLong();
-            retry(transfer);
+            refused(transfer, reasonCode, reason, oldest && refused.isEmpty());
         }
         send();
     }
 
     /** One that has overtaken a refused message follows it again, so that they end in order. */
-    private void accepted(Transfer transfer) {
-        largestAccepted = Math.max(largestAccepted, transfer.bytes());
-        if (!refused.isEmpty()) {
-            retry(transfer);
-        } else {
+    private void accepted(Transfer transfer, long now) {
+        failures.accepted(transfer, now);
+        if (refused.isEmpty()) {
             window += window < Integer.MAX_VALUE ? 1 : 0;
             deliver(transfer);
+            return;
         }
+        Suspicion suspicion = refused.getFirst().suspicion;
+        if (suspicion != null) {
+            suspicion.overtaken();
+        }
+        retry(transfer);
+    }
+
+    private void refused(Transfer transfer, int reasonCode, String reason, boolean first) {
+        long now = clock.getAsLong();
+        boolean unclear = first && reasonCode == IMPLEMENTATION_SPECIFIC;
+        transfer.failures++;
+        if (Objects.requireNonNull(receiver).isFinal(reasonCode)
+                || (unclear && failures.failed(transfer, Kind.REFUSAL, now))) {
+            giveUp(transfer, reason);
+            return;
+        }
+        if (!unclear) {
+            transfer.suspicion = null;
+        }
+        refusal = reason;
+        refusedAt = now;
+        retry(transfer);
     }
 
     private void retry(Transfer transfer) {
         transfer.packetId = 0;
-        transfer.suspicion = null;
         refused.add(transfer);
     }
 
-    /** Whether a message is unanswered for so long; the time doubles when it is repeated. */
-    public boolean isOverdue(long timeoutMillis) {
-        return !inFlight.isEmpty()
-                && clock.getAsLong() - oldestSince
-                        > timeoutMillis << Math.min(inFlight.firstEntry().getValue().timeouts, 4);
+    /** Since when the oldest message in flight has been the oldest. */
+    public long oldestSince() {
+        return oldestSince;
+    }
+
+    /** How long that message may stay unanswered; the time doubles when it is repeated. */
+    public long patience(long timeoutMillis) {
+        return timeoutMillis << Math.min(inFlight.firstEntry().getValue().timeouts, 4);
     }
 
     /** The receiver's answers could not be read until now. */
@@ -270,8 +321,11 @@ public final class Relay {
     public void timedOut() {
         Transfer oldest = inFlight.firstEntry().getValue();
         oldest.timeouts++;
+        oldest.failures++;
         boolean alone = probing != null || (receiver != null && receiver.limits().window() == 1);
-        if (alone ? failedAlone(oldest) : oldestOvertaken && ++oldest.strikes >= MAX_STRIKES) {
+        if (alone
+                ? failedAlone(oldest, false)
+                : oldestOvertaken && ++oldest.strikes >= MAX_STRIKES) {
             inFlight.pollFirstEntry();
             giveUp(oldest, "it was never acknowledged");
         }
@@ -279,40 +333,112 @@ public final class Relay {
         requeue();
     }
 
-    public void disconnected(Blame blame, String cause) {
+    /** Returns whether one message is held responsible. */
+    public boolean disconnected(Blame blame, String cause) {
+        long now = clock.getAsLong();
+        boolean alone = false;
         receiver = null;
+        if (blame != Blame.NONE && now < qos0BlamedUntil) {
+            failures.topics.disconnectedAfterQos0(now);
+        }
+        if (!inFlight.isEmpty() && !draining) {
+            inFlight.firstEntry().getValue().failures++;
+        }
         if (blame != Blame.NONE && !inFlight.isEmpty()) {
             Transfer oldest = inFlight.firstEntry().getValue();
-            boolean alone = window == 1 && clock.getAsLong() - oldestSince < BLAME_MILLIS;
-            if (alone && (failedAlone(oldest) || (blame == Blame.CERTAIN && probing == null))) {
+            alone =
+                    (window == 1 || isolated)
+                            && now - oldestSince < BLAME_MILLIS + SlowLine.millis(oldest.bytes());
+            if (alone && failedAlone(oldest, blame == Blame.CERTAIN)) {
                 inFlight.pollFirstEntry();
                 giveUp(oldest, "it ends every connection: " + cause);
             }
             window = 1;
         }
         requeue();
+        return alone;
     }
 
     /** Returns whether to give it up. */
-    private boolean failedAlone(Transfer transfer) {
+    private boolean failedAlone(Transfer transfer, boolean certain) {
+        long now = clock.getAsLong();
         if (probing != null) {
             probing.probed(transfer, false);
             return false;
         }
-        transfer.strikes++;
-        if (transfer.suspicion == null) {
-            transfer.suspicion = new Suspicion(transfer, largestAccepted, clock.getAsLong());
+        if (certain) {
+            failures.topics.refused(transfer, true, true, now);
         }
-        return transfer.suspicion.failed();
+        return certain || failures.failed(transfer, Kind.DISCONNECT, now);
     }
 
-    /** The topic of the message that failed connections hold up; null if there is none. */
+    /** Lets the suspect wait on the next connection, which meanwhile serves the other direction. */
+    public void postpone(long minMillis, long maxMillis) {
+        Suspicion suspicion = suspicion();
+        if (suspicion != null) {
+            suspicion.postpone(minMillis, maxMillis, clock.getAsLong());
+        }
+    }
+
+    /** Whether it needs more of the sender's messages, to find one to probe with. */
+    public boolean lacksProbe() {
+        Suspicion suspicion = suspicion();
+        return suspicion != null && suspicion.lacksProbe();
+    }
+
+    private @Nullable Suspicion suspicion() {
+        Transfer first = first();
+        return first == null ? null : first.suspicion;
+    }
+
+    /** The message that all others wait for. */
+    private @Nullable Transfer first() {
+        Stream<Transfer> sent = probing == null ? inFlight.values().stream() : Stream.empty();
+        return Stream.concat(sent.limit(1), refused.stream())
+                .min(Comparator.comparingLong(each -> each.sequence))
+                .orElse(waiting.peek());
+    }
+
+    /** The topic of the message that is under suspicion; null if there is none. */
     public @Nullable TopicName suspect() {
-        Transfer next =
-                probing == null && !inFlight.isEmpty()
-                        ? inFlight.firstEntry().getValue()
-                        : waiting.peek();
-        return next == null || next.suspicion == null ? null : next.message().topic();
+        Transfer first = first();
+        return first == null || first.suspicion == null ? null : first.message().topic();
+    }
+
+    /** A topic whose messages are given up without an attempt; null if there is none. */
+    public @Nullable TopicName suspendedTopic() {
+        return failures.topics.suspended(clock.getAsLong());
+    }
+
+    /** Tries all topics again, since an operator may have removed the cause. */
+    public void forgetRefusals() {
+        failures.topics.clear();
+    }
+
+    /** The message that has failed repeatedly, and holds up the others; null if there is none. */
+    public @Nullable Transfer blocking() {
+        Transfer first = first();
+        return first == null || first.failures < 2 || first.original() == null ? null : first;
+    }
+
+    /** Gives up the {@link #blocking} message, and runs the action once it is kept elsewhere. */
+    public void skip(Runnable done) {
+        Transfer skipped = Objects.requireNonNull(blocking());
+        if (!inFlight.remove(skipped.packetId, skipped) && !refused.remove(skipped)) {
+            waiting.remove(skipped);
+        }
+        if (skipped.suspicion != null) {
+            failures.topics.refused(skipped, false, true, clock.getAsLong());
+        }
+        restartTimeout();
+        outcomes.undeliverable(
+                skipped,
+                "an operator has skipped it",
+                () -> {
+                    finish(skipped);
+                    done.run();
+                });
+        send();
     }
 
     private void requeue() {
@@ -335,12 +461,6 @@ public final class Relay {
         return removed;
     }
 
-    /** Whether a retained message of this topic is still to be sent. */
-    public boolean willRetain(TopicName topic) {
-        return waiting.stream()
-                .anyMatch(each -> each.message().retain() && each.message().topic().equals(topic));
-    }
-
     /** Why the receiver has recently refused a message for the time being; null if it has not. */
     public @Nullable String refusal() {
         if (refusal != null && clock.getAsLong() - refusedAt > CAUTION_MILLIS) {
@@ -351,6 +471,10 @@ public final class Relay {
 
     public int inFlight() {
         return inFlight.size();
+    }
+
+    public int held() {
+        return waiting.size() + inFlight.size() + refused.size();
     }
 
     /** Of all messages that it has not acknowledged. */

@@ -2,44 +2,75 @@ package io.rotamq.server.bridge.relay;
 
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether to give up a message that fails without a reason code. A receiver that is full
- * fails in the same way, so it must first accept a probe: a copy of a later message.
+ * Decides whether to give up a message that fails without a clear reason. A receiver that is full
+ * fails in the same way, so it must first accept a later message, if need be a copy: the probe.
  *
- * <p>A probe overtakes the message if the receiver has just recovered. So one is sent early only if
- * the message's size may be the cause, and otherwise once in {@link #PATIENCE_MILLIS}.
+ * <p>A probe overtakes the message if the receiver has just recovered. So it is the first message
+ * of another topic where possible, which keeps the order of each topic.
  */
 final class Suspicion {
 
     /** The failures before a probe, and again after one that was accepted. */
     static final int FAILURES = 2;
 
-    static final long PATIENCE_MILLIS = 300_000;
+    /** Before a probe with the suspect's own topic, or with one that has failed already. */
+    static final long REPEAT_MILLIS = 300_000;
+
+    private static final long PROBE_INTERVAL_MILLIS = 5_000;
+    private static final long SEARCH_INTERVAL_MILLIS = 250;
 
     private final TopicName topic;
-    private long patientUntil;
 
-    /** An early probe must be smaller than this. */
+    /** The suspect's topic, and those of the probes. */
+    private final Set<TopicName> tried = new HashSet<>();
+
+    private long patientUntil;
+    private long repeatAt;
+    private long failedAt;
+    private long retryAt;
+
+    /** Zero unless the last search has found no probe. */
+    private long searchAt;
+
+    /** A message that is smaller than this is a probe at once. */
     private long sizeBound;
 
     private int failures;
-    private boolean probeAccepted;
+    private boolean laterAccepted;
 
     /**
-     * @param largestAccepted the size of the largest message that the receiver has accepted
+     * @param sizeBound the suspect's size if that may be the cause, and otherwise 0
+     * @param patience how long the receiver may fail before the message is doubted
      */
-    Suspicion(Transfer suspect, long largestAccepted, long now) {
-        this.topic = suspect.message().topic();
-        this.patientUntil = now + PATIENCE_MILLIS;
-        this.sizeBound = suspect.bytes() > largestAccepted ? suspect.bytes() : 0;
+    Suspicion(TopicName topic, long sizeBound, long patience, long now) {
+        this.topic = topic;
+        this.sizeBound = sizeBound;
+        this.patientUntil = now + patience;
+        this.repeatAt = now + REPEAT_MILLIS;
+        tried.add(topic);
     }
 
     /** Counts a failure of the message, and returns whether to give it up. */
-    boolean failed() {
-        return ++failures >= FAILURES && probeAccepted;
+    boolean failed(long now) {
+        failedAt = now;
+        searchAt = 0;
+        return ++failures >= FAILURES && laterAccepted && now >= patientUntil;
+    }
+
+    /** Delays the next attempt, for twice as long with each failure. */
+    void postpone(long minMillis, long maxMillis, long now) {
+        retryAt = now + Math.min(maxMillis, minMillis << Math.clamp(failures - 1L, 0, 30));
+    }
+
+    boolean isPostponed(long now) {
+        return now < retryAt;
     }
 
     /**
@@ -48,7 +79,8 @@ final class Suspicion {
      * @param waiting the suspect, and those behind it
      */
     @Nullable Transfer probe(Collection<Transfer> waiting, long now) {
-        if (failures < FAILURES) {
+        boolean due = failedAt >= patientUntil;
+        if (failures < FAILURES || laterAccepted || now < searchAt || (!due && sizeBound == 0)) {
             return null;
         }
         List<Transfer> later =
@@ -58,23 +90,66 @@ final class Suspicion {
                         .toList();
         Transfer probe =
                 later.stream().filter(each -> each.bytes() < sizeBound).findFirst().orElse(null);
-        if (probe == null && now >= patientUntil && !later.isEmpty()) {
-            patientUntil = now + PATIENCE_MILLIS;
-            // The receiver may deny the whole topic.
-            probe =
-                    later.stream()
-                            .filter(each -> !each.message().topic().equals(topic))
-                            .findFirst()
-                            .orElse(later.getFirst());
+        if (probe == null && due) {
+            probe = ofAnotherTopic(later);
         }
-        if (probe != null) {
+        if (probe == null) {
+            searchAt = now + SEARCH_INTERVAL_MILLIS;
+        } else {
+            searchAt = 0;
             failures = 0;
         }
         return probe;
     }
 
+    /** Topics are refused by their prefix or their depth, so the least similar one is tried. */
+    private @Nullable Transfer ofAnotherTopic(List<Transfer> later) {
+        boolean repeat = failedAt >= repeatAt && !later.isEmpty();
+        if (repeat) {
+            repeatAt = failedAt + REPEAT_MILLIS;
+            tried.retainAll(Set.of(topic));
+        }
+        Transfer probe =
+                later.stream()
+                        .filter(each -> !tried.contains(each.message().topic()))
+                        .min(
+                                Comparator.comparingInt(this::commonPrefix)
+                                        .thenComparingInt(each -> each.message().topic().length())
+                                        .thenComparingLong(each -> each.sequence))
+                        .orElse(repeat ? later.getFirst() : null);
+        if (probe != null) {
+            tried.add(probe.message().topic());
+            patientUntil = failedAt + PROBE_INTERVAL_MILLIS;
+        }
+        return probe;
+    }
+
+    private int commonPrefix(Transfer transfer) {
+        TopicName other = transfer.message().topic();
+        int shorter = Math.min(topic.length(), other.length());
+        int length = 0;
+        while (length < shorter && topic.byteAt(length) == other.byteAt(length)) {
+            length++;
+        }
+        return length;
+    }
+
+    /** Whether a probe is due, and none of the waiting messages can be one. */
+    boolean lacksProbe() {
+        return searchAt != 0 && failedAt >= patientUntil;
+    }
+
     void probed(Transfer probe, boolean accepted) {
-        probeAccepted = accepted;
         sizeBound = Math.min(sizeBound, probe.bytes());
+        if (accepted) {
+            laterAccepted = true;
+            patientUntil = 0;
+            retryAt = 0;
+        }
+    }
+
+    /** The receiver has accepted a message that was in flight behind the suspect. */
+    void overtaken() {
+        laterAccepted = true;
     }
 }

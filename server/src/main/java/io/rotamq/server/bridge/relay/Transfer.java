@@ -16,7 +16,10 @@ public final class Transfer {
     /** 0 until it is first sent with QoS 1. */
     int packetId;
 
-    /** Failures in a row that only this message explains. */
+    /** How often it was refused, or was the oldest in flight when a connection ended. */
+    int failures;
+
+    /** Timeouts in a row although later messages were answered. */
     int strikes;
 
     int timeouts;
@@ -24,7 +27,7 @@ public final class Transfer {
     /** Its place in the relay's order. */
     long sequence;
 
-    /** Null until it has failed alone, without a reason code. */
+    /** Null until it has failed alone, without a clear reason. */
     @Nullable Suspicion suspicion;
 
     /**
@@ -49,7 +52,7 @@ public final class Transfer {
 
     /** How often it has been tried, at least once. */
     public int attempts() {
-        return Math.max(1, strikes);
+        return Math.max(1, failures);
     }
 
     public void acknowledge() {

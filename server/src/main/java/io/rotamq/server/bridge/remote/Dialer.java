@@ -113,7 +113,8 @@ public final class Dialer {
      */
     private void dial(Deque<Target> targets, Dialects dialects, @Nullable String answer) {
         Target target = targets.getFirst();
-        RemoteConnection connection = new RemoteConnection(loop, login, target, dialects.current());
+        RemoteConnection connection =
+                new RemoteConnection(loop, login, target, dialects.current(), last);
         trying = connection;
         connection.open(
                 new RemoteConnection.Handshake() {

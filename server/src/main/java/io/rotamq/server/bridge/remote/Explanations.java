@@ -28,6 +28,9 @@ final class Explanations {
                             "its certificate is not from a trusted CA; set tls.ca"),
                     Map.entry("No subject alternative", "its certificate is for another host name"),
                     Map.entry("No name matching", "its certificate is for another host name"),
+                    Map.entry(
+                            "Illegal given domain name",
+                            "TLS cannot verify a host name with an underscore; use another name"),
                     Map.entry("NotAfter", "its certificate has expired"),
                     Map.entry(
                             "not an SSL/TLS record",
@@ -66,15 +69,20 @@ final class Explanations {
                     case 0x02, 0x85 -> "it refuses the client identifier; set client-id";
                     case 0x04, 0x05, 0x86, 0x87 ->
                             "it refuses the login; check username and password-file";
+                    case 0x90, 0x9A, 0x9B ->
+                            "it refuses the will; check notification.topic, or set"
+                                    + " notification.local-only";
                     default -> "it refuses the connection";
                 };
         return meaning + " (" + of(connAck) + ")";
     }
 
     static String ofDisconnect(MqttMessage disconnect) {
-        return Packets.reasonCode(disconnect) == 0x8E
-                ? "another client has connected with the same client-id"
-                : "the broker sent " + of(disconnect);
+        return switch (Packets.reasonCode(disconnect)) {
+            case 0x8E -> "another client has connected with the same client-id";
+            case 0x8D -> "the broker sent " + of(disconnect) + "; on a slow line, raise keep-alive";
+            default -> "the broker sent " + of(disconnect);
+        };
     }
 
     /** The packet's reason code and string. */

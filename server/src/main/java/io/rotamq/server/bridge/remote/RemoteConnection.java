@@ -16,6 +16,7 @@ import io.rotamq.mqtt.codec.PacketEncoder;
 import io.rotamq.server.bridge.relay.Relay;
 import io.rotamq.server.bridge.relay.Relay.Blame;
 import io.rotamq.server.bridge.remote.Dialects.Dialect;
+import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.config.bridge.BridgeDefinition;
 import io.rotamq.server.config.bridge.RemoteAddress;
 import io.rotamq.tools.client.Connection;
@@ -75,6 +76,7 @@ public final class RemoteConnection implements Connection.Listener {
     private final Dialect dialect;
     private final Runnable flush = this::flush;
     private final PacketEncoder encoder;
+    private final Liveness liveness;
 
     /** The messages of this turn that the connection has not been given yet. */
     private @Nullable ByteBuf chunk;
@@ -88,9 +90,18 @@ public final class RemoteConnection implements Connection.Listener {
     private boolean ended;
     private boolean flushScheduled;
     private boolean reading = true;
-    private int silentPings;
 
-    RemoteConnection(EventLoop loop, Dialer.Login login, Dialer.Target target, Dialect dialect) {
+    /** When the last PINGREQ of Keep Alive that has been answered was sent. */
+    private long readUntil;
+
+    RemoteConnection(
+            EventLoop loop,
+            Dialer.Login login,
+            Dialer.Target target,
+            Dialect dialect,
+            @Nullable RemoteConnection last) {
+        this.liveness =
+                new Liveness(SteadyClock.SYSTEM::millis, last == null ? null : last.liveness);
         this.loop = loop;
         this.login = login;
         this.target = target;
@@ -155,6 +166,15 @@ public final class RemoteConnection implements Connection.Listener {
         return Objects.requireNonNull(connAck).variableHeader().isSessionPresent();
     }
 
+    /** In seconds; null with MQTT 3, whose brokers do not tell. */
+    public @Nullable Long sessionExpiry() {
+        BridgeDefinition.Client client = login.bridge().client();
+        int asked = client.cleanStart() ? 0 : (int) client.sessionExpiry().toSeconds();
+        return isMqtt5()
+                ? Integer.toUnsignedLong(granted(MqttProperties.SESSION_EXPIRY_INTERVAL, asked))
+                : null;
+    }
+
     /** A numeric property of CONNACK. */
     int granted(int property, int absent) {
         return Packets.property(Objects.requireNonNull(connAck), property, absent);
@@ -206,8 +226,12 @@ public final class RemoteConnection implements Connection.Listener {
     }
 
     @Override
+    public void progressed() {
+        liveness.progressed();
+    }
+
+    @Override
     public void received(MqttMessage packet) {
-        silentPings = 0;
         if (ended) {
             return;
         }
@@ -215,14 +239,18 @@ public final class RemoteConnection implements Connection.Listener {
             answered((MqttConnAckMessage) packet);
         } else if (packet.fixedHeader().messageType() == MqttMessageType.DISCONNECT) {
             fail(blame(Packets.reasonCode(packet)), Explanations.ofDisconnect(packet));
+        } else if (packet.fixedHeader().messageType() == MqttMessageType.PINGRESP) {
+            liveness.answered();
         } else {
             listener.received(packet);
         }
     }
 
-    /** A malformed packet, a protocol error or an error of its own may have been a message. */
+    /**
+     * A malformed packet, a protocol error, an error of its own or a timeout may be a message's.
+     */
     private static Blame blame(int reasonCode) {
-        if (reasonCode >= 0x81 && reasonCode <= 0x83) {
+        if ((reasonCode >= 0x81 && reasonCode <= 0x83) || reasonCode == 0x8D) {
             return Blame.POSSIBLE;
         }
         return Relay.isPermanent(reasonCode) ? Blame.CERTAIN : Blame.NONE;
@@ -240,21 +268,38 @@ public final class RemoteConnection implements Connection.Listener {
         int asked = login.bridge().client().keepAliveSeconds();
         int required = granted(MqttProperties.SERVER_KEEP_ALIVE, 0);
         long period = 500L * (required > 0 ? Math.min(required, asked) : asked);
-        timer = loop.scheduleWithFixedDelay(this::keepAlive, period, period, TimeUnit.MILLISECONDS);
+        timer =
+                loop.scheduleWithFixedDelay(
+                        () -> keepAlive(2 * period), period, period, TimeUnit.MILLISECONDS);
         Objects.requireNonNull(handshake).accepted();
     }
 
-    private void keepAlive() {
-        if (reading && silentPings++ == 2) {
+    private void keepAlive(long millis) {
+        if (isSilentFor(millis)) {
             fail(Blame.NONE, "the broker has been silent for longer than keep-alive");
         } else {
-            send(MqttMessage.PINGREQ);
+            long now = SteadyClock.SYSTEM.millis();
+            ping(() -> readUntil = now);
         }
+    }
+
+    /** Runs the action once the broker has read all that was sent so far, if it ever does. */
+    void ping(Runnable answered) {
+        liveness.pinged(answered);
+        send(MqttMessage.PINGREQ);
+    }
+
+    boolean isSilentFor(long millis) {
+        return reading && liveness.isSilentFor(millis);
+    }
+
+    /** The broker has read what was sent before this time. */
+    long readUntil() {
+        return readUntil;
     }
 
     @Override
     public void skipped(Connection.Oversized message) {
-        silentPings = 0;
         if (listener != null && !ended) {
             listener.skipped(message);
         }
@@ -274,6 +319,9 @@ public final class RemoteConnection implements Connection.Listener {
             stage = Stage.FAILED;
         }
         String text = Explanations.ofNetwork(cause);
+        if (liveness.isDelayedFor(500L * login.bridge().client().keepAliveSeconds())) {
+            text += " while a large message was under way; on a slow line, raise keep-alive";
+        }
         fail(
                 cause.contains("not valid MQTT") ? Blame.NONE : Blame.POSSIBLE,
                 listener == null && text.equals(Explanations.CLOSED)
@@ -296,6 +344,7 @@ public final class RemoteConnection implements Connection.Listener {
     void setReading(boolean wanted) {
         if (wanted != reading) {
             reading = wanted;
+            liveness.progressed();
             Objects.requireNonNull(connection).setReading(wanted);
         }
     }
@@ -329,6 +378,9 @@ public final class RemoteConnection implements Connection.Listener {
         // A broker may apply its packet limit to a WebSocket frame.
         if (chunk.readableBytes() >= CHUNK_BYTES || address().webSocketPath() != null) {
             writeChunk();
+        }
+        if (liveness.published(PublishPackets.size(message), message.qos())) {
+            ping(() -> {});
         }
         flushSoon();
     }

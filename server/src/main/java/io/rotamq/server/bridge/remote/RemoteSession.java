@@ -5,10 +5,12 @@ import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.bridge.relay.EchoFilter;
 import io.rotamq.server.bridge.relay.Receiver;
 import io.rotamq.server.bridge.relay.Relay;
 import io.rotamq.server.bridge.relay.Relay.Blame;
+import io.rotamq.server.bridge.remote.AnswerTimer.Verdict;
 import io.rotamq.server.config.bridge.BridgeDefinition;
 import io.rotamq.server.config.bridge.TopicMapping;
 import io.rotamq.tools.client.Connection;
@@ -16,6 +18,7 @@ import io.rotamq.tools.client.Packets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RemoteSession implements Receiver, RemoteConnection.Listener {
 
-    private static final int NOTIFICATION_ID = Relay.LAST_PACKET_ID + 1;
+    private static final long MIN_REQUEST_MILLIS = 5_000;
     private static final int MAX_UNACKNOWLEDGED = 65_535;
 
     /** The bridge. */
@@ -34,7 +37,12 @@ public final class RemoteSession implements Receiver, RemoteConnection.Listener 
         /** Messages can be sent now. */
         void ready();
 
+        /** The mappings that earlier connections have subscribed to. */
+        Set<TopicMapping> subscribed();
+
         void subscribed(Set<TopicMapping> mappings);
+
+        RetainedState retained();
 
         void received(Publish message, Runnable acknowledge);
 
@@ -47,13 +55,34 @@ public final class RemoteSession implements Receiver, RemoteConnection.Listener 
         void lost(Blame blame, String cause);
     }
 
+    /** This broker's retained messages on the inbound topics, by their remote names. */
+    public interface RetainedState {
+        /**
+         * Whether the remote broker may be asked for its own now.
+         *
+         * @param compared whether they will be compared with these
+         */
+        boolean mayReplay(boolean compared);
+
+        List<TopicName> mirroredTopics();
+
+        /** Whether this broker retains the same already. */
+        boolean has(Publish message);
+
+        /** The remote broker has no retained message on the topic. */
+        void absent(TopicName topic);
+    }
+
     private final RemoteConnection connection;
     private final BridgeDefinition bridge;
     private final Owner owner;
     private final Relay outbound;
     private final EchoFilter echoes;
     private final LongSupplier clock;
-    private final RemoteSubscriptions subscriptions;
+    private final RemoteRequests requests;
+    private final RetainedRefresh refresh;
+    private final AnswerTimer requestTimer;
+    private final AnswerTimer messageTimer;
     private final Limits limits;
     private final long maxPacketBytes;
 
@@ -66,19 +95,18 @@ public final class RemoteSession implements Receiver, RemoteConnection.Listener 
     /** About the latest message that was too large to read, and is not acknowledged. */
     private @Nullable String unread;
 
-    private boolean pinged;
-    private boolean awaitsNotification;
+    private boolean settled;
     private boolean ready;
-    private long subscribedAt;
+    private long requestedAt;
 
     /**
-     * @param known the mappings that earlier connections have subscribed to
-     * @param echoes outlives the connection, since the remote session does
+     * @param refused outlives the connection
+     * @param echoes outlives it too, since the remote session does
      */
     public RemoteSession(
             RemoteConnection connection,
             BridgeDefinition bridge,
-            Set<TopicMapping> known,
+            RefusedRequests refused,
             Relay outbound,
             EchoFilter echoes,
             LongSupplier clock,
@@ -89,8 +117,19 @@ public final class RemoteSession implements Receiver, RemoteConnection.Listener 
         this.outbound = outbound;
         this.echoes = echoes;
         this.clock = clock;
-        this.subscriptions =
-                new RemoteSubscriptions(connection, bridge.inbound(), known, owner::subscribed);
+        this.requests =
+                new RemoteRequests(
+                        connection,
+                        bridge.inbound(),
+                        owner.subscribed(),
+                        refused,
+                        clock,
+                        new Requester());
+        this.refresh =
+                new RetainedRefresh(
+                        connection, requests, owner.retained(), receipts::isEmpty, clock);
+        this.requestTimer = new AnswerTimer(connection, clock);
+        this.messageTimer = new AnswerTimer(connection, clock);
         this.limits =
                 new Limits(
                         Math.clamp(
@@ -117,31 +156,22 @@ public final class RemoteSession implements Receiver, RemoteConnection.Listener 
         if (!connection.isSessionPresent() || connection.hasNoLocal()) {
             echoes.clear();
         }
-        subscribedAt = clock.getAsLong();
-        subscriptions.start();
-        BridgeDefinition.Notification will = connection.will();
-        if (will != null) {
-            awaitsNotification = true;
-            publish(
-                    new Publish(
-                            will.topic(),
-                            new byte[] {'1'},
-                            1,
-                            limits.retain(),
-                            false,
-                            NOTIFICATION_ID,
-                            -1,
-                            Publish.NO_PROPERTIES));
-        }
-        connection.send(MqttMessage.PINGREQ);
+        requestedAt = clock.getAsLong();
+        requests.start();
+    }
+
+    /** Asks for the remote broker's retained messages, once its queue for the bridge is empty. */
+    public void refreshRetained() {
+        refresh.afterConnect();
+    }
+
+    /** The same, some time after one of them was not retained here. */
+    public void missedRetained() {
+        refresh.afterMiss();
     }
 
     public RemoteConnection connection() {
         return connection;
-    }
-
-    public boolean isReady() {
-        return ready;
     }
 
     /** What keeps messages from crossing as configured; null if nothing does. */
@@ -150,7 +180,7 @@ public final class RemoteSession implements Receiver, RemoteConnection.Listener 
                 && bridge.outbound().stream().anyMatch(each -> each.qos() > 0)) {
             return "it takes only QoS 0, so an outage loses messages";
         }
-        return unread == null ? subscriptions.problem() : unread;
+        return unread == null ? requests.problem() : unread;
     }
 
     /** Applies the timeouts; call periodically. */
@@ -160,17 +190,29 @@ public final class RemoteSession implements Receiver, RemoteConnection.Listener 
         }
         long now = clock.getAsLong();
         long timeout = bridge.flow().ackTimeout().toMillis();
-        echoes.expire(now);
-        if (!ready && now - subscribedAt > Math.max(timeout, 5_000)) {
+        long requestTimeout = Math.max(timeout, MIN_REQUEST_MILLIS);
+        echoes.expire(connection.readUntil());
+        Verdict request =
+                requests.awaitsAnswer()
+                        ? requestTimer.check(requests.pendingSince(), requestTimeout)
+                        : Verdict.AWAITED;
+        if (request == Verdict.SILENCE || (!ready && connection.isSilentFor(requestTimeout))) {
             connection.fail(
                     Blame.NONE, "the broker accepts the connection, but answers no request");
-        } else if (outbound.isOverdue(timeout)) {
+        } else if (request == Verdict.WITHHELD) {
+            requests.abandonPending();
+        } else if (outbound.inFlight() > 0
+                && messageTimer.check(outbound.oldestSince(), outbound.patience(timeout))
+                        != Verdict.AWAITED) {
             outbound.timedOut();
             connection.fail(
                     Blame.NONE, "the broker has not acknowledged a message within ack-timeout");
-        } else if (ready && now - subscribedAt > bridge.flow().maxReconnectDelay().toMillis()) {
-            subscribedAt = now;
-            subscriptions.retry();
+        } else if (ready) {
+            refresh.tick();
+            if (now - requestedAt > bridge.flow().maxReconnectDelay().toMillis()) {
+                requestedAt = now;
+                requests.retry();
+            }
         }
     }
 
@@ -192,17 +234,8 @@ public final class RemoteSession implements Receiver, RemoteConnection.Listener 
                     connection.send(
                             Packets.acknowledgement(
                                     MqttMessageType.PUBCOMP, Packets.packetId(packet), 0));
-            case SUBACK, UNSUBACK -> subscriptions.answered(packet);
-            case PINGRESP -> pinged = true;
+            case SUBACK, UNSUBACK -> requests.answered(packet);
             default -> connection.fail(Blame.NONE, "the broker sent an unexpected " + type);
-        }
-        if (!ready
-                && pinged
-                && !awaitsNotification
-                && subscriptions.isSettled()
-                && connection.isOpen()) {
-            ready = true;
-            owner.ready();
         }
     }
 
@@ -210,8 +243,8 @@ public final class RemoteSession implements Receiver, RemoteConnection.Listener 
         int id = Packets.packetId(pubAck);
         int code = Packets.reasonCode(pubAck);
         echoes.acknowledged(id);
-        if (id == NOTIFICATION_ID) {
-            awaitsNotification = false;
+        if (RemoteRequests.isRequest(id)) {
+            requests.answered(pubAck);
         } else {
             outbound.answered(id, code, code < Packets.FAILURE ? null : Explanations.of(pubAck));
         }
@@ -224,7 +257,8 @@ public final class RemoteSession implements Receiver, RemoteConnection.Listener 
             return;
         }
         Runnable acknowledge = receipt(message.qos(), message.packetId());
-        if (echoes.isEcho(message)) {
+        boolean known = refresh.isReplay(message) && owner.retained().has(message);
+        if (known || echoes.isEcho(message)) {
             acknowledge.run();
         } else if (connection.isOpen()) {
             owner.received(message, acknowledge);
@@ -268,7 +302,12 @@ public final class RemoteSession implements Receiver, RemoteConnection.Listener 
 
     @Override
     public void lost(Blame blame, String cause) {
-        owner.lost(blame, cause);
+        String request = requests.disconnected(cause);
+        if (request == null) {
+            owner.lost(blame, cause);
+        } else {
+            owner.lost(Blame.NONE, cause + ", in answer to " + request);
+        }
     }
 
     @Override
@@ -278,7 +317,7 @@ public final class RemoteSession implements Receiver, RemoteConnection.Listener 
 
     @Override
     public boolean isWritable() {
-        return connection.isWritable();
+        return connection.isWritable() && !requests.isIsolated();
     }
 
     @Override
@@ -295,13 +334,53 @@ public final class RemoteSession implements Receiver, RemoteConnection.Listener 
                 && echoing.stream()
                         .anyMatch(
                                 each ->
-                                        subscriptions.has(each)
+                                        requests.has(each)
                                                 && each.remote()
                                                         .filter()
                                                         .matches(message.topic()))) {
             echoes.sent(message, clock.getAsLong());
         }
         connection.publish(message);
+    }
+
+    @Override
+    public void confirm(Runnable arrived) {
+        connection.ping(arrived);
+    }
+
+    /** Joins the requests to this session. */
+    private final class Requester implements RemoteRequests.Owner {
+        @Override
+        public void sendNotification(int packetId) {
+            publish(
+                    new Publish(
+                            Objects.requireNonNull(connection.will()).topic(),
+                            new byte[] {'1'},
+                            1,
+                            limits.retain(),
+                            false,
+                            packetId,
+                            -1,
+                            Publish.NO_PROPERTIES));
+        }
+
+        @Override
+        public void settled(Set<TopicMapping> subscribed) {
+            owner.subscribed(subscribed);
+            if (!settled) {
+                settled = true;
+                connection.ping(
+                        () -> {
+                            ready = true;
+                            owner.ready();
+                        });
+            }
+        }
+
+        @Override
+        public void subscribing(Set<TopicMapping> mappings) {
+            owner.subscribed(mappings);
+        }
     }
 
     /** The answer to one inbound message. */

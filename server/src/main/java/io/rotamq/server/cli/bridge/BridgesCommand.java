@@ -36,7 +36,7 @@ public final class BridgesCommand extends RemoteCommand {
 
     public static CommandLine commandLine(CommandContext context) {
         return new BridgesCommand(context)
-                .withSubcommands("list", "show", "pause", "resume", "deadLetters");
+                .withSubcommands("list", "show", "pause", "resume", "skip", "deadLetters");
     }
 
     /** The argument that names a bridge. */
@@ -90,7 +90,7 @@ public final class BridgesCommand extends RemoteCommand {
                     text(bridge, "/counts/sent"),
                     text(bridge, "/counts/received"),
                     text(bridge, "/dead-letters"),
-                    text(bridge, "/problem"));
+                    text(bridge, bridge.hasNonNull("problem") ? "/problem" : "/notices/0"));
         }
         table.print(context.out());
     }
@@ -106,6 +106,13 @@ public final class BridgesCommand extends RemoteCommand {
         Table table = new Table("name", text(bridge, "/name"));
         table.add("state", text(bridge, "/state"));
         table.add("problem", text(bridge, "/problem"));
+        if (bridge.hasNonNull("blocking")) {
+            table.add(
+                    "blocking",
+                    "%s; to give it up: rotamq bridges skip %s"
+                            .formatted(describe(bridge.path("blocking")), text(bridge, "/name")));
+        }
+        bridge.path("notices").forEach(each -> table.add("notice", each.asString("")));
         table.add("node", text(bridge, "/node"));
         table.add(
                 "addresses",
@@ -131,6 +138,9 @@ public final class BridgesCommand extends RemoteCommand {
         table.add("sent", text(bridge, "/counts/sent"));
         table.add("received", text(bridge, "/counts/received"));
         table.add("dead-letters", text(bridge, "/dead-letters"));
+        if (bridge.at("/counts/sessions-lost").asLong(0) > 0) {
+            table.add("sessions-lost", text(bridge, "/counts/sessions-lost"));
+        }
         table.add(
                 "last-error",
                 bridge.hasNonNull("last-error")
@@ -142,6 +152,15 @@ public final class BridgesCommand extends RemoteCommand {
             JsonTables.rows(
                     bridge.path("topics"), context.out(), "direction", "local", "remote", "qos");
         }
+    }
+
+    private static String describe(JsonNode message) {
+        return "an %sbound message of %s bytes on %s, after %s attempts"
+                .formatted(
+                        text(message, "/direction"),
+                        text(message, "/bytes"),
+                        Tokens.abbreviate(text(message, "/topic")),
+                        text(message, "/attempts"));
     }
 
     private static String oldest(JsonNode bridge) {
@@ -173,6 +192,30 @@ public final class BridgesCommand extends RemoteCommand {
                 api,
                 broker -> broker.post(bridge.path("/resume"), Map.of()),
                 answer -> printLine("Resumed bridge " + text(answer, "/name") + "."));
+    }
+
+    @Command(name = "skip", description = "Makes the message that holds up a bridge a dead letter.")
+    int skip(
+            @Mixin JsonOptions api,
+            @Mixin Name bridge,
+            @Option(
+                            names = "--topic",
+                            paramLabel = "TOPIC",
+                            description = "Only if it is on this topic, as `show` names it.")
+                    @Nullable String topic) {
+        return run(
+                api,
+                broker ->
+                        broker.post(
+                                bridge.path("/skip"),
+                                topic == null ? Map.of() : Map.of("topic", topic)),
+                answer ->
+                        printLine(
+                                "Skipped "
+                                        + describe(answer.path("skipped"))
+                                        + ". See rotamq bridges dead-letters "
+                                        + bridge.name
+                                        + "."));
     }
 
     @Command(

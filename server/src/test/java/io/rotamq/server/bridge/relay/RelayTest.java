@@ -141,17 +141,151 @@ class RelayTest implements Receiver, Relay.Outcomes {
         serve(message -> message.payload().length < 100);
 
         assertThat(givenUp).containsExactly(0, 1, 2);
-        assertThat(now).isLessThan(Suspicion.PATIENCE_MILLIS);
+        assertThat(now).isLessThan(20_000);
     }
 
     @Test
-    void messagesOfADeniedTopicAreGivenUpInTheEnd() {
-        List.of("good", "deny", "deny", "good").forEach(topic -> add(topic, 4));
+    void aDeniedTopicBlocksForLessThanAMinuteAndOnlyOnce() {
+        add("good", 4);
+        IntStream.range(0, 100).forEach(i -> add(i % 2 == 0 ? "deny" : "good", 4));
         relay.connected(this);
-        serve(message -> message.topic().toString().equals("good"));
 
-        assertThat(givenUp).containsExactly(1, 2);
-        assertThat(acknowledged).containsExactly(0, 1, 2, 3);
+        serveWithDefaultDelays(RelayTest::isGood);
+
+        assertThat(now).isLessThan(30_000);
+        assertThat(givenUp).hasSize(50).allMatch(number -> number % 2 == 1);
+        assertThat(accepted.stream().distinct()).hasSize(51).isSorted();
+        assertThat(relay.suspendedTopic()).hasToString("deny");
+    }
+
+    @Test
+    void aDeniedTopicIsTriedAgainEachMinuteAndForgottenOnceItIsAllowed() {
+        List.of("good", "deny", "deny", "deny", "good").forEach(topic -> add(topic, 4));
+        relay.connected(this);
+        serveWithDefaultDelays(RelayTest::isGood);
+        add("deny", 4);
+        assertThat(wire).isEmpty();
+
+        now += RefusedTopics.SUSPENSION_MILLIS;
+        add("deny", 4);
+        add("deny", 4);
+        serve(_ -> true);
+
+        assertThat(givenUp).containsExactly(1, 2, 3, 5);
+        assertThat(accepted).endsWith(6, 7);
+    }
+
+    @Test
+    void furtherDeniedTopicsCostAFewConnectionsEach() {
+        add("good", 4);
+        IntStream.range(0, 20).forEach(i -> add("deny/" + i, 4));
+        add("good", 4);
+        relay.connected(this);
+
+        serveWithDefaultDelays(RelayTest::isGood);
+
+        assertThat(givenUp).hasSize(20);
+        assertThat(now).isLessThan(30_000 + 20 * 5_000);
+    }
+
+    @Test
+    void aFullReceiverWithSeveralTopicsHasNoneGivenUpAndKeepsTheOrderOfEach() {
+        for (int seconds = 1; seconds < 700; seconds += 3) {
+            RelayTest test = new RelayTest();
+            long recovery = 1_000L * seconds;
+            IntStream.range(0, 9).forEach(i -> test.add("t" + i % 3, 4));
+            test.relay.connected(test);
+            test.accept();
+
+            test.serveWithDefaultDelays(_ -> test.now >= recovery);
+
+            assertThat(test.givenUp).as("after %d s", seconds).isEmpty();
+            for (int topic = 0; topic < 3; topic++) {
+                int wanted = topic;
+                assertThat(test.accepted.stream().filter(i -> i % 3 == wanted)).isSorted();
+            }
+        }
+    }
+
+    @Test
+    void code0x83ForAWhileIsRetriedInOrder() {
+        IntStream.range(0, 202).forEach(i -> add("t" + i % 2, 204 - i % 100));
+        relay.connected(this);
+
+        serveRefusing(_ -> now < 2_000);
+
+        assertThat(givenUp).isEmpty();
+        assertThat(accepted).isEqualTo(IntStream.range(0, 202).boxed().toList());
+    }
+
+    @Test
+    void code0x83ForOneTopicBlocksForLessThanAMinuteAndOnlyOnce() {
+        IntStream.range(0, 100).forEach(i -> add(i % 2 == 0 ? "deny" : "good", 4));
+        relay.connected(this);
+
+        serveRefusing(message -> !isGood(message));
+
+        assertThat(givenUp).hasSize(50).allMatch(number -> number % 2 == 0);
+        assertThat(now).isBetween(30_000L, 35_000L);
+    }
+
+    @Test
+    void anOperatorSkipsOnlyAMessageThatHasFailedRepeatedly() {
+        add(2);
+        relay.connected(this);
+        reconnect(Blame.POSSIBLE);
+        assertThat(relay.blocking()).isNull();
+        reconnect(Blame.POSSIBLE);
+
+        relay.skip(() -> {});
+        wire.removeFirst();
+        serve(_ -> true);
+
+        assertThat(givenUp).containsExactly(0);
+        assertThat(accepted).containsExactly(1);
+        assertThat(relay.bytes()).isZero();
+    }
+
+    private static boolean isGood(Publish message) {
+        return message.topic().toString().equals("good");
+    }
+
+    private void serveWithDefaultDelays(Predicate<Publish> takes) {
+        runUntilEmpty(
+                () -> {
+                    if (takes.test(wire.getFirst())) {
+                        accept();
+                        return;
+                    }
+                    wire.clear();
+                    relay.disconnected(Blame.POSSIBLE, "closed");
+                    relay.postpone(1_000, 30_000);
+                    now += 1_000;
+                    relay.connected(this);
+                });
+    }
+
+    private void serveRefusing(Predicate<Publish> refuses) {
+        runUntilEmpty(
+                () -> {
+                    if (refuses.test(wire.getFirst())) {
+                        relay.answered(wire.remove().packetId(), 0x83, "not now");
+                    } else {
+                        accept();
+                    }
+                });
+    }
+
+    private void runUntilEmpty(Runnable answer) {
+        while (relay.held() > 0) {
+            assertThat(now).as("time").isLessThan(10 * Suspicion.REPEAT_MILLIS);
+            if (wire.isEmpty()) {
+                now += 50;
+                relay.send();
+            } else {
+                answer.run();
+            }
+        }
     }
 
     @Test
@@ -171,7 +305,7 @@ class RelayTest implements Receiver, Relay.Outcomes {
     /** Closes the connection, for a second, over each message that it does not take. */
     private void serve(Predicate<Publish> takes) {
         while (!wire.isEmpty()) {
-            assertThat(now).as("time").isLessThan(10 * Suspicion.PATIENCE_MILLIS);
+            assertThat(now).as("time").isLessThan(10 * Suspicion.REPEAT_MILLIS);
             if (takes.test(wire.getFirst())) {
                 accept();
             } else {
@@ -206,9 +340,9 @@ class RelayTest implements Receiver, Relay.Outcomes {
     }
 
     private void timeOut() {
-        assertThat(relay.isOverdue(1_000)).isFalse();
+        assertThat(relay.oldestSince()).isEqualTo(now);
         now += 100_000;
-        assertThat(relay.isOverdue(1_000)).isTrue();
+        assertThat(relay.patience(1_000)).isLessThan(100_000);
         relay.timedOut();
         reconnect(Blame.NONE);
     }
@@ -264,6 +398,11 @@ class RelayTest implements Receiver, Relay.Outcomes {
     @Override
     public void publish(Publish message) {
         wire.add(message);
+    }
+
+    @Override
+    public void confirm(Runnable arrived) {
+        throw new AssertionError("none has QoS 0");
     }
 
     @Override
