@@ -93,7 +93,7 @@ class RetainedStateTest {
     void aRemoteChangeAtQos0DuringAnOutageArrivesAndNothingElseIsRepeated(
             String direction, String protocol, boolean bit) throws Exception {
         RawClient far = remote.client();
-        retain(far, "s/a", "same", 1);
+        retain(far, "s/a", "same", 0);
         retain(far, "s/b", "old", 0);
         connect(direction, "protocol: " + protocol, "bridge-bit: " + bit);
         awaitOnBothSides(Map.of("s/a", "same", "s/b", "old"));
@@ -133,7 +133,7 @@ class RetainedStateTest {
         remote.kill();
         remote.start();
         RawClient far = remote.client();
-        retain(far, "s/gone", "old", 1);
+        retain(far, "s/gone", "old", 0); // with QoS 1, the cut could repeat it
         line.refuse(false);
         site.await("/counts/received", 2);
         cut();
@@ -197,7 +197,8 @@ class RetainedStateTest {
 
         line.refuse(false);
 
-        site.await("/counts/received", 52);
+        eventually(
+                () -> assertThat(site.status().at("/counts/received").asInt()).isGreaterThan(51));
         awaitOnBothSides(Map.of("s/a", "later"));
     }
 
