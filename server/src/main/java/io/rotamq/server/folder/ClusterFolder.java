@@ -27,6 +27,9 @@ public final class ClusterFolder {
     public static final String CLIENT_CA = "client-ca.pem";
     public static final String USER = "app";
 
+    /** Where the Debian package and the image let the broker write. */
+    static final String SERVICE_DATA = "/var/lib/rotamq/data";
+
     private static final String CLUSTER_KEY = "cluster-ca.key";
     private static final String CLIENT_KEY = "client-ca.key";
     private static final String USERS = "users";
@@ -60,6 +63,12 @@ public final class ClusterFolder {
                 .toList();
     }
 
+    /** Beside the folder, unless that is in {@code /etc}, which holds no data. */
+    static Path defaultData(Path folder) {
+        return Path.of(
+                folder.toAbsolutePath().normalize().startsWith("/etc") ? SERVICE_DATA : "../data");
+    }
+
     /**
      * Writes all files or none, and replaces none.
      *
@@ -67,10 +76,16 @@ public final class ClusterFolder {
      */
     public static Secrets create(Path folder, List<Peer> peers, List<String> hosts)
             throws IOException {
+        return create(folder, peers, hosts, defaultData(folder));
+    }
+
+    /** The same with {@code node.data}, which is absolute or relative to the folder. */
+    static Secrets create(Path folder, List<Peer> peers, List<String> hosts, Path data)
+            throws IOException {
         Path draft = Files.createTempDirectory(Files.createDirectories(folder), ".init");
         List<Path> moved = new ArrayList<>();
         try {
-            Secrets secrets = write(draft, peers, hosts);
+            Secrets secrets = write(draft, peers, hosts, data);
             for (String name : FILES) {
                 moved.add(Files.move(draft.resolve(name), folder.resolve(name)));
             }
@@ -84,7 +99,7 @@ public final class ClusterFolder {
         }
     }
 
-    private static Secrets write(Path folder, List<Peer> peers, List<String> hosts)
+    private static Secrets write(Path folder, List<Peer> peers, List<String> hosts, Path data)
             throws IOException {
         String id = random(4);
         authority(
@@ -98,6 +113,8 @@ public final class ClusterFolder {
                 folder.resolve(CONFIGURATION),
                 """
                 # The same on every node. Paths are relative to this file.
+                node:
+                  data: '%s'    # each node's own; another directory is another disk
                 cluster:
                   peers:    # NAME=HOST:PORT; a peer uses eight ports from PORT
                 %s
@@ -123,6 +140,7 @@ public final class ClusterFolder {
                     enabled: true
                 """
                         .formatted(
+                                data.toString().replace("'", "''"),
                                 peers.stream()
                                         .map(peer -> "    - " + peer)
                                         .collect(Collectors.joining("\n")),

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -47,6 +48,16 @@ public final class InitCommand implements Callable<Integer> {
             description = "Further names by which clients connect, such as a load balancer's.")
     private List<String> hosts = new ArrayList<>();
 
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description =
+                    "Each node's data directory, absolute or relative to the folder (default:"
+                            + " ../data, or "
+                            + ClusterFolder.SERVICE_DATA
+                            + " for a folder in /etc).")
+    private @Nullable Path data;
+
     public InitCommand(CommandContext context) {
         this.context = context;
     }
@@ -71,6 +82,11 @@ public final class InitCommand implements Callable<Integer> {
                                 + " is not a host name or an IP address");
             }
         }
+        Path directory = data == null ? ClusterFolder.defaultData(folder) : data;
+        if (directory.toString().isBlank()
+                || directory.toString().chars().anyMatch(Character::isISOControl)) {
+            return refuse("--data: expected the path of a directory");
+        }
         List<String> existing = ClusterFolder.existing(folder);
         if (!existing.isEmpty()) {
             return refuse(
@@ -81,7 +97,7 @@ public final class InitCommand implements Callable<Integer> {
             context.warn("fewer than three peers do not survive the loss of one");
         }
         try {
-            printNextSteps(peers, ClusterFolder.create(folder, peers, hosts));
+            printNextSteps(peers, directory, ClusterFolder.create(folder, peers, hosts, directory));
             return ExitStatus.OK;
         } catch (IOException e) {
             context.printError("cannot write " + folder + ": " + FileErrors.cause(e));
@@ -89,7 +105,8 @@ public final class InitCommand implements Callable<Integer> {
         }
     }
 
-    private void printNextSteps(List<Peer> peers, ClusterFolder.Secrets secrets) {
+    private void printNextSteps(List<Peer> peers, Path directory, ClusterFolder.Secrets secrets) {
+        Path resolved = folder.resolve(directory).normalize();
         String file = shellWord(folder.resolve(ClusterFolder.CONFIGURATION));
         boolean shared = peers.stream().map(Peer::host).distinct().count() < peers.size();
         StringBuilder starts = new StringBuilder();
@@ -97,7 +114,7 @@ public final class InitCommand implements Callable<Integer> {
             String name = peers.get(i).name();
             starts.append("  rotamq start --config " + file + " --set cluster.node=" + name);
             if (shared) {
-                starts.append(" --data data-" + name);
+                starts.append(" --data " + shellWord(Path.of(resolved + "-" + name)));
             }
             if (shared && i > 0) {
                 starts.append(
@@ -118,6 +135,8 @@ public final class InitCommand implements Callable<Integer> {
 
                         Copy %1$s to each machine, and run there:
                         %5$s
+                        Unless --data says otherwise, a node keeps its data in %8$s.
+
                         Then, with the token in ROTAMQ_TOKEN:
                           rotamq cluster status --config %6$s
 
@@ -130,7 +149,8 @@ public final class InitCommand implements Callable<Integer> {
                                         secrets.password(),
                                         starts,
                                         file,
-                                        folder.resolve(ClusterFolder.CLIENT_CA)));
+                                        folder.resolve(ClusterFolder.CLIENT_CA),
+                                        directory.isAbsolute() ? directory : directory + ", relative to the folder"));
     }
 
     private static String shellWord(Path path) {

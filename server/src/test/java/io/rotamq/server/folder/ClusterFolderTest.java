@@ -97,6 +97,41 @@ class ClusterFolderTest {
     }
 
     @Test
+    void theDataIsBesideTheFolderWhateverTheWorkingDirectory() throws Exception {
+        assertThat(dataOf(folder)).isEqualTo(directory.resolve("data"));
+        assertThat(printed).contains("keeps its data in ../data, relative to the folder");
+        assertThat(ClusterFolder.defaultData(Path.of("/etc/rotamq")))
+                .hasToString("/var/lib/rotamq/data");
+    }
+
+    @Test
+    void aChosenDataDirectoryIsWrittenAndPeersOnOneHostGetOneEach() throws Exception {
+        Path other = directory.resolve("other");
+        Path data = directory.resolve("node's #1");
+
+        String steps =
+                Cli.output(
+                        "cluster",
+                        "init",
+                        "--peers=n1=one.example,n2=one.example:7893",
+                        "--output=" + other,
+                        "--data=" + data);
+
+        assertThat(dataOf(other)).isEqualTo(data);
+        assertThat(steps).contains("--data '" + directory + "/node'\\''s #1-n2'");
+    }
+
+    private static Path dataOf(Path folder) throws ConfigurationException {
+        return ConfigurationReader.read(
+                        folder.resolve("rotamq.yaml"),
+                        Map.of(),
+                        List.of(Assignment.set("cluster.node=n1")))
+                .configuration()
+                .node()
+                .data();
+    }
+
+    @Test
     void aSecondRunOverwritesNothing() throws IOException {
         byte[] before =
                 PemReader.fingerprint(folder.resolve("cluster-ca.key"), folder.resolve("tokens"));
