@@ -1,15 +1,21 @@
 package io.rotamq.replication;
 
+import io.rotamq.replication.placement.Candidate;
 import io.rotamq.replication.placement.ClusterIdentity;
 import io.rotamq.replication.placement.ClusterRecords;
 import io.rotamq.replication.placement.GroupName;
 import io.rotamq.replication.placement.GroupRecord;
+import io.rotamq.replication.placement.Inventory;
+import io.rotamq.replication.placement.PeerRecord;
 import io.rotamq.replication.placement.RecordSet;
+import io.rotamq.replication.placement.RecoveryPlan;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,15 +37,19 @@ final class ClusterFounding {
     private final ReplicationSettings settings;
     private final ClusterRecords records;
     private final ReplicaBackup backup;
+    private final DataDirectory files;
+    private final Candidate self;
     private final Set<String> founders;
     private final Interval wait;
     private @Nullable RecordSet proposal;
 
-    ClusterFounding(LocalPeer local, Set<String> founders) {
+    ClusterFounding(LocalPeer local, Set<String> founders) throws IOException {
         this.founders = founders;
         settings = local.settings();
         records = local.records();
-        backup = local.files().backup();
+        files = local.files();
+        backup = files.backup();
+        self = new Candidate(backup.time(), files.inventory());
         if (backup.exists()) {
             wait = new Interval(Collections.min(List.of(RESTORE_WAIT, settings.bootstrapWait())));
         } else {
@@ -68,7 +78,7 @@ final class ClusterFounding {
             return "another node has begun to write the cluster's records to etcd: start the nodes"
                     + " that have data";
         }
-        Map<String, Long> candidates = records.candidates(settings.node(), backup.time());
+        Map<String, Candidate> candidates = records.candidates(settings.node(), self);
         List<String> absent =
                 founders.stream().filter(node -> !candidates.containsKey(node)).sorted().toList();
         if (!absent.isEmpty()) {
@@ -78,20 +88,67 @@ final class ClusterFounding {
             return "neither etcd nor the nodes %s have a cluster: waiting for a node with data, or for %d nodes; to create one with fewer, start with --set cluster.bootstrap-wait=0s"
                     .formatted(candidates.keySet(), settings.replicas());
         }
+        List<String> former = absentFormerNodes(candidates.keySet());
+        if (!former.isEmpty() && !wait.hasElapsed()) {
+            return "waiting briefly for the nodes %s, which may have newer data".formatted(former);
+        }
         if (candidates.containsKey(settings.node())
-                && backup.time() == Collections.max(candidates.values())) {
-            LOG.info(
-                    "Creating a new cluster with the nodes {}{}",
-                    candidates.keySet(),
-                    backup.exists() ? " from this node's backup" : "");
-            proposal =
-                    RecordSet.initial(
-                            ClusterIdentity.create(settings.node(), backup.cluster()),
-                            backup.slotCount(),
-                            backup.slots(),
-                            groupsToRestore());
+                && candidates.values().stream()
+                        .allMatch(other -> other.backupTime() <= backup.time())) {
+            proposal = propose(candidates);
         }
         return "";
+    }
+
+    /** Those of a surviving disk's cluster, which need not be founders. */
+    private List<String> absentFormerNodes(Set<String> candidates) {
+        return backup.records().topology().eligible().stream()
+                .map(PeerRecord::node)
+                .filter(node -> self.inventory() != null && !candidates.contains(node))
+                .toList();
+    }
+
+    private RecordSet propose(Map<String, Candidate> candidates) {
+        ClusterIdentity identity = ClusterIdentity.create(settings.node(), backup.cluster());
+        Optional<RecoveryPlan> plan = RecoveryPlan.of(candidates);
+        if (plan.isPresent()) {
+            LOG.info(
+                    "Creating a new cluster with the nodes {} from the newest replicas: {}",
+                    candidates.keySet(),
+                    plan.get().sources());
+            return plan.get().records(identity, settings.replicas() > 1);
+        }
+        LOG.info(
+                "Creating a new cluster with the nodes {}{}",
+                candidates.keySet(),
+                backup.exists() ? " from this node's backup" : "");
+        return RecordSet.initial(identity, backup.slotCount(), backup.slots(), groupsToRestore());
+    }
+
+    /** Whether a {@link RecoveryPlan} says which of this node's copies are restored. */
+    boolean followsPlan() {
+        Inventory inventory = self.inventory();
+        return inventory != null
+                && inventory.cluster().equals(records.identity().restoredFrom())
+                && !records.sources().isEmpty();
+    }
+
+    /**
+     * Deletes the copies of groups that another node restores, and says whether there were any. The
+     * disk that they were made from still has them. That happens only before the node first
+     * registers: what an operator restores later is meant to be used.
+     */
+    boolean discardOlderCopies() throws IOException {
+        if (records.topology().peers().containsKey(settings.node()) || !followsPlan()) {
+            return false;
+        }
+        boolean discarded = false;
+        for (Map.Entry<GroupName, String> source : records.sources().entrySet()) {
+            if (!source.getValue().equals(settings.node())) {
+                discarded |= files.discardCopy(source.getKey());
+            }
+        }
+        return discarded;
     }
 
     /** All that had content, also those of which only another node's backup has a copy. */

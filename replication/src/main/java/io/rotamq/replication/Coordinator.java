@@ -22,17 +22,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One pass of the control loop that every node runs: it compares the records in etcd with the local
  * replicas and takes the next step. Commits and elections do not depend on it or on etcd.
  */
 final class Coordinator implements ControlLoop.Step {
+    private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
+
     private final LocalPeer local;
     private final String address;
     private final SlotLeadership slots;
     private final ReplicatedNodeStores stores;
-    private final GroupBootstrap bootstrap;
     private final ClusterFounding founding;
     private final ReplicaHosting hosting;
     private final Map<UUID, GroupLeader> leaders = new HashMap<>();
@@ -40,6 +43,7 @@ final class Coordinator implements ControlLoop.Step {
     private final Map<String, Boolean> removals = new ConcurrentHashMap<>();
     private final Map<UUID, Interval> isolatedLeaders = new HashMap<>();
     private final Interval maintenance = new Interval(Duration.ofSeconds(1));
+    private GroupBootstrap bootstrap;
     private boolean diskNearlyFull;
     private volatile String unregistered = "etcd has not answered";
     private volatile @Nullable ClusterConflict conflict;
@@ -68,7 +72,7 @@ final class Coordinator implements ControlLoop.Step {
         return unregistered;
     }
 
-    /** Null unless etcd describes another cluster than the local disk does. Any thread. */
+    /** Null unless the local disk has no place in the cluster in etcd. Any thread. */
     @Nullable ClusterConflict conflict() {
         return conflict;
     }
@@ -135,9 +139,16 @@ final class Coordinator implements ControlLoop.Step {
             stores.fence(unregistered);
             return;
         }
-        conflict = records.conflict();
+        boolean replaced = isReplacedDisk();
+        conflict =
+                replaced
+                        ? new ClusterConflict.ReplacedDisk()
+                        : records.conflict(local.settings().node());
         if (conflict != null) {
-            unregistered = "etcd describes another cluster than this node's data";
+            unregistered =
+                    replaced
+                            ? "another data directory has replaced this node's"
+                            : "etcd describes another cluster than this node's data";
             stores.fence(unregistered);
             return;
         }
@@ -146,21 +157,40 @@ final class Coordinator implements ControlLoop.Step {
             unregistered = waiting;
             return;
         }
+        if (founding.discardOlderCopies()) {
+            bootstrap = new GroupBootstrap(local);
+        }
+        boolean hadReplacedDisk = records.hasReplacedDisk();
         Set<PeerRecord.Flag> flags =
                 Stream.of(PeerRecord.Flag.values()).filter(this::isSet).collect(Collectors.toSet());
         unregistered =
                 records.register(
                         new PeerRecord(local.id(), address, local.settings().replicas(), flags));
+        if (records.hasReplacedDisk() && !hadReplacedDisk) {
+            LOG.warn("{}", StartupAdvice.replacing(local));
+        }
         for (PeerRecord peer : local.topology().peers().values()) {
             PeerResolver.update(peer.id(), peer.address(), records.version(peer));
         }
+    }
+
+    /**
+     * A new disk has no replica before it has registered. With one replica, a former disk is always
+     * needed: it has the only copy of the node's store.
+     */
+    private boolean isReplacedDisk() {
+        return local.settings().replicas() > 1
+                && local.records().isCurrent()
+                && local.topology().isSuperseded(local.id())
+                && !local.host().groups().isEmpty();
     }
 
     private boolean isSet(PeerRecord.Flag flag) {
         return switch (flag) {
             case LEADS_SLOTS -> slots.isServing();
             case LEADS_NODE_STORES -> stores.isServing();
-            case RESTORING -> bootstrap.isRestoring();
+            // Under a plan no node defers to another, and each group's record makes it wait.
+            case RESTORING -> bootstrap.isRestoring() && !founding.followsPlan();
             case STARTING -> stores.isServing() && !stores.hasOpenedOwn();
             case DISK_NEARLY_FULL -> diskNearlyFull;
             case EXPIRED -> false;

@@ -1,7 +1,9 @@
 package io.rotamq.replication;
 
 import io.rotamq.core.port.StoreException;
+import io.rotamq.replication.placement.GroupName;
 import io.rotamq.replication.placement.GroupRecord;
+import io.rotamq.replication.placement.Inventory;
 import io.rotamq.replication.placement.PeerRecord;
 import io.rotamq.replication.placement.Topology;
 import io.rotamq.storage.Backup;
@@ -17,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The files of replication, locked by one process.
@@ -46,7 +49,7 @@ public final class DataDirectory implements AutoCloseable {
     private final FileChannel lock;
     private final String id;
     private final boolean hadUnreplicatedStore;
-    private final ReplicaBackup backup;
+    private volatile ReplicaBackup backup;
 
     DataDirectory(ReplicationSettings settings) throws IOException {
         this.settings = settings;
@@ -60,14 +63,17 @@ public final class DataDirectory implements AutoCloseable {
             }
             hadUnreplicatedStore = Files.exists(ownSeed()) || !DurableFiles.list(store).isEmpty();
             collectSeeds();
-            ReplicaBackup seeds = ReplicaBackup.read(root.resolve("seeds"));
-            boolean restored =
-                    !seeds.copies().isEmpty() || Files.exists(ownSeed().resolve(REPLACE));
-            backup = restored ? seeds : ReplicaBackup.NONE;
+            backup = readBackup();
         } catch (IOException | StoreException e) {
             lock.close();
             throw e;
         }
+    }
+
+    private ReplicaBackup readBackup() throws IOException {
+        ReplicaBackup seeds = ReplicaBackup.read(root.resolve("seeds"));
+        boolean restored = !seeds.copies().isEmpty() || Files.exists(ownSeed().resolve(REPLACE));
+        return restored ? seeds : ReplicaBackup.NONE;
     }
 
     static Path rootOf(Path store) {
@@ -209,6 +215,25 @@ public final class DataDirectory implements AutoCloseable {
     /** The replicas that were yet to be restored when this process started. */
     ReplicaBackup backup() {
         return backup;
+    }
+
+    /** Null unless the {@link #backup} was made from this node's own disk. */
+    @Nullable Inventory inventory() throws IOException {
+        Path file = root.resolve("seeds").resolve(DirectoryRestore.INVENTORY);
+        return backup.node().equals(settings.node()) && Files.exists(file)
+                ? Inventory.parse(Files.readString(file))
+                : null;
+    }
+
+    /** Takes a group out of the {@link #backup}; false if that has no copy of it. */
+    boolean discardCopy(GroupName group) throws IOException {
+        Path copy = group.equals(settings.ownStore()) ? ownSeed() : backup.copies().get(group);
+        if (copy == null || !Files.exists(copy)) {
+            return false;
+        }
+        DurableFiles.delete(copy);
+        backup = readBackup();
+        return true;
     }
 
     /** Tells a node that has run before from one with a new disk, until it has joined a cluster. */

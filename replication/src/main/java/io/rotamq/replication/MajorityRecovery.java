@@ -4,32 +4,36 @@ import io.rotamq.core.registry.RecordFields;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.replication.placement.ClusterIdentity;
 import io.rotamq.replication.placement.GroupName;
-import io.rotamq.replication.placement.GroupRecord;
 import io.rotamq.replication.placement.RecordSet;
 import io.rotamq.replication.placement.Topology;
 import io.rotamq.storage.Backup;
+import io.rotamq.storage.StorageSettings;
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts a cluster again from a surviving node's replicas, after it has lost a majority. The
- * operator's request is a file in the data directory, so it reaches a running and a stopped node
- * alike. The node moves its data aside and restores from it; the result replaces the old cluster in
- * etcd.
+ * Starts a cluster again from the surviving replicas, after it has lost a majority. The operator's
+ * request is a file in one node's data directory, so it reaches a running and a stopped node alike.
+ * The node moves its data aside, restores from it and takes the old cluster out of etcd. The other
+ * nodes notice that, and do the same with theirs.
  */
 @Internal
 public final class MajorityRecovery {
     static final String ADVICE =
             "the disks of a majority were replaced: put them back, or run rotamq cluster recover on"
-                    + " each node that still has its data";
+                    + " a node that still has its data";
 
+    private static final String KEPT = "before-recovery-";
+    private static final Duration RECENT = Duration.ofHours(1);
     private static final Logger LOG = LoggerFactory.getLogger(MajorityRecovery.class);
 
     private MajorityRecovery() {}
@@ -42,15 +46,9 @@ public final class MajorityRecovery {
     /** Whether some group has replicas left, but too few to elect a leader ever again. */
     static boolean isNeeded(Topology topology) {
         return topology.groups().values().stream()
-                .filter(GroupRecord::isEstablished)
                 .anyMatch(
                         group ->
-                                !topology.isVacant(group.name())
-                                        && 2
-                                                        * group.voters().stream()
-                                                                .filter(topology::isRetired)
-                                                                .count()
-                                                >= group.voters().size());
+                                !topology.isVacant(group.name()) && topology.hasLostMajority(group));
     }
 
     /** Whether the node of that store has yet to carry out a request. */
@@ -79,16 +77,72 @@ public final class MajorityRecovery {
                                 + " nodes, with empty disks if need be, and try again. If they will"
                                 + " never return, or their replicas are damaged, add --force");
             }
-            String time = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
-            DurableFiles.write(
-                    requestFile(store), "before-recovery-" + time.replaceAll("[-:]", ""));
+            writeRequest(store);
         }
         return keptIn(store);
     }
 
+    private static void writeRequest(Path store) throws IOException {
+        DurableFiles.write(requestFile(store), keptName(Instant.now()));
+    }
+
+    /** Such names sort by their time. */
+    private static String keptName(Instant time) {
+        return KEPT + time.truncatedTo(ChronoUnit.SECONDS).toString().replaceAll("[-:]", "");
+    }
+
+    /**
+     * Has a stopped node take part in the recovery that another has begun. Only a node that has
+     * neither a vote nor anything in its store starts empty.
+     */
+    public static void join(StorageSettings storage) throws IOException {
+        Path store = storage.directory();
+        if (SupersededData.hasVoted(DataDirectory.rootOf(store))
+                || !SupersededData.deleteIfEmpty(storage)) {
+            writeRequest(store);
+        }
+    }
+
+    /**
+     * Where the node has kept its data for a recovery that makes a {@link #request} needless: one
+     * that is under way, or that has just ended. An operator may well run the command on each
+     * survivor, of which the later ones have joined by themselves.
+     */
+    public static Optional<Path> alreadyKeptIn(Path store, boolean force) throws IOException {
+        Path root = DataDirectory.rootOf(store);
+        Optional<Path> latest =
+                DurableFiles.list(root.toAbsolutePath().resolveSibling("")).reversed().stream()
+                        .filter(each -> each.getFileName().toString().startsWith(KEPT))
+                        .findFirst();
+        if (latest.isEmpty() || isRequested(store)) {
+            return Optional.empty();
+        }
+        String recently = keptName(Instant.now().minus(RECENT));
+        boolean justEnded =
+                !force
+                        && latest.get().getFileName().toString().compareTo(recently) > 0
+                        && !isNeeded(RecordSet.read(root.resolve("records")).topology());
+        return justEnded || isUnderWay(store) ? latest : Optional.empty();
+    }
+
+    /** A second recovery would leave out the copies that the first has yet to restore. */
+    private static boolean isUnderWay(Path store) throws IOException {
+        Path root = DataDirectory.rootOf(store);
+        ReplicaBackup seeds = ReplicaBackup.read(root.resolve("seeds"));
+        return isOfRecovery(ReplicaBackup.read(store.resolve(Backup.SLOTS)))
+                || (isOfRecovery(seeds)
+                        && (!seeds.copies().isEmpty()
+                                || Files.exists(DataDirectory.seedOf(store))
+                                || !SupersededData.hasVoted(root)));
+    }
+
+    private static boolean isOfRecovery(ReplicaBackup backup) {
+        return backup.records().values().containsKey(ClusterIdentity.RECOVERED_KEY);
+    }
+
     private static Path keptIn(Path store) throws IOException {
         String name = Files.readString(requestFile(store)).strip();
-        if (!name.matches("before-recovery-\\w+")) {
+        if (!name.matches(KEPT + "\\w+")) {
             throw new IOException(
                     requestFile(store) + " is not from rotamq cluster recover: remove it");
         }
@@ -105,7 +159,7 @@ public final class MajorityRecovery {
                         store.resolve(Backup.SLOTS),
                         DataDirectory.rootOf(store).resolve("seeds"))) {
             ReplicaBackup backup = ReplicaBackup.read(directory);
-            if (backup.records().values().containsKey(ClusterIdentity.RECOVERED_KEY)
+            if (isOfRecovery(backup)
                     && backup.copies().keySet().stream()
                             .anyMatch(GroupName.NodeStore.class::isInstance)) {
                 throw new IOException(

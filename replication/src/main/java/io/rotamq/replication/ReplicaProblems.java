@@ -59,8 +59,7 @@ final class ReplicaProblems {
         return intact > group.voters().size() / 2
                 ? "it will be rebuilt as soon as a majority of the replicas is running"
                 : "too few intact replicas are left to rebuild it. Run `rotamq cluster recover"
-                        + " --force` on a node with an intact replica, and start the others with"
-                        + " empty data directories";
+                        + " --force` on one node";
     }
 
     /** Keeps a backup from leaving out a replica that has stopped. */

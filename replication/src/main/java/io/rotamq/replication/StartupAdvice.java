@@ -36,21 +36,34 @@ final class StartupAdvice {
     }
 
     static String conflict(LocalPeer local, ClusterConflict conflict) {
+        String foreign = "belongs to another cluster than the one in etcd: ";
         String cause =
                 switch (conflict) {
                     case ClusterConflict.Superseded _ ->
-                            "it was created while etcd was empty, and the nodes with the older data"
-                                + " are back, or it was replaced by rotamq cluster recover. To add"
-                                + " its replicas to a recovery, run that command here too. To read"
-                                + " what it holds, start this node with another cluster.prefix";
-                    case ClusterConflict.RecoveryRequested _ -> "it is being recovered";
+                            foreign
+                                    + "it was created while etcd was empty, and the nodes with the"
+                                    + " older data are back, or it was replaced by rotamq cluster"
+                                    + " recover. To read what it holds, start this node with"
+                                    + " another cluster.prefix";
+                    case ClusterConflict.RecoveryRequested _,
+                            ClusterConflict.RecoveredByAnother _ ->
+                            foreign + "it is being recovered";
+                    case ClusterConflict.ReplacedDisk _ ->
+                            "is outdated: %s has run with another data directory since, which has taken its place in the cluster. Start the node with that directory"
+                                    .formatted(local.settings().node());
                     case ClusterConflict.Supersedes _, ClusterConflict.Unrelated _ ->
-                            "check cluster.prefix and cluster.etcd.endpoints. If this node's data"
-                                + " is the right one, stop all nodes and start those that share it"
-                                + " with a new cluster.prefix";
+                            foreign
+                                    + "check cluster.prefix and cluster.etcd.endpoints. If this"
+                                    + " node's data is the right one, stop all nodes and start"
+                                    + " those that share it with a new cluster.prefix";
                 };
-        return "%s belongs to another cluster than the one in etcd: %s. To give the data up and have this node rebuilt, run: %s"
+        return "%s %s. To give the data up and have this node rebuilt, run: %s"
                 .formatted(data(local), cause, moveAside(local));
+    }
+
+    static String replacing(LocalPeer local) {
+        return "The cluster knows %s with another data directory, which %s now replaces. If you did not mean to replace its disk, stop the node and check node.data"
+                .formatted(local.settings().node(), data(local));
     }
 
     private static String moveAside(LocalPeer local) {

@@ -2,18 +2,27 @@ package io.rotamq.replication.placement;
 
 import io.rotamq.mqtt.Internal;
 
-/** How a node's data relates to the other cluster that it finds in etcd. */
+/** Why a node's data has no place in the cluster that it finds in etcd. */
 @Internal
 public sealed interface ClusterConflict {
 
-    /** Nodes without data created it in the absence of this node, so it must give way. */
-    record Supersedes(ClusterIdentity other) implements ClusterConflict {}
+    /**
+     * That cluster must give way: nodes without data created it in the absence of this node, or
+     * this node is recovering it.
+     */
+    record Supersedes(ClusterIdentity other, boolean recovery) implements ClusterConflict {}
 
     /** This node's cluster was created that way, and an older one has come back. */
     record Superseded() implements ClusterConflict {}
 
     /** The operator has asked this node to replace its cluster, which has lost a majority. */
     record RecoveryRequested() implements ClusterConflict {}
+
+    /** The operator has asked that of another node, and this node's replicas may be newer. */
+    record RecoveredByAnother() implements ClusterConflict {}
+
+    /** The node has run with another disk since, and no group needs this one any more. */
+    record ReplacedDisk() implements ClusterConflict {}
 
     /** Only the operator knows which is right. */
     record Unrelated() implements ClusterConflict {}

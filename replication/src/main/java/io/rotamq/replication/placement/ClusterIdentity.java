@@ -20,6 +20,9 @@ public record ClusterIdentity(String id, long created, String founder, String re
     /** The key that holds the id of a cluster whose nodes must give way to an older one. */
     public static final String SUPERSEDED_KEY = "superseded";
 
+    /** The key that holds the id of a superseded cluster if the reason is a recovery. */
+    public static final String RECOVERING_KEY = "recovering";
+
     /** Among a backup's records: the restored node replaces the cluster that it was taken in. */
     public static final String RECOVERED_KEY = "recovered";
 

@@ -68,16 +68,35 @@ public final class ClusterRecords {
     }
 
     /** Null unless etcd describes another cluster than the local disk does. */
-    public @Nullable ClusterConflict conflict() {
+    public @Nullable ClusterConflict conflict(String node) {
         if (!mirror.isForeign()) {
             return null;
         }
         if (mirror.isSuperseded()) {
-            return new ClusterConflict.Superseded();
+            return mayJoinRecovery(node)
+                    ? new ClusterConflict.RecoveredByAnother()
+                    : new ClusterConflict.Superseded();
         }
         return mirror.supersedesRemote()
-                ? new ClusterConflict.Supersedes(mirror.remote().identity())
+                ? new ClusterConflict.Supersedes(mirror.remote().identity(), mirror.recoversRemote())
                 : new ClusterConflict.Unrelated();
+    }
+
+    /** Not once the node has run in the new cluster: this disk would replace its newer store. */
+    private boolean mayJoinRecovery(String node) {
+        return identity.id().equals(mirror.remoteValue(ClusterIdentity.RECOVERING_KEY))
+                && (identity.id().equals(mirror.remoteIdentity())
+                        || mirror.remoteValue(PEER + node).isEmpty());
+    }
+
+    /** Whether the topology has all of etcd's records. */
+    public boolean isCurrent() {
+        return mirror.isCurrent();
+    }
+
+    /** The {@link RecoveryPlan#sources} that the cluster started from; none if it had no plan. */
+    public Map<GroupName, String> sources() {
+        return RecoveryPlan.sourcesIn(mirror.local());
     }
 
     /** Whether neither this node nor etcd has a cluster's identity. */
@@ -92,20 +111,13 @@ public final class ClusterRecords {
         return mirror.remoteIdentity().isEmpty() && mirror.remote().under(PEER).isEmpty();
     }
 
-    /**
-     * Offers this node as the founder of a cluster.
-     *
-     * @param backupTime of the backup that it was restored from; 0 if there is none
-     * @return the backup times of all candidates, by node
-     */
-    public Map<String, Long> candidates(String node, long backupTime) {
-        mirror.lease(
-                CANDIDATE + node,
-                new RecordFields().with("backup", backupTime).with("process", process).toString());
-        Map<String, Long> all = new TreeMap<>();
+    /** Offers this node as the founder of a cluster; returns all candidates, by node. */
+    public Map<String, Candidate> candidates(String node, Candidate self) {
+        mirror.lease(CANDIDATE + node, self.fields().with("process", process).toString());
+        Map<String, Candidate> all = new TreeMap<>();
         mirror.remote()
                 .under(CANDIDATE)
-                .forEach((name, fields) -> all.put(name, fields.number("backup", 0)));
+                .forEach((name, fields) -> all.put(name, Candidate.of(fields)));
         return all;
     }
 

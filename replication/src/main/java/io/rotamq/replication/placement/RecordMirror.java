@@ -137,10 +137,13 @@ final class RecordMirror {
     }
 
     private boolean backupSupersedesRemote() {
-        RecordSet other = remote();
-        return backup.supersedes(other)
-                || (backup.values().containsKey(ClusterIdentity.RECOVERED_KEY)
-                        && backup.identity().id().equals(other.identity().id()));
+        return backup.supersedes(remote()) || recoversRemote();
+    }
+
+    /** Whether this node's backup is its part in a recovery of the cluster in etcd. */
+    boolean recoversRemote() {
+        return backup.values().containsKey(ClusterIdentity.RECOVERED_KEY)
+                && backup.identity().id().equals(remote().identity().id());
     }
 
     boolean hasAnswered() {

@@ -23,6 +23,7 @@ public record RecordSet(Map<String, String> values) {
 
     static final String VERSION = "version";
     static final String SLOTS = "slots";
+    static final String SOURCES = "sources";
     static final String PEER = "peer/";
     static final String REMOVED = "removed/";
     static final String GROUP = "group/";

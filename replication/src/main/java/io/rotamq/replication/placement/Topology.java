@@ -45,6 +45,30 @@ public record Topology(
                 || (abandoned.contains(id) && !live.contains(id));
     }
 
+    /** Whether so many voters are not expected back that the others can never elect a leader. */
+    public boolean hasLostMajority(GroupRecord group) {
+        return group.isEstablished()
+                && 2 * group.voters().stream().filter(this::isRetired).count()
+                        >= group.voters().size();
+    }
+
+    /**
+     * Whether another disk of a peer's node has gained a vote, and no group needs the peer's
+     * replica to have a majority again.
+     */
+    public boolean isSuperseded(String id) {
+        PeerRecord successor = peers.get(PeerRecord.nodeOf(id));
+        return successor != null
+                && !successor.id().equals(id)
+                && groups.values().stream()
+                        .anyMatch(
+                                group ->
+                                        group.isEstablished()
+                                                && group.voters().contains(successor.id()))
+                && groups.values().stream()
+                        .noneMatch(group -> group.voters().contains(id) && hasLostMajority(group));
+    }
+
     /** Whether no replica of a group is left, so that it may be created. */
     public boolean isVacant(GroupName name) {
         GroupRecord group = groups.get(name);

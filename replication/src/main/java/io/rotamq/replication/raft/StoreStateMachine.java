@@ -121,7 +121,7 @@ final class StoreStateMachine extends BaseStateMachine {
         try {
             Command command = Command.decode(data);
             if (entry.getIndex() > state.index() && state.accepts(command)) {
-                apply(command, state.after(command, entry.getIndex()));
+                state = apply(database(), state, command, entry.getIndex());
             }
         } catch (StoreException e) {
             fail(new ReplicaFault("cannot apply its Raft log: " + e.getMessage(), false));
@@ -168,18 +168,21 @@ final class StoreStateMachine extends BaseStateMachine {
         return fault.get();
     }
 
-    private void apply(Command command, AppliedState next) {
+    /** Applies a command that {@code state} accepts, and returns the next state. */
+    static AppliedState apply(
+            ReplicaDatabase database, AppliedState state, Command command, long index) {
+        AppliedState next = state.after(command, index);
         byte[] payload = command.payload().toByteArray();
         switch (command.type()) {
-            case Command.PHASE -> database().saveState(next.encode());
-            case Command.CHUNK -> database().stage(state.staged(), payload, next.encode());
-            case Command.WRITE -> database().apply(state.staged(), payload, next.encode());
+            case Command.PHASE -> database.saveState(next.encode());
+            case Command.CHUNK -> database.stage(state.staged(), payload, next.encode());
+            case Command.WRITE -> database.apply(state.staged(), payload, next.encode());
             default ->
                     throw new StoreException(
                             "the Raft log was written by a newer RotaMQ: entry type "
                                     + command.type());
         }
-        state = next;
+        return next;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.config.parser.ConfigurationException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -17,9 +18,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "recover",
         description = {
-            "Starts a cluster that has lost most of its disks again from this node's replicas.",
-            "Run it on each node that still has its data, running or not, with the options of"
-                    + " start. The last writes may be missing."
+            "Starts a cluster that has lost most of its disks again from the replicas that are left.",
+            "Run it on one node that still has its data, running or not, with the options of start."
+                    + " The others join by themselves. Writes that only the lost disks had are missing."
         })
 final class RecoverCommand implements Callable<Integer> {
     private final CommandContext context;
@@ -30,7 +31,7 @@ final class RecoverCommand implements Callable<Integer> {
             names = "--force",
             description =
                     "Also if the other nodes have not come back with empty disks. Any that still"
-                            + " run are stopped, and keep their data.")
+                            + " run start again and join the recovery.")
     private boolean force;
 
     RecoverCommand(CommandContext context) {
@@ -41,6 +42,16 @@ final class RecoverCommand implements Callable<Integer> {
     public Integer call() {
         try {
             Path store = options.read(context.environment()).configuration().storeDirectory();
+            Optional<Path> already = MajorityRecovery.alreadyKeptIn(store, force);
+            if (already.isPresent()) {
+                context.out()
+                        .printf(
+                                "This node has already joined a recovery; follow its log.%nIts"
+                                    + " former data stays in %s: remove that once the cluster is"
+                                    + " ready.%n",
+                                already.get());
+                return ExitStatus.OK;
+            }
             Path kept = MajorityRecovery.request(store, force);
             context.out()
                     .printf(

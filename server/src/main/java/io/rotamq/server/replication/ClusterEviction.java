@@ -3,6 +3,7 @@ package io.rotamq.server.replication;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.core.stream.catalog.CatalogVersion;
+import io.rotamq.replication.placement.ClusterConflict;
 import io.rotamq.replication.placement.ClusterIdentity;
 import io.rotamq.replication.placement.RecordSet;
 import java.io.IOException;
@@ -27,21 +28,25 @@ final class ClusterEviction implements Registry.Watcher {
     private static final String IDENTITY = ClusterReplication.PREFIX + ClusterIdentity.KEY;
     private static final String SUPERSEDED =
             ClusterReplication.PREFIX + ClusterIdentity.SUPERSEDED_KEY;
+    private static final String RECOVERING =
+            ClusterReplication.PREFIX + ClusterIdentity.RECOVERING_KEY;
 
     private final Registry registry;
     private final String cluster;
+    private final boolean recovery;
     private final Map<String, Registry.Entry> entries = new HashMap<>();
     private final Set<String> writing = new HashSet<>();
     private boolean current;
 
-    private ClusterEviction(Registry registry, String cluster) {
+    private ClusterEviction(Registry registry, ClusterConflict.Supersedes conflict) {
         this.registry = registry;
-        this.cluster = cluster;
+        cluster = conflict.other().id();
+        recovery = conflict.recovery();
     }
 
     /** Blocks until etcd no longer holds that cluster. The registry must not be watched yet. */
-    static void run(Registry registry, String cluster) throws IOException {
-        ClusterEviction eviction = new ClusterEviction(registry, cluster);
+    static void run(Registry registry, ClusterConflict.Supersedes conflict) throws IOException {
+        ClusterEviction eviction = new ClusterEviction(registry, conflict);
         registry.watch(eviction);
         try {
             eviction.await();
@@ -56,8 +61,10 @@ final class ClusterEviction implements Registry.Watcher {
         while (!current || ClusterIdentity.parse(value(IDENTITY)).id().equals(cluster)) {
             if (System.nanoTime() - start > TIMEOUT.toNanos()) {
                 throw new IOException(
-                        "nodes without data have created another cluster in etcd, and do not give"
-                                + " way: stop them, and start this node again");
+                        (recovery
+                                        ? "nodes of the cluster that is being recovered still run"
+                                        : "nodes without data have created another cluster in etcd")
+                                + ", and do not give way: stop them, and start this node again");
             }
             if (current) {
                 step();
@@ -67,7 +74,9 @@ final class ClusterEviction implements Registry.Watcher {
     }
 
     private void step() {
-        if (!value(SUPERSEDED).equals(cluster)) {
+        if (recovery && !value(RECOVERING).equals(cluster)) {
+            write(RECOVERING, cluster); // first, so that each node knows why it is stopped
+        } else if (!value(SUPERSEDED).equals(cluster)) {
             write(SUPERSEDED, cluster);
         } else if (entries.keySet().stream().noneMatch(ClusterEviction::showsRunningNode)) {
             List<String> records =
@@ -87,7 +96,7 @@ final class ClusterEviction implements Registry.Watcher {
     /** Other keys may belong to a cluster with a longer prefix. */
     private static boolean isRecord(String key) {
         return key.startsWith(ClusterReplication.PREFIX)
-                ? !key.equals(IDENTITY) && !key.equals(SUPERSEDED)
+                ? !List.of(IDENTITY, SUPERSEDED, RECOVERING).contains(key)
                 : RegistryKey.parse(key) != null || key.equals(CatalogVersion.KEY);
     }
 

@@ -15,7 +15,6 @@ import io.rotamq.replication.Replication;
 import io.rotamq.replication.ReplicationSettings;
 import io.rotamq.replication.SupersededData;
 import io.rotamq.replication.placement.ClusterConflict;
-import io.rotamq.replication.placement.ClusterIdentity;
 import io.rotamq.replication.raft.RaftEndpoint;
 import io.rotamq.server.config.settings.ClusterSettings;
 import io.rotamq.storage.RocksDbStore;
@@ -126,11 +125,14 @@ public final class ClusterReplication implements AutoCloseable {
         if (MajorityRecovery.isRequested(settings.directory())) {
             return;
         }
-        if (e.conflict() instanceof ClusterConflict.Supersedes(ClusterIdentity other)) {
+        if (e.conflict() instanceof ClusterConflict.RecoveredByAnother) {
+            LOG.warn("rotamq cluster recover was run on another node: joining that recovery");
+            MajorityRecovery.join(settings);
+        } else if (e.conflict() instanceof ClusterConflict.Supersedes supersedes) {
             LOG.error(
                     "The cluster that {} created must give way to this node's data: telling its"
                             + " nodes to stop",
-                    other.founder());
+                    supersedes.other().founder());
             try (EtcdRegistry all =
                     new EtcdRegistry(
                             new EtcdSettings(
@@ -140,7 +142,7 @@ public final class ClusterReplication implements AutoCloseable {
                                     cluster.prefix(),
                                     etcd.leaseSeconds(),
                                     etcd.callTimeout()))) {
-                ClusterEviction.run(all, other.id());
+                ClusterEviction.run(all, supersedes);
             }
         } else if (e.conflict() instanceof ClusterConflict.Superseded
                 && SupersededData.deleteIfEmpty(settings)) {

@@ -1,0 +1,25 @@
+package io.rotamq.replication.placement;
+
+import io.rotamq.core.registry.RecordFields;
+import io.rotamq.mqtt.Internal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node brings to a cluster that is about to be created.
+ *
+ * @param backupTime of the backup or disk that it was restored from; 0 if there is none
+ * @param inventory null unless that was a disk
+ */
+@Internal
+public record Candidate(long backupTime, @Nullable Inventory inventory) {
+
+    RecordFields fields() {
+        RecordFields fields = new RecordFields().with("backup", backupTime);
+        return inventory == null ? fields : fields.with("inventory", inventory.text());
+    }
+
+    static Candidate of(RecordFields fields) {
+        return new Candidate(
+                fields.number("backup", 0), Inventory.parse(fields.text("inventory", "")));
+    }
+}
