@@ -71,7 +71,8 @@ public final class DirectoryRestore {
 
     /** Also if it is missing, as while it is rebuilt: the other replicas are still worth having. */
     private static boolean isReplicaOf(GroupRecord group, Path store) throws IOException {
-        return DurableFiles.list(store).isEmpty() || group.id().toString().equals(ReplicaDatabase.groupOf(store));
+        return DurableFiles.list(store).isEmpty()
+                || group.id().toString().equals(ReplicaDatabase.groupOf(store));
     }
 
     private void copy(GroupRecord group, Path replica, Path target) {

@@ -48,7 +48,8 @@ public final class MajorityRecovery {
         return topology.groups().values().stream()
                 .anyMatch(
                         group ->
-                                !topology.isVacant(group.name()) && topology.hasLostMajority(group));
+                                !topology.isVacant(group.name())
+                                        && topology.hasLostMajority(group));
     }
 
     /** Whether the node of that store has yet to carry out a request. */

@@ -84,9 +84,7 @@ class FolderRecoveryTest {
         cluster.kill("n1", "n2");
         cluster.wipe("n1", "n2");
         cluster.launch("n1", "n2");
-        eventually()
-                .ignoreExceptions()
-                .until(() -> cluster.ready("n3").text().contains("run rotamq cluster recover"));
+        awaitAdviceToRecover("n3");
         assertThat(
                         Cli.run(
                                         "cluster",
@@ -102,6 +100,59 @@ class FolderRecoveryTest {
 
         cluster.awaitInSync();
         fleet.assertNothingLost();
+    }
+
+    @Test
+    void aSurvivorThatRanThroughEveryChangeOfThePeersRecoversWithoutARestart() throws Exception {
+        startFromFolder();
+        cluster.list("n4");
+        cluster.start("n4");
+        cluster.awaitReplicated();
+        Cli.output("cluster", "remove", "n1", "--admin", cluster.url("n3"));
+        cluster.stop("n1");
+        cluster.unlist("n1");
+        cluster.stop("n2");
+        cluster.list("n2");
+        cluster.start("n2");
+        cluster.awaitReplicated();
+        eventually()
+                .untilAsserted(
+                        () -> assertThat(servingMembers("n3")).containsExactly("n2", "n3", "n4"));
+        fleet.publishAtEveryNode();
+
+        cluster.kill("n2", "n4");
+        cluster.wipe("n2", "n4");
+        cluster.launch("n2", "n4");
+        awaitAdviceToRecover("n3");
+        run("Recover from a lost majority", "n3");
+        cluster.start();
+
+        cluster.awaitInSync();
+        fleet.assertNothingLost();
+    }
+
+    @Test
+    void aStreamThatOneSurvivorHasMissedIsRecoveredByTheCommandOnThatSurvivor() throws Exception {
+        cluster.useFolder(ALL);
+        cluster.start(ALL);
+        cluster.awaitReplicated();
+        cluster.kill("n3");
+        fleet = new Fleet(cluster);
+        cluster.kill("n1", "n2");
+        cluster.wipe("n1", "n2/etcd", "n3/etcd");
+
+        cluster.start(ALL);
+        awaitAdviceToRecover("n3");
+        run("Recover from a lost majority", "n3");
+
+        cluster.awaitInSync();
+        fleet.assertNothingLost();
+    }
+
+    private void awaitAdviceToRecover(String node) {
+        eventually()
+                .ignoreExceptions()
+                .until(() -> cluster.ready(node).text().contains("run rotamq cluster recover"));
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.rotamq.storage.integrity.DurableFiles;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.BrokerProcess;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,6 +45,9 @@ final class RecoveryCluster implements AutoCloseable {
     private final Map<String, Integer> peers = new TreeMap<>();
     private final List<Future<?>> starts = new ArrayList<>();
 
+    /** The folder's configuration; null without a folder. */
+    private Path file;
+
     RecoveryCluster(Path directory) {
         this.directory = directory;
         this.etcd = EtcdProcess.start(directory);
@@ -67,11 +71,12 @@ final class RecoveryCluster implements AutoCloseable {
     void useFolder(String... nodes) throws IOException {
         Path folder = directory.resolve("conf");
         ClusterFolder.create(folder, Peer.parseAll("unused=127.0.0.1"), List.of());
+        file = folder.resolve(ClusterFolder.CONFIGURATION);
         etcd.kill();
         settings.removeIf(each -> each.matches("cluster\\.(enabled|replicas|etcd\\.endpoints)=.*"));
         settings.addAll(
                 List.of(
-                        "--config=" + folder.resolve(ClusterFolder.CONFIGURATION),
+                        "--config=" + file,
                         "tls.enabled=false",
                         "security.allow-anonymous=true",
                         "admin.host=127.0.0.1",
@@ -81,14 +86,31 @@ final class RecoveryCluster implements AutoCloseable {
     }
 
     /** Puts nodes into {@code cluster.peers}, each at a new address. */
-    void list(String... nodes) {
+    void list(String... nodes) throws IOException {
         for (String node : nodes) {
             peers.put(node, FreePort.takeRange(Peer.PORTS));
         }
+        editFolder();
     }
 
-    void unlist(String... nodes) {
+    void unlist(String... nodes) throws IOException {
         List.of(nodes).forEach(peers::remove);
+        editFolder();
+    }
+
+    private void editFolder() throws IOException {
+        if (file != null) {
+            String entries = "  peers: [" + listedPeers() + "]\n";
+            DurableFiles.write(
+                    file,
+                    Files.readString(file).replaceFirst("  peers:.*\n(    - .*\n)*", entries));
+        }
+    }
+
+    private String listedPeers() {
+        return peers.entrySet().stream()
+                .map(peer -> peer.getKey() + "=127.0.0.1:" + peer.getValue())
+                .collect(Collectors.joining(","));
     }
 
     Path data(String node) {
@@ -101,11 +123,8 @@ final class RecoveryCluster implements AutoCloseable {
         if (peers.containsKey(node)) {
             all.remove("cluster.link.port=0");
         }
-        if (!peers.isEmpty()) {
-            all.add(
-                    peers.entrySet().stream()
-                            .map(peer -> peer.getKey() + "=127.0.0.1:" + peer.getValue())
-                            .collect(Collectors.joining(",", "cluster.peers=", "")));
+        if (file == null && !peers.isEmpty()) {
+            all.add("cluster.peers=" + listedPeers());
         }
         // A node that restarts within its process must be found again.
         for (String listener : List.of("mqtt", "admin")) {

@@ -78,7 +78,8 @@ public final class ClusterRecords {
                     : new ClusterConflict.Superseded();
         }
         return mirror.supersedesRemote()
-                ? new ClusterConflict.Supersedes(mirror.remote().identity(), mirror.recoversRemote())
+                ? new ClusterConflict.Supersedes(
+                        mirror.remote().identity(), mirror.recoversRemote())
                 : new ClusterConflict.Unrelated();
     }
 

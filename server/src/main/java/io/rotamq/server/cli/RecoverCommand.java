@@ -18,9 +18,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "recover",
         description = {
-            "Starts a cluster that has lost most of its disks again from the replicas that are left.",
+            "Starts a cluster that has lost most of its disks again from the replicas that are"
+                + " left.",
             "Run it on one node that still has its data, running or not, with the options of start."
-                    + " The others join by themselves. Writes that only the lost disks had are missing."
+                + " The others join by themselves. Writes that only the lost disks had are missing."
         })
 final class RecoverCommand implements Callable<Integer> {
     private final CommandContext context;

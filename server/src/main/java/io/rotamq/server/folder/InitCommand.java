@@ -150,7 +150,9 @@ public final class InitCommand implements Callable<Integer> {
                                         starts,
                                         file,
                                         folder.resolve(ClusterFolder.CLIENT_CA),
-                                        directory.isAbsolute() ? directory : directory + ", relative to the folder"));
+                                        directory.isAbsolute()
+                                                ? directory
+                                                : directory + ", relative to the folder"));
     }
 
     private static String shellWord(Path path) {

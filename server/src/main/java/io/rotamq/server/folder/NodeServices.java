@@ -1,6 +1,7 @@
 package io.rotamq.server.folder;
 
 import io.rotamq.cluster.supervisor.EtcdSupervisor;
+import io.rotamq.cluster.supervisor.Peer;
 import io.rotamq.cluster.supervisor.SupervisorSettings;
 import io.rotamq.server.config.peers.Authorities;
 import io.rotamq.server.config.settings.ClusterSettings;
@@ -9,6 +10,7 @@ import io.rotamq.server.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -26,7 +28,7 @@ public final class NodeServices implements AutoCloseable {
 
     private final Key key;
     private final OwnCertificates certificates;
-    private final @Nullable EtcdSupervisor etcd;
+    private final @Nullable PeersEtcd etcd;
     private int users;
 
     private record Key(Path data, ClusterSettings cluster, Authorities authorities) {
@@ -42,7 +44,12 @@ public final class NodeServices implements AutoCloseable {
             ClusterSettings cluster = configuration.cluster();
             etcd =
                     cluster.enabled() && cluster.peers().supervisedEtcd()
-                            ? EtcdSupervisor.start(supervisorSettings(configuration))
+                            ? new PeersEtcd(
+                                    cluster.node(),
+                                    cluster.peers(),
+                                    peers ->
+                                            EtcdSupervisor.start(
+                                                    supervisorSettings(configuration, peers)))
                             : null;
         } catch (IOException e) {
             certificates.close();
@@ -50,12 +57,13 @@ public final class NodeServices implements AutoCloseable {
         }
     }
 
-    private static SupervisorSettings supervisorSettings(Configuration configuration) {
+    private static SupervisorSettings supervisorSettings(
+            Configuration configuration, List<Peer> peers) {
         ClusterSettings cluster = configuration.cluster();
         ClusterSettings.Link link = cluster.link();
         return new SupervisorSettings(
                 cluster.node(),
-                cluster.peers().listed(),
+                peers,
                 link.host(),
                 new SupervisorSettings.Tls(
                         Objects.requireNonNull(link.ca()),
@@ -86,14 +94,14 @@ public final class NodeServices implements AutoCloseable {
         }
     }
 
-    /** Empty unless the peers run etcd themselves. */
+    /** Empty unless the peers run etcd themselves. Another may take its place: do not keep it. */
     public Optional<EtcdSupervisor> etcd() {
-        return Optional.ofNullable(etcd);
+        return Optional.ofNullable(etcd).map(PeersEtcd::supervisor);
     }
 
     /** What is wrong now; empty if nothing is. */
     public String problem() {
-        return Stream.of(etcd == null ? "" : etcd.status().problem(), certificates.problem())
+        return Stream.of(etcd == null ? "" : etcd.problem(), certificates.problem())
                 .filter(problem -> !problem.isEmpty())
                 .collect(Collectors.joining("; "));
     }

@@ -16,6 +16,7 @@ import io.rotamq.replication.ReplicationSettings;
 import io.rotamq.replication.SupersededData;
 import io.rotamq.replication.placement.ClusterConflict;
 import io.rotamq.replication.raft.RaftEndpoint;
+import io.rotamq.server.config.CurrentPeers;
 import io.rotamq.server.config.settings.ClusterSettings;
 import io.rotamq.storage.RocksDbStore;
 import io.rotamq.storage.StorageSettings;
@@ -219,7 +220,7 @@ public final class ClusterReplication implements AutoCloseable {
                     Replication.start(
                             settings,
                             session,
-                            cluster.peers().listed().stream()
+                            CurrentPeers.read(cluster.peers()).stream()
                                     .map(Peer::name)
                                     .collect(Collectors.toSet()));
         } catch (IOException | StoreException e) {

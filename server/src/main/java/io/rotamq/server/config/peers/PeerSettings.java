@@ -2,6 +2,7 @@ package io.rotamq.server.config.peers;
 
 import io.rotamq.cluster.supervisor.Peer;
 import io.rotamq.server.config.parser.Caveat;
+import io.rotamq.server.config.parser.Origin;
 import io.rotamq.server.config.parser.Setting;
 import io.rotamq.server.config.parser.ValueType;
 import io.rotamq.server.config.parser.ValueTypes;
@@ -19,8 +20,13 @@ import org.jspecify.annotations.Nullable;
  * @param listed empty without {@code cluster.peers}
  * @param supervisedEtcd whether the peers run etcd themselves
  * @param etcdProgram null for the one on the PATH
+ * @param file that has the list; null if it came from the environment or the command line
  */
-public record PeerSettings(List<Peer> listed, boolean supervisedEtcd, @Nullable Path etcdProgram) {
+public record PeerSettings(
+        List<Peer> listed,
+        boolean supervisedEtcd,
+        @Nullable Path etcdProgram,
+        @Nullable Path file) {
 
     public static final Setting<List<Peer>> PEERS =
             Setting.of(
@@ -45,7 +51,8 @@ public record PeerSettings(List<Peer> listed, boolean supervisedEtcd, @Nullable 
         return new PeerSettings(
                 listed,
                 !listed.isEmpty() && endpoints.equals(etcdEndpoints(listed, node)),
-                values.get(ETCD_PROGRAM).orElse(null));
+                values.get(ETCD_PROGRAM).orElse(null),
+                values.origin(PEERS) instanceof Origin.FileLine line ? line.file() : null);
     }
 
     /** The node's own member comes first. */
