@@ -115,7 +115,7 @@ final class ClusterFounding {
             LOG.info(
                     "Creating a new cluster with the nodes {} from the newest replicas: {}",
                     candidates.keySet(),
-                    plan.get().sources());
+                    plan.get().describe());
             return plan.get().records(identity, settings.replicas() > 1);
         }
         LOG.info(

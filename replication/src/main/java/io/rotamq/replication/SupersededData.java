@@ -1,11 +1,13 @@
 package io.rotamq.replication;
 
 import io.rotamq.core.port.Store;
+import io.rotamq.core.port.StoreException;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.replication.placement.RecordSet;
 import io.rotamq.storage.Backup;
 import io.rotamq.storage.RocksDbStore;
 import io.rotamq.storage.StorageSettings;
+import io.rotamq.storage.Sync;
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,16 +20,25 @@ public final class SupersededData {
 
     private SupersededData() {}
 
-    /** Deletes them if they hold no session, message or stream, and says whether it did. */
+    /**
+     * Deletes them if they hold no session, message or stream, and says whether it did. A replica
+     * of another node's store counts, since it may be the last.
+     */
     public static boolean deleteIfEmpty(StorageSettings storage) throws IOException {
         Path store = storage.directory();
         Path root = DataDirectory.rootOf(store);
         if (Files.exists(DataDirectory.seedOf(store))
                 || Files.exists(root.resolve("seeds"))
+                || !DurableFiles.list(root.resolve("superseded")).isEmpty()
                 || (hasVoted(root)
                         && RecordSet.read(root.resolve("records")).topology().slots() > 0)
-                || (Files.exists(store) && !isEmpty(storage, root.resolve("inspected")))) {
+                || !isEmpty(store, root)) {
             return false;
+        }
+        for (Path group : DurableFiles.list(root.resolve("groups"))) {
+            if (!isEmpty(group.resolve("store"), root)) {
+                return false;
+            }
         }
         // The records go last: with them, a crash leads here again.
         DurableFiles.delete(root.resolve("groups"));
@@ -47,12 +58,20 @@ public final class SupersededData {
     }
 
     /** Reads a copy, because opening a replica as a store would detach it from its group. */
-    private static boolean isEmpty(StorageSettings storage, Path copy) throws IOException {
+    private static boolean isEmpty(Path store, Path root) throws IOException {
+        if (!Files.exists(store)) {
+            return true;
+        }
+        Path copy = root.resolve("inspected");
         DurableFiles.delete(copy);
-        Backup.restore(storage.directory(), copy);
-        try (RocksDbStore store = RocksDbStore.open(StorageSettings.of(copy, storage.sync()))) {
-            return Stream.of(Store.Kind.values())
-                    .allMatch(kind -> kind == Store.Kind.META || Seeding.isEmpty(store, kind));
+        try {
+            Backup.restore(store, copy);
+            try (RocksDbStore opened = RocksDbStore.open(StorageSettings.of(copy, Sync.COMMIT))) {
+                return Stream.of(Store.Kind.values())
+                        .allMatch(kind -> kind == Store.Kind.META || Seeding.isEmpty(opened, kind));
+            }
+        } catch (StoreException unreadable) {
+            return false;
         } finally {
             DurableFiles.delete(copy);
         }

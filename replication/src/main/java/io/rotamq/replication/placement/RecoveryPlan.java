@@ -52,8 +52,20 @@ public final class RecoveryPlan {
                 : Optional.empty();
     }
 
-    /** The node that restores each group of which there is a copy. */
-    public Map<GroupName, String> sources() {
+    /** For the log: the node that restores each group. */
+    public String describe() {
+        Map<GroupName, String> restored = sources();
+        latest.forEach(
+                (name, group) -> {
+                    if (group.state() == Inventory.State.DROPPED) {
+                        restored.remove(name);
+                    }
+                });
+        return restored.toString();
+    }
+
+    /** The one node that keeps its copy of each group. */
+    Map<GroupName, String> sources() {
         Map<GroupName, String> sources = new TreeMap<>(Comparator.comparing(GroupName::toString));
         latest.forEach(
                 (name, group) -> source(name, group).ifPresent(node -> sources.put(name, node)));

@@ -79,6 +79,7 @@ class RecoveryPlanTest {
                         disk(1, Map.of(removed, new Group("first", 9, State.DROPPED, null))));
 
         assertThat(plan.sources()).doesNotContainValue("a");
+        assertThat(plan.describe()).doesNotContain("node-c");
         assertThat(plan.records(ClusterIdentity.create("a", "old"), true).topology().groups())
                 .isEmpty();
     }
