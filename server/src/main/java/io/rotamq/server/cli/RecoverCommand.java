@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
         name = "recover",
         description = {
             "Starts a cluster that has lost most of its disks again from the replicas that are"
-                + " left.",
+                    + " left.",
             "Run it on one node that still has its data, running or not, with the options of start."
                 + " The others join by themselves. Writes that only the lost disks had are missing."
         })
