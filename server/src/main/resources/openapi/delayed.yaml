@@ -30,6 +30,7 @@ paths:
     delete:
       operationId: cancelDelayed
       summary: Cancel a delayed message
+      description: A message that may have been delivered already is removed, and the answer is 409.
       x-answer: {$ref: "#/components/schemas/CancelledDelays"}
 components:
   schemas:
@@ -50,5 +51,6 @@ components:
       type: object
       required: [cancelled, next-cursor]
       properties:
-        cancelled: {type: integer, format: int64}
+        cancelled: {type: integer, format: int64, description: These are never delivered.}
+        uncertain: {type: integer, format: int64, description: "Removed as well, but an earlier attempt may have delivered them."}
         next-cursor: {type: [string, "null"]}

@@ -27,6 +27,7 @@ import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -115,6 +116,14 @@ public final class OwnedPartitions {
         if (partitions.remove(partition.index(), partition)) {
             retention.remove(partition);
             subscriptions.values().forEach(each -> each.detach(partition));
+        }
+    }
+
+    /** Releases no more delayed messages, which the next leader would otherwise repeat. */
+    @Internal
+    public void resign(Partition partition) {
+        if (delayed != null) {
+            delayed.resign(partition);
         }
     }
 

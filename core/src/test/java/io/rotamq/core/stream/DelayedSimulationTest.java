@@ -5,15 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.stream.delay.DelayedId;
 import io.rotamq.core.stream.delay.DelayedReply;
 import io.rotamq.core.stream.delay.DelayedRequest;
+import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionType;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -59,6 +66,49 @@ class DelayedSimulationTest {
     }
 
     @Test
+    void anOrderlyChangeOfLeaderRepeatsNothingAndACancelledMessageIsNeverDelivered() {
+        for (int seed = 0; seed < 4; seed++) {
+            Cancelling run = new Cancelling(seed);
+            run.play();
+            assertThat(run.delivered()).doesNotHaveDuplicates();
+        }
+    }
+
+    @Test
+    void aMessageThatAReplacedLeaderMayHavePublishedIsNotCalledCancelled() {
+        // The seed decides whether the deletion of the published message survives the election.
+        assertThat(IntStream.range(0, 8).mapToObj(DelayedSimulationTest::cancelAfterAnElection))
+                .allMatch(reply -> reply.cancelled() == 1)
+                .anyMatch(reply -> reply.uncertain() == 1);
+    }
+
+    private static DelayedReply cancelAfterAnElection(int seed) {
+        StreamCluster world = new Cluster(new Random(seed * 0x9E3779B97F4A7C15L));
+        world.declare(SubscriptionType.SHARED, 1);
+        world.electEverywhere("n1");
+        StreamClient subscriber = world.at("n1").connect("subscriber", 10, 0);
+        subscriber.subscribe("a", 1);
+        StreamClient publisher = world.connect("publisher", 1, 0);
+        publisher.publish("$delayed/2/a", "due", 1, -1);
+        publisher.publish("$delayed/60/a", "later", 1, -1);
+        subscriber.observer = _ -> world.slots.quorum(false);
+        world.await(() -> !subscriber.seen.isEmpty());
+
+        world.electEverywhere("n2");
+        world.slots.quorum(true);
+        world.slots.tellDeposed();
+        world.settle();
+        DelayedRequest all =
+                new DelayedRequest(DelayedRequest.Action.CANCEL, DelayedId.FIRST, null, 0);
+        DelayedReply reply =
+                world.call(then -> world.at("n2").node.streams().delayed().request(all, then));
+        world.pass(70_000);
+
+        assertThat(subscriber.payloads()).containsExactly("due");
+        return reply;
+    }
+
+    @Test
     void refusesDelaysWhileAnOlderNodeIsRegistered() {
         StreamCluster world = new Cluster(new Random(1));
         StreamClient publisher = world.connect("publisher", 1, 0);
@@ -81,6 +131,84 @@ class DelayedSimulationTest {
         void tick(long millis) {
             instances.values().forEach(each -> each.core.streams().delayed().releasing(each.ready));
             super.tick(millis);
+        }
+    }
+
+    /** Messages fall due without a pause, while the leader changes and the first are cancelled. */
+    private static final class Cancelling {
+        private static final int MESSAGES = 900;
+
+        private final StreamCluster world;
+        private final Set<String> uncertain = new HashSet<>();
+        private final Set<String> cancelled = new HashSet<>();
+        private final Random random;
+        private final StreamClient subscriber;
+        private int unanswered;
+
+        Cancelling(int seed) {
+            random = new Random(seed * 0x9E3779B97F4A7C15L);
+            world = new Cluster(random);
+            world.declare(SubscriptionType.SHARED, 1);
+            subscriber = world.at("n2").connect("subscriber", 1_000, 3_600);
+            subscriber.subscribe("a", 1);
+            subscriber.work();
+        }
+
+        void play() {
+            StreamClient publisher = world.connect("publisher", 1, 0);
+            for (int i = 0; i < MESSAGES; i++) {
+                publisher.publish("$delayed/10/a", "m" + i, 1, -1);
+                world.pass(10);
+            }
+            for (int round = 0; round < 1_000; round++) {
+                if (round % 200 == 120) {
+                    String next = StreamCluster.NAMES.get(round / 200 % 3);
+                    IntStream.range(0, 3).forEach(slot -> world.slots.transfer(slot, next));
+                } else if (round % 20 == 0) {
+                    cancelTheFirst();
+                }
+                world.tick(10);
+                IntStream.range(0, 12).forEach(_ -> world.step(random, ""));
+                subscriber.answer();
+            }
+            world.pass(15_000);
+
+            assertThat(cancelled).isNotEmpty().doesNotContainAnyElementsOf(delivered());
+            assertThat(
+                            Stream.of(delivered(), cancelled, uncertain)
+                                    .flatMap(Collection::stream)
+                                    .distinct()
+                                    .count())
+                    .isGreaterThanOrEqualTo(MESSAGES - unanswered);
+        }
+
+        List<String> delivered() {
+            return subscriber.payloads();
+        }
+
+        private void cancelTheFirst() {
+            ask(
+                    new DelayedRequest(DelayedRequest.Action.LIST, DelayedId.FIRST, null, 1),
+                    reply -> reply.listed().forEach(this::cancel),
+                    () -> {});
+        }
+
+        private void cancel(DelayedReply.Listed message) {
+            String payload = new String(message.preview(), StandardCharsets.UTF_8);
+            ask(
+                    new DelayedRequest(DelayedRequest.Action.CANCEL_ONE, message.id(), null, 0),
+                    reply -> {
+                        if (reply.cancelled() > 0) {
+                            cancelled.add(payload);
+                        } else if (reply.uncertain() > 0) {
+                            uncertain.add(payload);
+                        }
+                    },
+                    () -> unanswered++);
+        }
+
+        private void ask(DelayedRequest request, Consumer<DelayedReply> done, Runnable failed) {
+            world.node.streams().delayed().request(request, Callback.of(done, _ -> failed.run()));
         }
     }
 

@@ -52,7 +52,7 @@ public final class DelayedRoutes implements ApiModule {
             long storedBytes,
             long overdueSeconds) {}
 
-    record Cancelled(long cancelled, @Nullable String nextCursor) {}
+    record Cancelled(long cancelled, long uncertain, @Nullable String nextCursor) {}
 
     public DelayedRoutes(DelayedStore store) {
         this.store = store;
@@ -99,23 +99,36 @@ public final class DelayedRoutes implements ApiModule {
         }
         long began = System.nanoTime();
         long cancelled = 0;
+        long uncertain = 0;
         DelayedId from = cursor(request);
         do {
             DelayedReply reply = ask(new DelayedRequest(Action.CANCEL, from, filter, 0));
             cancelled += reply.cancelled();
+            uncertain += reply.uncertain();
             from = reply.next();
         } while (from != null && hasTime(began));
-        request.auditAs(cancelled + " messages to " + (filter == null ? "any topic" : filter));
-        return new Cancelled(cancelled, text(from));
+        request.auditAs(
+                (cancelled + uncertain)
+                        + " messages to "
+                        + (filter == null ? "any topic" : filter));
+        return new Cancelled(cancelled, uncertain, text(from));
     }
 
     private Cancelled cancel(ApiRequest request) throws ApiException {
         DelayedId id = id("id", request.path("id"), "an id from the list of delayed messages");
-        if (ask(new DelayedRequest(Action.CANCEL_ONE, id, null, 0)).cancelled() == 0) {
+        DelayedReply reply = ask(new DelayedRequest(Action.CANCEL_ONE, id, null, 0));
+        if (reply.uncertain() > 0) {
+            throw ApiException.conflict(
+                    "the delayed message "
+                            + id
+                            + " is removed, but it was due before a restart, an election or a"
+                            + " failed release, and may have been delivered");
+        }
+        if (reply.cancelled() == 0) {
             throw ApiException.notFound(
                     "there is no delayed message " + id + "; it may be released or cancelled");
         }
-        return new Cancelled(1, null);
+        return new Cancelled(1, 0, null);
     }
 
     private DelayedReply ask(DelayedRequest request) throws ApiException {

@@ -73,6 +73,7 @@ final class ServedPartition {
     /** Stops in order; the callback follows the commit of the cursors. */
     void resign(Callback<List<Long>> then) {
         withdraw();
+        owned.resign(partition);
         waits.until(
                 () -> !owned.hasInFlight(partition),
                 DRAIN_MILLIS,

@@ -21,7 +21,7 @@ final class DelayedOperations {
 
     void handle(DelayedRequest request, Callback<DelayedReply> then) {
         switch (request.action()) {
-            case TOTALS -> then.done(reply(List.of(), 0, null));
+            case TOTALS -> then.done(reply(List.of(), null));
             case LIST -> scan(request, then.after(page -> list(page, request.limit(), then)));
             case CANCEL ->
                     scan(request, then.after(page -> cancel(page.messages(), page.next(), then)));
@@ -59,16 +59,17 @@ final class DelayedOperations {
                                 .limit(limit)
                                 .map(each -> DelayedReply.Listed.of(each, rows.clock()))
                                 .toList(),
-                        0,
                         found.size() > limit ? found.get(limit).id() : page.next()));
     }
 
     private void cancel(
             List<DelayedMessage> chosen, @Nullable DelayedId next, Callback<DelayedReply> then) {
         if (chosen.isEmpty()) {
-            then.done(reply(List.of(), 0, next));
+            then.done(reply(List.of(), next));
             return;
         }
+        int uncertain = (int) chosen.stream().filter(releaser::mayBeDelivered).count();
+        int cancelled = chosen.size() - uncertain;
         rows.remove(
                 chosen,
                 then.after(
@@ -78,22 +79,23 @@ final class DelayedOperations {
                             for (int i = 0; i < chosen.size() && meter.tracer().isOn(); i++) {
                                 chosen.get(i).trace(meter.tracer(), Step.CANCEL, "by an operator");
                             }
-                            then.done(reply(List.of(), chosen.size(), next));
+                            then.done(
+                                    new DelayedReply(
+                                            totals(), List.of(), cancelled, next, uncertain));
                         }));
     }
 
-    private DelayedReply reply(
-            List<DelayedReply.Listed> listed, int cancelled, @Nullable DelayedId next) {
+    private DelayedReply reply(List<DelayedReply.Listed> listed, @Nullable DelayedId next) {
+        return new DelayedReply(totals(), listed, 0, next, 0);
+    }
+
+    private DelayedReply.Totals totals() {
         QueueState state = rows.state();
-        return new DelayedReply(
-                new DelayedReply.Totals(
-                        state.messages(),
-                        state.bytes(),
-                        releaser.overdueMillis(),
-                        state.term(),
-                        rows.clock().now()),
-                listed,
-                cancelled,
-                next);
+        return new DelayedReply.Totals(
+                state.messages(),
+                state.bytes(),
+                releaser.overdueMillis(),
+                state.term(),
+                rows.clock().now());
     }
 }

@@ -36,6 +36,7 @@ public final class DelayedQueue implements AppendFilter {
     private long pendingBytes;
     private volatile @Nullable Open open;
     private boolean started;
+    private boolean resigned;
     private boolean adding;
     private boolean releasing;
     private boolean deleting;
@@ -83,6 +84,17 @@ public final class DelayedQueue implements AppendFilter {
         }
     }
 
+    /** Before an orderly change of that partition's leader, so that its releases can finish. */
+    public void resign(Partition leaving) {
+        if (leaving.equals(partition)) {
+            resigned = true;
+            Open queue = open;
+            if (queue != null) {
+                queue.releaser().stop();
+            }
+        }
+    }
+
     private void tick() {
         if (partition.isClosed()) {
             return;
@@ -92,7 +104,7 @@ public final class DelayedQueue implements AppendFilter {
             return;
         }
         delete();
-        if (!releasing) {
+        if (!releasing && !resigned) {
             releasing = true;
             this.<Boolean>submit(this::release, background(() -> releasing = false));
         }
@@ -100,8 +112,8 @@ public final class DelayedQueue implements AppendFilter {
 
     private void release(Open queue, Callback<Boolean> then) {
         if (queue.rows().hasDrifted()) {
-            queue.rows().remove(List.of(), then.after(_ -> then.done(true)));
-        } else if (host.isReleasing()) {
+            queue.rows().commitTime(then.after(_ -> then.done(true)));
+        } else if (host.isReleasing() && !resigned) {
             queue.releaser().round(then);
         } else {
             then.done(false);

@@ -10,12 +10,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The answer to a {@link DelayedRequest}.
  *
+ * @param cancelled removed before anything received them
  * @param next where the request continues; null at the end
+ * @param uncertain removed too, but an earlier attempt may have delivered them
  */
 public record DelayedReply(
-        Totals totals, List<Listed> listed, int cancelled, @Nullable DelayedId next) {
+        Totals totals,
+        List<Listed> listed,
+        int cancelled,
+        @Nullable DelayedId next,
+        int uncertain) {
     public static final DelayedReply EMPTY =
-            new DelayedReply(new Totals(0, 0, 0, 0, 0), List.of(), 0, null);
+            new DelayedReply(new Totals(0, 0, 0, 0, 0), List.of(), 0, null, 0);
 
     /**
      * The whole queue.
@@ -80,7 +86,7 @@ public record DelayedReply(
         out.number(totals.messages()).number(totals.bytes()).number(totals.overdueMillis());
         out.number(totals.term()).number(totals.time());
         out.list(listed, each -> each.writeTo(out)).number(cancelled).flag(next != null);
-        return next == null ? out : write(next, out);
+        return (next == null ? out : write(next, out)).number(uncertain);
     }
 
     public static DelayedReply read(Decoder in) {
@@ -88,7 +94,8 @@ public record DelayedReply(
                 new Totals(in.number(), in.number(), in.number(), in.number(), in.number()),
                 in.list(() -> Listed.read(in)),
                 in.integer(),
-                in.flag() ? readId(in) : null);
+                in.flag() ? readId(in) : null,
+                in.hasMore() ? in.integer() : 0);
     }
 
     private static Encoder write(DelayedId id, Encoder out) {

@@ -35,6 +35,7 @@ final class DelayedRows {
     private final Partition partition;
     private final EventLoop loop;
     private final QueueClock clock;
+    private final long inheritedTime;
     private QueueState state;
 
     /**
@@ -48,6 +49,7 @@ final class DelayedRows {
         this.partition = partition;
         this.loop = loop;
         this.clock = clock;
+        this.inheritedTime = stored.time();
         this.state = stored.nextTerm();
     }
 
@@ -71,7 +73,7 @@ final class DelayedRows {
                             }
                             QueueClock clock = new QueueClock(loop.clock(), stored, seen);
                             DelayedRows rows = new DelayedRows(partition, loop, stored, clock);
-                            rows.remove(List.of(), then.after(_ -> then.done(rows)));
+                            rows.commitTime(then.after(_ -> then.done(rows)));
                         });
         partition.log().getRows(List.of(QueueState.key()), begin);
     }
@@ -86,6 +88,15 @@ final class DelayedRows {
 
     QueueState state() {
         return state;
+    }
+
+    /** The time of the previous leader's last commit. */
+    long inheritedTime() {
+        return inheritedTime;
+    }
+
+    void commitTime(Callback<Long> then) {
+        remove(List.of(), then);
     }
 
     /** Whether the wall clock has jumped since the last commit, which a restart would misread. */

@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
  * Publishes due messages at a bounded rate, and deletes each only after its publish is committed.
  * One scan follows the clock. What it cannot publish stays on disk for a second scan, so that a
  * full group holds back only its own publishers. Owned by the stream's shard.
+ *
+ * <p>A message is published only once a later time of the queue is committed. That time therefore
+ * tells every successor which messages may have been published, even by a leader that has yet to
+ * learn that it was replaced.
  */
 final class Releaser {
     /** Clients need this long to reconnect after a restart, or after the loss of their node. */
@@ -63,6 +67,10 @@ final class Releaser {
     private long refilledAt;
     private long reconnectedAt = -1;
     private boolean behind;
+    private boolean stopped;
+
+    /** Messages due until then may have been published by an earlier leader or a failed attempt. */
+    private long uncertainUntil;
 
     /** Every message before its position is released or deferred. */
     private static final class Scan {
@@ -82,6 +90,7 @@ final class Releaser {
         this.onDeletable = onDeletable;
         this.inheritedBefore = rows.state().sequence();
         this.refilledAt = loop.now();
+        this.uncertainUntil = rows.inheritedTime();
     }
 
     /** Releases what is due, as far as the rate allows. */
@@ -141,7 +150,7 @@ final class Releaser {
 
     /** The result is whether the scan has reached the end. */
     private void advance(Scan scan, DelayedId end, int pages, Callback<Boolean> then) {
-        rows.scan(
+        scanDue(
                 scan.position,
                 end,
                 then.after(
@@ -163,8 +172,30 @@ final class Releaser {
                         }));
     }
 
+    private void scanDue(DelayedId from, DelayedId end, Callback<DelayedRows.Page> then) {
+        rows.scan(
+                from,
+                end,
+                then.after(
+                        page -> {
+                            List<DelayedMessage> found = page.messages();
+                            if (found.isEmpty()
+                                    || found.getLast().id().due() <= rows.state().time()) {
+                                then.done(page);
+                            } else {
+                                rows.commitTime(then.after(_ -> then.done(page)));
+                            }
+                        }));
+    }
+
+    /** Publishes nothing more; what is published is still deleted. */
+    void stop() {
+        stopped = true;
+    }
+
     private boolean mayRelease() {
-        return allowance >= 1
+        return !stopped
+                && allowance >= 1
                 && undeletedBytes.get() < MAX_UNDELETED_BYTES
                 && host.isReleasing()
                 && !rows.isClosed();
@@ -204,6 +235,8 @@ final class Releaser {
         }
         if (outcome == Outcome.STREAM_FAILED) {
             streamOnly.add(message.id().sequence());
+        } else {
+            uncertainUntil = Math.max(uncertainUntil, message.id().due());
         }
         forget(message);
         due.deferred.add(message);
@@ -249,6 +282,11 @@ final class Releaser {
 
     boolean isReleased(DelayedMessage message) {
         return undeleted.contains(message.id().sequence());
+    }
+
+    /** Whether some receiver may have a message that is still to be released. */
+    boolean mayBeDelivered(DelayedMessage message) {
+        return message.id().due() <= uncertainUntil || streamOnly.contains(message.id().sequence());
     }
 
     /** No unreleased message precedes it. */

@@ -91,25 +91,42 @@ public final class DelayedCommand extends RemoteCommand {
         return run(
                 api,
                 broker ->
-                        JsonMapper.shared()
-                                .createObjectNode()
-                                .put(
-                                        "cancelled",
-                                        ids == null
-                                                ? cancelMatching(broker, filter)
-                                                : cancelEach(broker, ids)),
-                answer -> printLine(cancelled(answer.path("cancelled").asLong())));
+                        ids == null
+                                ? cancelMatching(broker, filter)
+                                : outcome(cancelEach(broker, ids), 0),
+                this::printCancelled);
     }
 
-    private long cancelMatching(AdminClient broker, String filter) throws AdminClient.Failed {
+    private static JsonNode outcome(long cancelled, long uncertain) {
+        return JsonMapper.shared()
+                .createObjectNode()
+                .put("cancelled", cancelled)
+                .put("uncertain", uncertain);
+    }
+
+    private void printCancelled(JsonNode outcome) {
+        printLine(cancelled(outcome.path("cancelled").asLong()));
+        long uncertain = outcome.path("uncertain").asLong();
+        if (uncertain > 0) {
+            context.warn(
+                    "removed "
+                            + uncertain
+                            + " more, which may have been delivered: they were due before a"
+                            + " restart, an election or a failed release");
+        }
+    }
+
+    private JsonNode cancelMatching(AdminClient broker, String filter) throws AdminClient.Failed {
         Map<String, String> query = new HashMap<>();
         query.put(filter.isEmpty() ? "all" : "filter", filter.isEmpty() ? "true" : filter);
         long cancelled = 0;
+        long uncertain = 0;
         while (true) {
             JsonNode answer = broker.delete(PATH, query);
             cancelled += answer.path("cancelled").asLong(0);
+            uncertain += answer.path("uncertain").asLong(0);
             if (!answer.hasNonNull("next-cursor")) {
-                return cancelled;
+                return outcome(cancelled, uncertain);
             }
             context.err().println(cancelled(cancelled) + " so far");
             query.put("cursor", answer.path("next-cursor").asString());
