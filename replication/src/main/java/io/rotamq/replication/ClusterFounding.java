@@ -168,6 +168,11 @@ final class ClusterFounding {
                 groups.add(GroupRecord.inBackup(new GroupName.NodeStore(node), node));
             }
         }
+        if (settings.replicas() > 1) {
+            for (String owner : backup.unreplicatedNodes()) {
+                groups.add(GroupRecord.inBackup(new GroupName.NodeStore(owner), owner));
+            }
+        }
         return groups;
     }
 }

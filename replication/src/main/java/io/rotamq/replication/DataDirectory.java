@@ -164,7 +164,11 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private void collectSeeds() throws IOException {
-        if (Files.exists(store.resolve(Backup.SLOTS))) {
+        RestoredDirectory fresh = RestoredDirectory.of(store).orElse(null);
+        if (fresh != null) {
+            if (settings.replicas() > 1 && fresh.knows(settings.node())) {
+                fresh.giveTo(settings.node());
+            }
             DurableFiles.delete(root.resolve("seeds"));
             DurableFiles.move(store.resolve(Backup.SLOTS), root.resolve("seeds"));
         }

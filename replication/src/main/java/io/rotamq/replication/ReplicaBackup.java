@@ -1,6 +1,7 @@
 package io.rotamq.replication;
 
 import io.rotamq.core.registry.RecordFields;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.replication.placement.GroupName;
 import io.rotamq.replication.placement.GroupRecord;
 import io.rotamq.replication.placement.PeerRecord;
@@ -11,17 +12,19 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /**
- * The part of a backup that holds a node's replicas, apart from that of its own store.
+ * The part of a backup that holds the cluster's stores, apart from that of the node that took it.
  *
  * <pre>
  *     N-of-M/      a slot
  *     node-NAME/   another node's store
  *     records      the cluster's records
- *     origin       the node's name, and the time
+ *     origin       the node's name, the time and any warnings
  * </pre>
  *
  * <p>Backups of earlier releases have only slots.
@@ -29,7 +32,8 @@ import java.util.function.BiConsumer;
  * @param slots how many the cluster had
  * @param time in milliseconds since the epoch; 1 if it is unknown
  */
-record ReplicaBackup(
+@Internal
+public record ReplicaBackup(
         Map<GroupName, Path> copies, int slots, RecordSet records, String node, long time) {
 
     static final ReplicaBackup NONE = new ReplicaBackup(Map.of(), 0, RecordSet.EMPTY, "", 0);
@@ -45,24 +49,49 @@ record ReplicaBackup(
             long time,
             BiConsumer<GroupRecord, Path> copy)
             throws IOException {
-        Files.createDirectories(target);
-        DurableFiles.write(target.resolve(RECORDS), Files.readString(recordsFile));
-        Topology topology = RecordSet.read(target.resolve(RECORDS)).topology();
+        Topology topology = copyRecords(recordsFile, target);
         String node = PeerRecord.nodeOf(peer);
         for (GroupRecord group : topology.groups().values()) {
             if (group.isEstablished()
                     && group.voters().contains(peer)
                     && !group.name().equals(new GroupName.NodeStore(node))) {
-                String name =
-                        group.name() instanceof GroupName.Slot(int slot)
-                                ? slot + "-of-" + topology.slots()
-                                : group.name().toString();
-                copy.accept(group, target.resolve(name));
+                copy.accept(group, target.resolve(directoryName(group.name(), topology)));
             }
         }
+        writeOrigin(target, node, time, List.of());
+    }
+
+    /** Returns the topology of the copy. */
+    public static Topology copyRecords(Path file, Path directory) throws IOException {
+        Path copy = Files.createDirectories(directory).resolve(RECORDS);
+        DurableFiles.write(copy, Files.readString(file));
+        return RecordSet.read(copy).topology();
+    }
+
+    public static String directoryName(GroupName name, Topology topology) {
+        return name instanceof GroupName.Slot(int slot)
+                ? slot + "-of-" + topology.slots()
+                : name.toString();
+    }
+
+    public static void writeOrigin(Path directory, String node, long time, List<String> warnings)
+            throws IOException {
         DurableFiles.write(
-                target.resolve(ORIGIN),
-                new RecordFields().with("node", node).with("time", time).toString());
+                directory.resolve(ORIGIN),
+                new RecordFields()
+                        .with("node", node)
+                        .with("time", time)
+                        .with("warnings", String.join("\n", warnings))
+                        .toString());
+    }
+
+    private static RecordFields origin(Path directory) throws IOException {
+        Path file = directory.resolve(ORIGIN);
+        return RecordFields.parse(Files.exists(file) ? Files.readString(file) : "");
+    }
+
+    static List<String> warnings(Path directory) throws IOException {
+        return origin(directory).text("warnings", "").lines().toList();
     }
 
     static ReplicaBackup read(Path directory) throws IOException {
@@ -80,8 +109,7 @@ record ReplicaBackup(
                 copies.put(store, copy);
             }
         }
-        Path file = directory.resolve(ORIGIN);
-        RecordFields origin = RecordFields.parse(Files.exists(file) ? Files.readString(file) : "");
+        RecordFields origin = origin(directory);
         return new ReplicaBackup(
                 copies, slots, records, origin.text("node", ""), origin.number("time", 1));
     }
@@ -96,6 +124,25 @@ record ReplicaBackup(
         GroupRecord group = records.topology().groups().get(new GroupName.Slot(slot));
         return records.slotCount() == 0
                 || (group != null && (group.isEstablished() || group.recoverable()));
+    }
+
+    /** False for a node's store that had been adopted. An unreplicated one has no record. */
+    boolean hadContent(GroupName store) {
+        GroupRecord group = records.topology().groups().get(store);
+        return group == null || group.isDropped() || group.recoverable();
+    }
+
+    /** The other nodes whose stores it has although no group held them. */
+    List<String> unreplicatedNodes() {
+        Map<GroupName, GroupRecord> groups = records.topology().groups();
+        return copies.keySet().stream()
+                .filter(name -> !groups.containsKey(name) || groups.get(name).isDropped())
+                .flatMap(
+                        name ->
+                                name instanceof GroupName.NodeStore(String owner)
+                                        ? Stream.of(owner)
+                                        : Stream.empty())
+                .toList();
     }
 
     boolean exists() {

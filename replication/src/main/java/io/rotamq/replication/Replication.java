@@ -8,6 +8,7 @@ import io.rotamq.mqtt.Internal;
 import io.rotamq.replication.placement.ClusterConflict;
 import io.rotamq.replication.placement.ClusterRecords;
 import io.rotamq.replication.placement.GroupName;
+import io.rotamq.replication.placement.GroupRecord;
 import io.rotamq.replication.placement.PeerRecord;
 import io.rotamq.replication.placement.Topology;
 import io.rotamq.replication.raft.RaftHost;
@@ -18,9 +19,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -227,9 +230,35 @@ public final class Replication implements AutoCloseable {
                 : new Removal.Unavailable();
     }
 
+    /** The groups that may have content. */
+    @Internal
+    public List<GroupRecord> groups() {
+        return local.topology().groups().values().stream()
+                .filter(group -> group.isEstablished() && !group.isDropped())
+                .toList();
+    }
+
+    /** Null unless this node has a running replica of the group, with a vote. */
+    @Internal
+    public @Nullable Replica votingReplica(GroupRecord group) {
+        Replica replica = local.host().replica(group.id());
+        return replica != null
+                        && replica.isRunning()
+                        && replica.configuration().voters().contains(local.id())
+                ? replica
+                : null;
+    }
+
+    /** This node's copy of the cluster's records; empty until it has joined one. */
+    @Internal
+    public Optional<Path> recordsFile() {
+        return clusterId().isEmpty() ? Optional.empty() : Optional.of(local.files().records());
+    }
+
     /**
      * Adds this node's replicas of slots and other nodes' stores, led or not, to a backup of its
-     * store.
+     * store. They are copied one after the other, so they agree only if nothing is written
+     * meanwhile.
      */
     public void backupSlots(Path backup) {
         if (clusterId().isEmpty()) {

@@ -405,6 +405,7 @@ public final class Broker implements RunningBroker {
         }
         Bridges running = Objects.requireNonNull(bridges);
         adminWiring.add(nodes -> new BridgeRoutes(running, nodes, streams.deadLetters()));
+        adminWiring.addAll(new StorageWiring(configuration, data, membership)::backups);
         adminWiring.measure(new BridgeMetrics(running));
         adminWiring.start(
                 admin,

@@ -8,6 +8,8 @@ import io.rotamq.core.port.StoreException;
 import io.rotamq.core.replica.Slots;
 import io.rotamq.core.stream.catalog.CatalogVersion;
 import io.rotamq.replication.DataDirectory;
+import io.rotamq.replication.RestoredDirectory;
+import io.rotamq.server.backup.ClusterBackup;
 import io.rotamq.server.config.settings.ColdTierSettings;
 import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.config.settings.StoreSettings;
@@ -54,6 +56,7 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
     private final Path directory;
     private final @Nullable ClusterReplication replication;
     private volatile double recoverySeconds;
+    private volatile @Nullable ClusterBackup clusterBackup;
 
     private DataStore(
             RocksDbStore store,
@@ -86,7 +89,8 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
         }
         StorageSettings settings = settings(configuration);
         try {
-            Supplier<RocksDbStore> unreplicated = () -> openUnreplicated(settings, opener);
+            Supplier<RocksDbStore> unreplicated =
+                    () -> openUnreplicated(settings, opener, replication == null);
             RocksDbStore store =
                     replication == null
                             ? unreplicated.get()
@@ -101,8 +105,13 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
         }
     }
 
-    private static RocksDbStore openUnreplicated(StorageSettings settings, StoreOpener opener) {
+    private static RocksDbStore openUnreplicated(
+            StorageSettings settings, StoreOpener opener, boolean standalone) {
         try {
+            Optional<RestoredDirectory> restored = RestoredDirectory.of(settings.directory());
+            if (restored.isPresent()) {
+                restored.get().requireUsableWithoutReplicas(standalone);
+            }
             DataDirectory.prepareUnreplicated(settings.directory());
         } catch (IOException e) {
             throw new StoreException(String.valueOf(e.getMessage()), e);
@@ -226,30 +235,41 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
         return store.loss().quarantined().stream().filter(Files::exists);
     }
 
+    /** Makes this node's backups those of its whole cluster. */
+    void backUpWith(ClusterBackup cluster) {
+        clusterBackup = cluster;
+    }
+
+    /** Null if the store is replicated. */
+    @Nullable RocksDbStore unreplicated() {
+        return replication == null || replication.nodeStores() == null ? store : null;
+    }
+
     @Override
     public Optional<String> backup(Path target) {
-        long start = System.nanoTime();
         try {
-            CatalogVersion streams = CatalogVersion.stored(store);
-            store.backup(target, () -> backUpSlots(target, streams));
+            takeBackup(target);
+            return Optional.empty();
         } catch (StoreException e) {
             return Optional.of(FileErrors.describe(e));
         }
-        LOG.info("Backed up to {} in {} ms", target, (System.nanoTime() - start) / 1_000_000);
-        return Optional.empty();
     }
 
-    /** Slots are copied one by one, so a partition that moves meanwhile may be in no copy. */
-    private void backUpSlots(Path target, CatalogVersion before) {
-        if (replication != null) {
-            replication.running().ifPresent(running -> running.backupSlots(target));
-            List<String> moved = CatalogVersion.stored(store).releasedSince(before);
-            if (!moved.isEmpty()) {
-                throw new StoreException(
-                        "partitions of %s moved to another slot during the backup: delete %s, and repeat it"
-                                .formatted(moved, target));
-            }
+    @Override
+    public BackedUp takeBackup(Path target) {
+        long start = System.nanoTime();
+        BackedUp backup = new BackedUp(List.of(), List.of());
+        if (clusterBackup == null) {
+            store.backup(target);
+        } else {
+            CatalogVersion before = CatalogVersion.stored(store);
+            backup =
+                    clusterBackup.take(
+                            target, () -> CatalogVersion.stored(store).releasedSince(before));
         }
+        LOG.info("Backed up to {} in {} ms", target, (System.nanoTime() - start) / 1_000_000);
+        backup.warnings().forEach(warning -> LOG.warn("{}: {}", target, warning));
+        return backup;
     }
 
     @Override

@@ -3,12 +3,18 @@ package io.rotamq.server;
 import io.rotamq.core.Node;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
+import io.rotamq.server.api.ApiModule;
+import io.rotamq.server.api.Nodes;
+import io.rotamq.server.backup.ClusterBackup;
 import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.config.sharing.SharingRules;
+import io.rotamq.server.replication.ClusterReplication;
 import io.rotamq.server.sharing.NodeSharing;
 import io.rotamq.server.sharing.StoredRules;
 import io.rotamq.server.stream.StreamLifecycle;
 import io.rotamq.server.stream.StreamService;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +81,24 @@ record StorageWiring(
                     "storage: " + configuration.storeDirectory() + ": " + e.getMessage(), e);
         }
         return streams;
+    }
+
+    /** A node without storage also answers, so that no backup waits for it. */
+    List<ApiModule> backups(Nodes nodes) {
+        if (membership == null) {
+            return List.of();
+        }
+        ClusterReplication replication = membership.replication();
+        ClusterBackup backup =
+                new ClusterBackup(
+                        nodes,
+                        data == null ? null : data.unreplicated(),
+                        replication == null ? Optional::empty : replication::running,
+                        configuration.storeDirectory().resolveSibling("backup-in-progress"));
+        if (data != null) {
+            data.backUpWith(backup);
+        }
+        return List.of(backup);
     }
 
     void recover(Node node) throws StartException {

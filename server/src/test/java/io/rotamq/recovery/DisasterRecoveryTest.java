@@ -3,6 +3,7 @@ package io.rotamq.recovery;
 import static io.rotamq.recovery.RecoveryCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.storage.integrity.DurableFiles;
 import io.rotamq.testkit.BrokerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -133,8 +134,9 @@ class DisasterRecoveryTest {
     @Tag("full")
     void aStoreThatIsInNoBackupWaitsForTheOperator() throws Exception {
         start("n1", "n2", "n3", "n4");
-        // The store of n2 is on n2, n3 and n4.
         run("Back up", "n1", cluster.url("n1"));
+        // As in a backup of an earlier release: the store of n2 is on n2, n3 and n4.
+        DurableFiles.delete(directory.resolve("backup-n1/slots/node-n2"));
         cluster.kill("n1", "n2", "n3", "n4");
         cluster.wipe("n1", "n2", "n3", "n4");
         cluster.wipeEtcd();

@@ -1,6 +1,7 @@
 package io.rotamq.storage;
 
 import io.rotamq.core.port.StoreException;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -67,6 +68,20 @@ public final class Backup {
         } catch (IOException e) {
             throw new StoreException(
                     "cannot restore %s to %s: %s".formatted(backup, target, e.getMessage()), e);
+        }
+    }
+
+    /**
+     * Moves a store that was never opened, without the stores in its {@link #SLOTS}. It is valid in
+     * its new place only when all of it is there. Repeatable after a crash.
+     */
+    @Internal
+    public static void move(Path from, Path to) throws IOException {
+        for (Path part :
+                List.of(StoreDirectory.database(from), from.resolve(StoreDirectory.FORMAT))) {
+            if (Files.exists(part)) {
+                DurableFiles.move(part, to.resolve(part.getFileName()));
+            }
         }
     }
 

@@ -4,6 +4,7 @@ import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.mqtt.Internal;
+import io.rotamq.storage.integrity.WriteGate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +25,7 @@ public final class RocksDbStore implements Store, AutoCloseable {
     private final StorageSettings settings;
     private final Database database;
     private final CloseGuard guard = new CloseGuard();
+    private final WriteGate gate = new WriteGate();
     private final StoreHealth health;
     private final BatchWriter writer;
     private final GroupCommit commits;
@@ -44,7 +46,11 @@ public final class RocksDbStore implements Store, AutoCloseable {
         this.settings = settings;
         this.database = database;
         this.health = new StoreHealth(space, settings.reserve(), this::nodesNearlyFull);
-        this.writer = new BatchWriter(database.columns(), sink, settings.sync());
+        this.writer =
+                new BatchWriter(
+                        database.columns(),
+                        replicator == null ? gated(sink) : sink,
+                        settings.sync());
         this.commits =
                 new GroupCommit(
                         writer,
@@ -58,6 +64,13 @@ public final class RocksDbStore implements Store, AutoCloseable {
         this.storeReader =
                 new StoreReader(
                         database, guard, replicator == null ? () -> {} : replicator::readFailed);
+    }
+
+    private BatchWriter.Sink gated(BatchWriter.Sink sink) {
+        return (part, sync) -> {
+            gate.pass(Long.MAX_VALUE);
+            sink.write(part, sync);
+        };
     }
 
     /**
@@ -280,6 +293,12 @@ public final class RocksDbStore implements Store, AutoCloseable {
     /** Like {@link #backup(Path)}; the backup becomes valid only after {@code addParts} has run. */
     public void backup(Path target, Runnable addParts) {
         Backup.create(database, guard, target, addParts);
+    }
+
+    /** Pauses the commits of an unreplicated store, which have no positions. */
+    @Internal
+    public WriteGate gate() {
+        return gate;
     }
 
     /** Completes the queued writes and reads, then closes. Idempotent. */

@@ -1,8 +1,11 @@
 package io.rotamq.replication.raft;
 
 import io.rotamq.core.port.StoreException;
+import io.rotamq.mqtt.Internal;
+import io.rotamq.storage.integrity.WriteGate;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -12,6 +15,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
@@ -424,5 +428,34 @@ public final class Replica {
     /** Copies what this replica has applied, as a store. */
     public void backup(Path target) {
         machine().database().backup(target);
+    }
+
+    /** Pauses the application of entries, by their index. */
+    @Internal
+    public WriteGate gate() {
+        return machine().gate();
+    }
+
+    /** The last entry that this replica knows to be committed; it has applied no later one. */
+    @Internal
+    public long committedIndex() {
+        return Math.max(division.getRaftLog().getLastCommittedIndex(), machine().state().index());
+    }
+
+    /**
+     * Copies the store as of an index, beyond which the {@link #gate} must hold entries back. False
+     * if the replica does not get there in time, or a snapshot has taken it further.
+     */
+    @Internal
+    public boolean backupAt(long index, Duration patience, Path target) {
+        long deadline = System.nanoTime() + patience.toNanos();
+        while (Math.max(appliedIndex(), machine().state().index()) < index) {
+            if (System.nanoTime() - deadline > 0) {
+                return false;
+            }
+            LockSupport.parkNanos(1_000_000);
+        }
+        backup(target);
+        return machine().state().index() <= index;
     }
 }

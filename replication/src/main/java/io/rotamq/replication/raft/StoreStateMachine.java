@@ -6,6 +6,7 @@ import io.rotamq.storage.Replicator;
 import io.rotamq.storage.RocksDbStore;
 import io.rotamq.storage.StorageSettings;
 import io.rotamq.storage.integrity.DurableFiles;
+import io.rotamq.storage.integrity.WriteGate;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -42,6 +43,7 @@ final class StoreStateMachine extends BaseStateMachine {
 
     private final StorageSettings settings;
     private final AtomicLong bytesSinceSnapshot = new AtomicLong();
+    private final WriteGate gate = new WriteGate();
     private volatile @Nullable RaftStorage storage;
     private volatile @Nullable Snapshots snapshots;
     private volatile @Nullable ReplicaDatabase database;
@@ -118,6 +120,7 @@ final class StoreStateMachine extends BaseStateMachine {
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = transaction.getLogEntry();
         ByteString data = entry.getStateMachineLogEntry().getLogData();
+        gate.pass(entry.getIndex());
         try {
             Command command = Command.decode(data);
             if (entry.getIndex() > state.index() && state.accepts(command)) {
@@ -253,6 +256,10 @@ final class StoreStateMachine extends BaseStateMachine {
 
     AppliedState state() {
         return state;
+    }
+
+    WriteGate gate() {
+        return gate;
     }
 
     StorageSettings settings() {

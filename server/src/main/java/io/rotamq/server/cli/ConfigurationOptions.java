@@ -32,6 +32,10 @@ final class ConfigurationOptions {
             description = "A setting; overrides file and environment. Can be repeated.")
     private List<String> assignments = new ArrayList<>();
 
+    boolean hasFile() {
+        return file != null;
+    }
+
     LoadedConfiguration read(Map<String, String> environment) throws ConfigurationException {
         return source(environment).load();
     }

@@ -1,6 +1,9 @@
 package io.rotamq.server.status;
 
+import io.rotamq.core.port.StoreException;
+import io.rotamq.mqtt.Internal;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /** The store's health and backups, for the admin API. Thread-safe. */
@@ -35,4 +38,26 @@ public interface Durability {
      * @return the reason for a failure; empty on success
      */
     Optional<String> backup(Path target);
+
+    /**
+     * What a cluster's backup holds; both are empty for a standalone broker.
+     *
+     * @param warnings why it may lack acknowledged messages
+     */
+    @Internal
+    record BackedUp(List<String> stores, List<String> warnings) {}
+
+    /**
+     * As {@link #backup}.
+     *
+     * @throws StoreException with the reason for a failure
+     */
+    @Internal
+    default BackedUp takeBackup(Path target) {
+        Optional<String> problem = backup(target);
+        if (problem.isPresent()) {
+            throw new StoreException(problem.get());
+        }
+        return new BackedUp(List.of(), List.of());
+    }
 }

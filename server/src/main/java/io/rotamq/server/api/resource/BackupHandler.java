@@ -1,14 +1,16 @@
 package io.rotamq.server.api.resource;
 
+import io.rotamq.core.port.StoreException;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiRequest;
 import io.rotamq.server.api.Route;
 import io.rotamq.server.status.Durability;
+import io.rotamq.server.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * {@code POST /backup} with {@code {"directory": "/absolute/path"}}: a path on the broker's
@@ -20,11 +22,18 @@ public record BackupHandler(Durability durability) implements Route.Handler {
     @Override
     public Object handle(ApiRequest request) throws ApiException, IOException {
         Path target = target(request.flatBody());
-        Optional<String> problem = durability.backup(target);
-        if (problem.isPresent()) {
-            throw ApiException.conflict(problem.get());
+        Durability.BackedUp backup;
+        try {
+            backup = durability.takeBackup(target);
+        } catch (StoreException e) {
+            throw ApiException.conflict(FileErrors.describe(e));
         }
-        return Map.of(DIRECTORY, target.toString());
+        Map<String, Object> answer = new LinkedHashMap<>(Map.of(DIRECTORY, target.toString()));
+        if (!backup.stores().isEmpty()) {
+            answer.put("stores", backup.stores());
+            answer.put("warnings", backup.warnings());
+        }
+        return answer;
     }
 
     private static Path target(Map<String, String> body) throws ApiException {

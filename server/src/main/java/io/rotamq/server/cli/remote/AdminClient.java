@@ -108,6 +108,14 @@ public final class AdminClient implements AutoCloseable {
         return ask("POST", path, BodyPublishers.ofByteArray(JSON.writeValueAsBytes(object)));
     }
 
+    /** For an operation that may take longer than others. */
+    JsonNode post(String path, Map<String, ?> object, Duration patience) throws Failed {
+        BodyPublisher body = BodyPublishers.ofByteArray(JSON.writeValueAsBytes(object));
+        HttpResponse<byte[]> response =
+                send("POST", path, body, BodyHandlers.ofByteArray(), patience);
+        return answer(response.statusCode(), response.body());
+    }
+
     public JsonNode delete(String path, Map<String, String> parameters) throws Failed {
         return ask("DELETE", path + query(parameters), BodyPublishers.noBody());
     }
@@ -120,7 +128,8 @@ public final class AdminClient implements AutoCloseable {
     public boolean follow(String path, Map<String, ?> object, Predicate<JsonNode> next)
             throws Failed {
         BodyPublisher body = BodyPublishers.ofByteArray(JSON.writeValueAsBytes(object));
-        HttpResponse<Stream<String>> response = send("POST", path, body, BodyHandlers.ofLines());
+        HttpResponse<Stream<String>> response =
+                send("POST", path, body, BodyHandlers.ofLines(), PATIENCE);
         try (Stream<String> lines = response.body()) {
             if (response.statusCode() != 200) {
                 answer(
@@ -134,16 +143,21 @@ public final class AdminClient implements AutoCloseable {
     }
 
     private JsonNode ask(String method, String path, BodyPublisher body) throws Failed {
-        HttpResponse<byte[]> response = send(method, path, body, BodyHandlers.ofByteArray());
+        HttpResponse<byte[]> response =
+                send(method, path, body, BodyHandlers.ofByteArray(), PATIENCE);
         return answer(response.statusCode(), response.body());
     }
 
     private <T> HttpResponse<T> send(
-            String method, String path, BodyPublisher body, HttpResponse.BodyHandler<T> handler)
+            String method,
+            String path,
+            BodyPublisher body,
+            HttpResponse.BodyHandler<T> handler,
+            Duration patience)
             throws Failed {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(URI.create(base + path))
-                        .timeout(PATIENCE)
+                        .timeout(patience)
                         .header("Content-Type", "application/json")
                         .method(method, body);
         if (!token.isEmpty()) {

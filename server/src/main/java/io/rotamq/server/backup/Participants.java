@@ -1,0 +1,133 @@
+package io.rotamq.server.backup;
+
+import io.rotamq.core.port.StoreException;
+import io.rotamq.server.api.Answers;
+import io.rotamq.server.api.ApiException;
+import io.rotamq.server.api.NodeQuery;
+import io.rotamq.server.api.Nodes;
+import io.rotamq.server.backup.Protocol.Attempt;
+import io.rotamq.server.backup.Protocol.Chunk;
+import io.rotamq.server.backup.Protocol.Copied;
+import io.rotamq.server.backup.Protocol.Copy;
+import io.rotamq.server.backup.Protocol.Ended;
+import io.rotamq.server.backup.Protocol.Read;
+import io.rotamq.server.backup.Protocol.Reply;
+import io.rotamq.server.backup.Protocol.Report;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls the {@link Participant} of any node, this one included. A node that fails or is late is a
+ * {@link StoreException} that names it. Thread-safe.
+ */
+final class Participants {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration BRIEFLY = Duration.ofSeconds(2);
+
+    private final String self;
+    private final NodeQuery<Attempt, Report> survey;
+    private final Call<Attempt, Report> pause;
+    private final Call<Copy, Copied> copy;
+    private final Call<Read, Chunk> read;
+    private final Call<Attempt, Ended> keep;
+    private final Call<Attempt, Ended> end;
+
+    private record Call<Q, A extends Reply>(NodeQuery<Q, A> remote, Function<Q, A> local) {
+        static <Q, A extends Reply> Call<Q, A> of(
+                Nodes nodes, String name, Class<Q> question, Class<A> answer, Function<Q, A> own) {
+            return new Call<>(nodes.register("backup-" + name, question, answer, own::apply), own);
+        }
+    }
+
+    Participants(Nodes nodes, Participant own) {
+        self = nodes.local();
+        survey = nodes.register("backup-survey", Attempt.class, Report.class, _ -> own.survey());
+        pause = Call.of(nodes, "pause", Attempt.class, Report.class, own::pause);
+        copy = Call.of(nodes, "copy", Copy.class, Copied.class, own::copy);
+        read = Call.of(nodes, "read", Read.class, Chunk.class, own::read);
+        keep = Call.of(nodes, "keep", Attempt.class, Ended.class, own::keep);
+        end = Call.of(nodes, "end", Attempt.class, Ended.class, own::end);
+    }
+
+    /** A node of an earlier release knows no such query, and so counts as unreachable. */
+    Answers<Report> survey(Attempt attempt) {
+        try {
+            return survey.askAll(attempt);
+        } catch (ApiException e) {
+            throw new StoreException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    Map<String, Report> pause(Collection<String> nodes, Attempt attempt) {
+        return required(askEach(nodes, pause, _ -> attempt, Snapshot.PAUSE_LIMIT));
+    }
+
+    Map<String, Copied> copy(Collection<String> nodes, Attempt attempt, Cut cut) {
+        return required(
+                askEach(
+                        nodes,
+                        copy,
+                        node -> new Copy(attempt.id(), cut.positionsAt(node)),
+                        Snapshot.COPY_LIMIT));
+    }
+
+    byte[] read(String node, Read request) {
+        return required(node, ask(node, read, request, PATIENCE)).bytes();
+    }
+
+    void keep(Collection<String> nodes, Attempt attempt) {
+        askEach(nodes, keep, _ -> attempt, BRIEFLY).values().forEach(CompletableFuture::join);
+    }
+
+    /** A node that misses it ends the attempt by itself. */
+    void end(Collection<String> nodes, Attempt attempt) {
+        askEach(nodes, end, _ -> attempt, BRIEFLY).values().forEach(CompletableFuture::join);
+    }
+
+    private <Q, A extends Reply> Map<String, CompletableFuture<@Nullable A>> askEach(
+            Collection<String> nodes,
+            Call<Q, A> call,
+            Function<String, Q> question,
+            Duration timeout) {
+        Map<String, CompletableFuture<@Nullable A>> replies = new TreeMap<>();
+        for (String node : nodes) {
+            replies.put(
+                    node,
+                    CompletableFuture.<@Nullable A>supplyAsync(
+                            () -> ask(node, call, question.apply(node), timeout),
+                            Thread.ofVirtual().name("rotamq-backup-query")::start));
+        }
+        return replies;
+    }
+
+    private <Q, A extends Reply> @Nullable A ask(
+            String node, Call<Q, A> call, Q question, Duration timeout) {
+        return node.equals(self)
+                ? call.local().apply(question)
+                : call.remote().ask(node, question, timeout);
+    }
+
+    /** Awaits all first, so that no node gets the next request before this one. */
+    private static <A extends Reply> Map<String, A> required(
+            Map<String, CompletableFuture<@Nullable A>> replies) {
+        replies.values().forEach(CompletableFuture::join);
+        Map<String, A> answers = new TreeMap<>();
+        replies.forEach((node, reply) -> answers.put(node, required(node, reply.join())));
+        return answers;
+    }
+
+    private static <A extends Reply> A required(String node, @Nullable A reply) {
+        if (reply == null) {
+            throw new StoreException("node " + node + " did not answer in time");
+        }
+        if (!reply.problem().isEmpty()) {
+            throw new StoreException("node " + node + ": " + reply.problem());
+        }
+        return reply;
+    }
+}
