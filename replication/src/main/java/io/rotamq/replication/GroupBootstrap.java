@@ -79,6 +79,9 @@ final class GroupBootstrap {
                 .requireSlots(
                         backup.slots() > 0 ? backup.slotCount() : local.settings().slots(),
                         Math.max(neededSlots, backup.slots()));
+        if (isSecondNewName(backup, topology)) {
+            returnSeedTo(backup.node(), topology);
+        }
         ownStore(topology);
         for (GroupName.Slot slot : topology.slotNames()) {
             create(
@@ -90,6 +93,32 @@ final class GroupBootstrap {
                 create(name, () -> restoresStoreOf(owner, topology));
             }
             discardSeed(name, topology);
+        }
+    }
+
+    /**
+     * A node with a new name takes the place of the one whose backup it has, but only if it founds
+     * the cluster. Otherwise the founder's backup has that store too, or expects it under its name.
+     * That does not hold for backups that have no stores of other nodes.
+     */
+    private boolean isSecondNewName(ReplicaBackup backup, Topology topology) {
+        return hasOwnSeed()
+                && backup.copies().keySet().stream().anyMatch(GroupName.NodeStore.class::isInstance)
+                && !backup.node().equals(local.settings().node())
+                && local.records().identity().restoredFrom().equals(backup.cluster())
+                && !isFounder()
+                && !topology.groups().containsKey(local.settings().ownStore());
+    }
+
+    private void returnSeedTo(String owner, Topology topology) throws IOException {
+        GroupName name = new GroupName.NodeStore(owner);
+        if (topology.missingDisks(name).isEmpty()) {
+            LOG.info("Another node restores {}: deleting this node's restored copy", name);
+            DurableFiles.delete(local.files().ownSeed());
+        } else {
+            Path seed = local.files().records().resolveSibling("seeds").resolve(name.toString());
+            DurableFiles.move(local.files().ownSeed(), seed);
+            seeds.put(name, seed);
         }
     }
 

@@ -165,6 +165,16 @@ public final class ReplicaDatabase implements AutoCloseable {
                 });
     }
 
+    /** As {@link RocksDbStore#flush}. */
+    @Internal
+    public void flush() {
+        guarded(
+                () -> {
+                    database.flush();
+                    return true;
+                });
+    }
+
     /** As {@link RocksDbStore#backup}. */
     public void backup(Path target) {
         Backup.create(database, guard, target, () -> {});

@@ -295,6 +295,20 @@ public final class RocksDbStore implements Store, AutoCloseable {
         Backup.create(database, guard, target, addParts);
     }
 
+    /** Writes the buffers to table files, so that a backup that follows has little to write. */
+    @Internal
+    public void flush() {
+        try {
+            guard.run(
+                    () -> {
+                        database.flush();
+                        return true;
+                    });
+        } catch (RocksDBException e) {
+            throw new StoreException("cannot flush the store: " + e.getMessage(), e);
+        }
+    }
+
     /** Pauses the commits of an unreplicated store, which have no positions. */
     @Internal
     public WriteGate gate() {

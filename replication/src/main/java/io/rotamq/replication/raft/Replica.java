@@ -430,6 +430,12 @@ public final class Replica {
         machine().database().backup(target);
     }
 
+    /** Shortens a {@link #backup} that follows. */
+    @Internal
+    public void flush() {
+        machine().database().flush();
+    }
+
     /** Pauses the application of entries, by their index. */
     @Internal
     public WriteGate gate() {

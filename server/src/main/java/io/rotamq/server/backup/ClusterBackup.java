@@ -136,10 +136,12 @@ public final class ClusterBackup implements ApiModule {
         boolean copy(boolean patient) throws IOException {
             Answers<Report> survey = participants.survey(attempt);
             List<String> silent = survey.unreachable();
-            if (patient && !Cut.of(survey.byNode(), silent, preferred).warnings().isEmpty()) {
+            Cut likely = Cut.of(survey.byNode(), silent, preferred);
+            if (patient && !likely.warnings().isEmpty()) {
                 return false;
             }
             nodes = survey.byNode().keySet();
+            participants.prepare(nodes, likely);
             time = System.currentTimeMillis();
             cut = Cut.of(participants.pause(nodes, attempt), silent, preferred);
             if (patient && !cut.warnings().isEmpty()) {

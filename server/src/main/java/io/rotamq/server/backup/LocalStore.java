@@ -21,6 +21,9 @@ sealed interface LocalStore {
 
     WriteGate gate();
 
+    /** Does, while writes still go on, most of what a copy would make them wait for. */
+    void flush();
+
     /** While its gate holds back everything after the position. */
     void copy(long position, Path target);
 
@@ -57,6 +60,11 @@ sealed interface LocalStore {
         }
 
         @Override
+        public void flush() {
+            store.flush();
+        }
+
+        @Override
         public void copy(long position, Path target) {
             store.backup(target);
         }
@@ -84,6 +92,13 @@ sealed interface LocalStore {
         }
 
         @Override
+        public void flush() {
+            if (replica.isLeader()) { // nobody waits for a follower
+                replica.flush();
+            }
+        }
+
+        @Override
         public void copy(long position, Path target) {
             if (!replica.backupAt(position, CATCH_UP, target)) {
                 throw new StoreException("the replica of " + group.name() + " is not in sync");
@@ -103,6 +118,9 @@ sealed interface LocalStore {
         public WriteGate gate() {
             return new WriteGate();
         }
+
+        @Override
+        public void flush() {}
 
         @Override
         public void copy(long position, Path target) {

@@ -5,7 +5,8 @@ import io.rotamq.server.backup.Protocol.Attempt;
 import io.rotamq.server.backup.Protocol.Chunk;
 import io.rotamq.server.backup.Protocol.Copied;
 import io.rotamq.server.backup.Protocol.Copy;
-import io.rotamq.server.backup.Protocol.Ended;
+import io.rotamq.server.backup.Protocol.Done;
+import io.rotamq.server.backup.Protocol.Prepare;
 import io.rotamq.server.backup.Protocol.Read;
 import io.rotamq.server.backup.Protocol.Report;
 import io.rotamq.server.text.FileErrors;
@@ -45,6 +46,17 @@ final class Participant {
     /** Lets the asking node see whether a pause would be of use. */
     Report survey() {
         return new Report(stores.get().stream().map(LocalStore::state).toList(), "");
+    }
+
+    Done prepare(Prepare request) {
+        try {
+            stores.get().stream()
+                    .filter(store -> request.stores().contains(store.state().name()))
+                    .forEach(LocalStore::flush);
+            return new Done("");
+        } catch (StoreException e) {
+            return new Done(FileErrors.describe(e));
+        }
     }
 
     Report pause(Attempt attempt) {
@@ -89,21 +101,21 @@ final class Participant {
     }
 
     /** Keeps the copies of an attempt while other nodes' are being fetched. */
-    Ended keep(Attempt attempt) {
+    Done keep(Attempt attempt) {
         Snapshot snapshot = snapshots.get(attempt.id());
         if (snapshot != null) {
             snapshot.markUsed();
         }
-        return new Ended("");
+        return new Done("");
     }
 
-    Ended end(Attempt attempt) {
+    Done end(Attempt attempt) {
         Snapshot snapshot = snapshots.remove(attempt.id());
         if (snapshot != null) {
             snapshot.close();
             delete(directory(attempt.id()));
         }
-        return new Ended("");
+        return new Done("");
     }
 
     /** Where the copies of an attempt are, each under the name of its store. */

@@ -9,7 +9,8 @@ import io.rotamq.server.backup.Protocol.Attempt;
 import io.rotamq.server.backup.Protocol.Chunk;
 import io.rotamq.server.backup.Protocol.Copied;
 import io.rotamq.server.backup.Protocol.Copy;
-import io.rotamq.server.backup.Protocol.Ended;
+import io.rotamq.server.backup.Protocol.Done;
+import io.rotamq.server.backup.Protocol.Prepare;
 import io.rotamq.server.backup.Protocol.Read;
 import io.rotamq.server.backup.Protocol.Reply;
 import io.rotamq.server.backup.Protocol.Report;
@@ -31,11 +32,12 @@ final class Participants {
 
     private final String self;
     private final NodeQuery<Attempt, Report> survey;
+    private final Call<Prepare, Done> prepare;
     private final Call<Attempt, Report> pause;
     private final Call<Copy, Copied> copy;
     private final Call<Read, Chunk> read;
-    private final Call<Attempt, Ended> keep;
-    private final Call<Attempt, Ended> end;
+    private final Call<Attempt, Done> keep;
+    private final Call<Attempt, Done> end;
 
     private record Call<Q, A extends Reply>(NodeQuery<Q, A> remote, Function<Q, A> local) {
         static <Q, A extends Reply> Call<Q, A> of(
@@ -47,11 +49,12 @@ final class Participants {
     Participants(Nodes nodes, Participant own) {
         self = nodes.local();
         survey = nodes.register("backup-survey", Attempt.class, Report.class, _ -> own.survey());
+        prepare = Call.of(nodes, "prepare", Prepare.class, Done.class, own::prepare);
         pause = Call.of(nodes, "pause", Attempt.class, Report.class, own::pause);
         copy = Call.of(nodes, "copy", Copy.class, Copied.class, own::copy);
         read = Call.of(nodes, "read", Read.class, Chunk.class, own::read);
-        keep = Call.of(nodes, "keep", Attempt.class, Ended.class, own::keep);
-        end = Call.of(nodes, "end", Attempt.class, Ended.class, own::end);
+        keep = Call.of(nodes, "keep", Attempt.class, Done.class, own::keep);
+        end = Call.of(nodes, "end", Attempt.class, Done.class, own::end);
     }
 
     /** A node of an earlier release knows no such query, and so counts as unreachable. */
@@ -61,6 +64,15 @@ final class Participants {
         } catch (ApiException e) {
             throw new StoreException(String.valueOf(e.getMessage()), e);
         }
+    }
+
+    void prepare(Collection<String> nodes, Cut likely) {
+        required(
+                askEach(
+                        nodes,
+                        prepare,
+                        node -> new Prepare(likely.positionsAt(node).keySet()),
+                        PATIENCE));
     }
 
     Map<String, Report> pause(Collection<String> nodes, Attempt attempt) {

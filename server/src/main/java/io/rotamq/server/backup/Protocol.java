@@ -2,6 +2,7 @@ package io.rotamq.server.backup;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** What the nodes tell each other during a backup. The JSON form is protocol between versions. */
 final class Protocol {
@@ -43,6 +44,9 @@ final class Protocol {
         }
     }
 
+    /** Names the stores that the node will probably be asked to copy. */
+    record Prepare(Set<String> stores) {}
+
     /** Ends the pause. The node first copies these stores, each as of its position. */
     record Copy(long id, Map<String, Long> positions) {}
 
@@ -54,5 +58,5 @@ final class Protocol {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Chunk(byte[] bytes, String problem) implements Reply {}
 
-    record Ended(String problem) implements Reply {}
+    record Done(String problem) implements Reply {}
 }

@@ -24,7 +24,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Keeps messages moving between stores, all bound for offline sessions: delayed ones leave their
- * slot, rejected jobs leave theirs as dead letters, and one session migrates from node to node.
+ * slot, rejected jobs leave theirs as dead letters, their partitions change slots, and one session
+ * migrates from node to node.
  */
 final class Traffic implements AutoCloseable {
     private static final String TOPIC = "out";
@@ -64,6 +65,7 @@ final class Traffic implements AutoCloseable {
         repeat(() -> publishSome("n1", "$delayed/1/" + TOPIC));
         repeat(() -> publishSome("n3", "jobs"));
         repeat(() -> rejectJobs("n2"));
+        repeat(() -> List.of(1, 2).forEach(this::spreadJobs));
         repeat(() -> List.of("n2", "n3", "n1").forEach(this::visit));
     }
 
@@ -120,6 +122,11 @@ final class Traffic implements AutoCloseable {
                 }
             }
         }
+    }
+
+    private void spreadJobs(int slots) {
+        cluster.rotamq("n3", "streams", "update", "jobs", "--slots=" + slots);
+        Await.elapsed(Duration.ofMillis(500));
     }
 
     /** Acknowledges nothing, so that the whole queue moves each time. */

@@ -5,6 +5,7 @@ import static io.rotamq.server.replication.ReplicationNodes.keys;
 import static io.rotamq.server.replication.ReplicationNodes.put;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.rotamq.core.port.Store;
 import io.rotamq.launcher.EtcdProcess;
@@ -167,17 +168,56 @@ class ConsistentBackupTest {
         eventually().until(() -> written.get() > after + 10);
     }
 
-    @Test
-    void everyStoreReturnsToItsNodeFromABackupThatIsRestoredOnAnother() throws Exception {
+    private void loseAllDisksAfter(Runnable backUpB) throws Exception {
         start(3);
         NAMES.forEach(node -> put(nodes.get(node).store, "of " + node));
-        backUp("b");
+        backUpB.run();
         nodes.close();
         for (String node : NAMES) {
             nodes.wipe(node);
         }
-
         nodes.prefix += "restored/";
+    }
+
+    @Test
+    void everyStoreReturnsToItsNodeFromABackupThatIsRestoredOnAnother() throws Exception {
+        loseAllDisksAfter(() -> backUp("b"));
+
+        assertRestoresOnA();
+    }
+
+    @Test
+    @Tag("full")
+    void soDoesEveryStoreOfABackupThatOneNodeCopiedByItself() throws Exception {
+        Path backup = directory.resolve("backup-b");
+        loseAllDisksAfter(
+                () -> {
+                    backUp("b"); // which waits until its replicas have every commit
+                    assertThatCode(() -> DurableFiles.delete(backup)).doesNotThrowAnyException();
+                    nodes.get("b").store.backup(backup);
+                    nodes.get("b").replication.backupSlots(backup);
+                });
+
+        assertRestoresOnA();
+    }
+
+    @Test
+    @Tag("full")
+    void onlyOneNodeWithANewNameTakesThePlaceOfTheBackupsNode() throws Exception {
+        loseAllDisksAfter(() -> backUp("b"));
+        for (String node : List.of("x", "y")) {
+            Backup.restore(directory.resolve("backup-b"), nodes.storage(node).directory());
+        }
+
+        nodes.start("x");
+        nodes.start("y", "a");
+
+        assertThat(keys(nodes.get("x").store)).containsExactly("of b");
+        assertThat(keys(nodes.get("y").store)).isEmpty();
+        assertThat(keys(nodes.get("a").store)).containsExactly("of a");
+    }
+
+    private void assertRestoresOnA() throws Exception {
         Backup.restore(directory.resolve("backup-b"), nodes.storage("a").directory());
         nodes.start("a");
         nodes.start("b", "c");
@@ -199,5 +239,9 @@ class ConsistentBackupTest {
                 .asString()
                 .contains("may lack messages of node-c", "earlier release: c");
         assertThat(keysIn("a")).contains("of c");
+
+        nodes.stop("c");
+        assertThat(backUp("b").warnings()).as("once the others lead its groups").isEmpty();
+        assertThat(keysIn("b")).contains("of c");
     }
 }
