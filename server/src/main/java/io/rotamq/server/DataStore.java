@@ -262,10 +262,7 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
         if (clusterBackup == null) {
             store.backup(target);
         } else {
-            CatalogVersion before = CatalogVersion.stored(store);
-            backup =
-                    clusterBackup.take(
-                            target, () -> CatalogVersion.stored(store).releasedSince(before));
+            backup = clusterBackup.take(target, () -> CatalogVersion.stored(store));
         }
         LOG.info("Backed up to {} in {} ms", target, (System.nanoTime() - start) / 1_000_000);
         backup.warnings().forEach(warning -> LOG.warn("{}: {}", target, warning));

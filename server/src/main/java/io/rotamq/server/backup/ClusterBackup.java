@@ -1,6 +1,7 @@
 package io.rotamq.server.backup;
 
 import io.rotamq.core.port.StoreException;
+import io.rotamq.core.stream.catalog.CatalogVersion;
 import io.rotamq.replication.Replication;
 import io.rotamq.replication.placement.GroupRecord;
 import io.rotamq.server.api.Answers;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -44,7 +46,6 @@ public final class ClusterBackup implements ApiModule {
     private static final Duration LEADER_WAIT = Duration.ofSeconds(10);
 
     private static final int MAX_FAILURES = 10;
-    private static final long KEEP_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final String self;
     private final Supplier<Optional<Replication>> replication;
@@ -75,25 +76,26 @@ public final class ClusterBackup implements ApiModule {
      * Blocks until the backup is complete. If some store still has no leader after a while, the
      * backup holds what there is, and has warnings.
      *
-     * @param moved the streams of which a partition has left its slot since the call
+     * @param catalog reads this node's copy of the streams' definitions
      * @throws StoreException with the cause; the directory is then left as it was, or empty
      */
-    public Durability.BackedUp take(Path target, Supplier<List<String>> moved) {
+    public Durability.BackedUp take(Path target, Supplier<CatalogVersion> catalog) {
         try {
-            return takeWithRetries(target, moved);
+            return takeWithRetries(target, catalog);
         } catch (IOException e) {
             throw new StoreException("cannot back up to " + target + ": " + e.getMessage(), e);
         }
     }
 
-    private Durability.BackedUp takeWithRetries(Path target, Supplier<List<String>> moved)
+    private Durability.BackedUp takeWithRetries(Path target, Supplier<CatalogVersion> catalog)
             throws IOException {
         long patientUntil = System.nanoTime() + LEADER_WAIT.toNanos();
-        for (int failures = 0; ; pauseBriefly()) {
+        for (int failures = 0; ; backOff(failures)) {
+            CatalogVersion before = catalog.get();
             Run run = new Run(new BackupDirectory(target), failures);
             try {
                 if (run.copy(patientUntil - System.nanoTime() > 0)) {
-                    run.requireInOneSlot(moved.get());
+                    run.requireInOneSlot(catalog.get().releasedSince(before));
                     return run.collect();
                 }
             } catch (StoreException e) {
@@ -108,9 +110,9 @@ public final class ClusterBackup implements ApiModule {
     }
 
     /** For a random time, since all nodes may have begun a backup at once. */
-    private static void pauseBriefly() {
-        LockSupport.parkNanos(
-                TimeUnit.MILLISECONDS.toNanos(ThreadLocalRandom.current().nextLong(200, 1_500)));
+    private static void backOff(int failures) {
+        long millis = ThreadLocalRandom.current().nextLong(200, 1_500) * (1 + failures);
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
     /** One attempt. */
@@ -118,11 +120,11 @@ public final class ClusterBackup implements ApiModule {
         private final Attempt attempt = new Attempt(ThreadLocalRandom.current().nextLong());
         private final BackupDirectory directory;
         private final String preferred;
+        private final CountDownLatch ended = new CountDownLatch(1);
         private Set<String> nodes = Set.of();
         private Cut cut = new Cut(List.of(), Set.of(), List.of());
         private Map<String, Copied> copies = Map.of();
         private long time;
-        private long keptAt = System.nanoTime();
         private boolean collecting;
         private boolean complete;
 
@@ -172,6 +174,7 @@ public final class ClusterBackup implements ApiModule {
 
         Durability.BackedUp collect() throws IOException {
             collecting = true;
+            Thread.ofVirtual().name("rotamq-backup-keep").start(this::keepCopies);
             List<String> stores = new ArrayList<>();
             List<String> warnings = new ArrayList<>(cut.warnings());
             for (Cut.Part part : cut.parts()) {
@@ -191,7 +194,6 @@ public final class ClusterBackup implements ApiModule {
 
         private void collect(Cut.Part part) throws IOException {
             String store = part.name();
-            keepCopies();
             if (part.source().equals(self)) {
                 directory.move(store, own.directory(attempt.id()).resolve(store));
                 return;
@@ -200,21 +202,24 @@ public final class ClusterBackup implements ApiModule {
             directory.fetch(
                     store,
                     Objects.requireNonNull(copied.files().get(store)),
-                    (file, offset) -> {
-                        keepCopies();
-                        return participants.read(
-                                part.source(), new Read(attempt.id(), store, file, offset));
-                    });
+                    (file, offset) ->
+                            participants.read(
+                                    part.source(), new Read(attempt.id(), store, file, offset)));
         }
 
+        /** A large store takes longer to collect than the nodes keep an idle attempt. */
         private void keepCopies() {
-            if (System.nanoTime() - keptAt > KEEP_NANOS) {
-                participants.keep(nodes, attempt);
-                keptAt = System.nanoTime();
+            try {
+                while (!ended.await(1, TimeUnit.MINUTES)) {
+                    participants.keep(nodes, attempt);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
             }
         }
 
         void end() throws IOException {
+            ended.countDown();
             participants.end(nodes, attempt);
             if (!complete) {
                 directory.discard();

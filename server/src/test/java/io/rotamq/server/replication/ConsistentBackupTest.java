@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.rotamq.core.port.Store;
+import io.rotamq.core.stream.catalog.CatalogVersion;
 import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.server.api.Nodes;
 import io.rotamq.server.backup.ClusterBackup;
@@ -112,7 +113,8 @@ class ConsistentBackupTest {
     }
 
     private BackedUp backUp(String node) {
-        return backups.get(node).take(directory.resolve("backup-" + node), List::of);
+        return backups.get(node)
+                .take(directory.resolve("backup-" + node), () -> CatalogVersion.NONE);
     }
 
     private List<String> keysIn(String node) throws IOException {
