@@ -303,6 +303,7 @@ declare namespace Api {
   }
   interface CancelledDelays {
     cancelled: number;
+    uncertain?: number;
     "next-cursor": string | null;
   }
   interface RetainedSummary {

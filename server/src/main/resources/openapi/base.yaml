@@ -32,7 +32,7 @@ paths:
   /api/v1/backup:
     post:
       operationId: backup
-      summary: Copy this node's store to a directory on its machine
+      summary: Copy the broker's store, or all of its cluster's, to a directory on its machine
       x-body:
         type: object
         required: [directory]
@@ -43,6 +43,8 @@ paths:
         required: [directory]
         properties:
           directory: {type: string}
+          stores: {type: array, items: {type: string}, description: Only in a cluster.}
+          warnings: {type: array, items: {type: string}, description: Why a cluster's backup may lack acknowledged messages.}
   /api/v1/sharing/rules:
     get:
       operationId: listRules

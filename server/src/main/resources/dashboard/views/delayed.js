@@ -99,16 +99,19 @@ function cancelMatching(input, page) {
     async run(_, outcome) {
       const filter = input.value.trim();
       let cancelled = 0;
+      let uncertain = 0;
       let cursor = "";
       do {
         /** @type {Api.CancelledDelays} */
         const part = await change("DELETE", "/delayed", { query: { filter, all: String(!filter), cursor } });
         cancelled += part.cancelled;
+        uncertain += part.uncertain ?? 0;
         cursor = part["next-cursor"] ?? "";
         patch(outcome, `${plural(cancelled, "message")} cancelled so far.`);
       } while (cursor);
       page.refresh();
-      return `${plural(cancelled, "delayed message")} cancelled.`;
+      const doubt = uncertain > 0 ? ` ${uncertain} more removed, which may have been delivered.` : "";
+      return `${plural(cancelled, "delayed message")} cancelled.${doubt}`;
     },
   });
 }
