@@ -145,6 +145,11 @@ public final class GrpcLink implements Link, AutoCloseable {
     }
 
     @Override
+    public long silenceLimit() {
+        return settings.timing().silence().toMillis();
+    }
+
+    @Override
     public long sinceCongested(String node) {
         PeerConnection peer = peers.get(node);
         return peer == null ? Long.MAX_VALUE : peer.sinceCongested();

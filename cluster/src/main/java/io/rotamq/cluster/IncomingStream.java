@@ -91,9 +91,9 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
         }
     }
 
-    /** Whether the peer's heartbeats are held up behind its data. */
+    /** Whether the peer's heartbeats are held up, behind its data or by a pause. */
     boolean isCongested(long now) {
-        return now - lastPeerHeartbeat > silenceNanos;
+        return now - lastPeerHeartbeat > LinkTiming.CONGESTION_NANOS;
     }
 
     private void readHello(byte[] message) {

@@ -25,12 +25,27 @@ public record LinkTiming(
     public static final LinkTiming DEFAULT =
             new LinkTiming(
                     Duration.ofMillis(300),
-                    Duration.ofSeconds(1),
+                    Duration.ofSeconds(3),
                     Duration.ofSeconds(5),
                     Duration.ofMillis(50),
                     Duration.ofSeconds(1),
                     5,
                     Duration.ofSeconds(1));
+
+    /** Below the time-out of answers, so that a delay is noticed before anything is resent. */
+    static final long CONGESTION_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** The heartbeats stay as frequent, because the peer's limit may be as low as a second. */
+    public LinkTiming withSilence(Duration limit) {
+        return new LinkTiming(
+                heartbeat,
+                limit,
+                patience,
+                firstRetry,
+                longestRetry,
+                breakerFailures,
+                breakerDelay);
+    }
 
     /** The interval at which time-outs are checked. */
     Duration tick() {

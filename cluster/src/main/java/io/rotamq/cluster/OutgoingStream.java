@@ -61,7 +61,7 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
     private long lastHeartbeatSent = startedAt;
 
     /** When the latest heartbeat that the peer has echoed was sent. */
-    private long lastEchoed;
+    private volatile long lastEchoed;
 
     private boolean established;
     private boolean finishing;
@@ -237,9 +237,9 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
         }
     }
 
-    /** Whether this node's heartbeats are held up behind its data. */
-    boolean isCongested(long now, LinkTiming timing) {
-        return now - lastEchoed > timing.silence().toNanos();
+    /** Whether this node's heartbeats are held up, behind its data or by a pause; any thread. */
+    boolean isCongested(long now) {
+        return now - lastEchoed > LinkTiming.CONGESTION_NANOS;
     }
 
     /** Sends the queued frames, then ends the stream. */

@@ -115,6 +115,14 @@ final class PeerConnection {
 
     /** As {@link Link#sinceCongested}; any thread. */
     long sinceCongested() {
+        // After a pause of this process, a shard may ask before the link's thread has run.
+        OutgoingStream out = open;
+        return out != null && incoming != null && out.isCongested(System.nanoTime())
+                ? 0
+                : sinceDetectedCongestion();
+    }
+
+    private long sinceDetectedCongestion() {
         long at = congestedAt;
         return at == 0 ? Long.MAX_VALUE : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - at);
     }
@@ -224,15 +232,16 @@ final class PeerConnection {
         detectCongestion(now);
     }
 
-    /** Both streams are alive here: a silent one has just been ended. */
+    /** A pause of either node counts as congestion until the silence limit ends the streams. */
     private void detectCongestion(long now) {
         OutgoingStream out = open;
         IncomingStream in = incoming;
-        if (out != null
-                && in != null
-                && (out.isCongested(now, settings.timing()) || in.isCongested(now))) {
-            if (sinceCongested() > CONGESTION_EPISODE_MILLIS) {
-                LOG.warn("link to {}: congested, {} bytes are queued", node, out.queuedBytes());
+        if (out != null && in != null && (out.isCongested(now) || in.isCongested(now))) {
+            if (sinceDetectedCongestion() > CONGESTION_EPISODE_MILLIS) {
+                LOG.warn(
+                        "link to {}: congested, or a node has stalled; {} bytes are queued",
+                        node,
+                        out.queuedBytes());
             }
             congestedAt = now;
         }

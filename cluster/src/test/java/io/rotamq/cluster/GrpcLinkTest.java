@@ -29,7 +29,7 @@ class GrpcLinkTest {
     private final Nodes nodes = new Nodes(QUEUE, 1);
     private final RecordingListener atA = new RecordingListener();
     private final RecordingListener atB = new RecordingListener();
-    private final GrpcLink a = nodes.open("a", 1);
+    private GrpcLink a = nodes.open("a", 1);
     private GrpcLink b = nodes.open("b", 7);
 
     @AfterEach
@@ -131,6 +131,45 @@ class GrpcLinkTest {
         assertThat(taken).isBetween(Duration.ofMillis(700), Duration.ofSeconds(20));
         silence(false);
         eventually(() -> atA.count("b up 7") == 2 && atB.count("a up 1") == 2);
+    }
+
+    @Test
+    void byDefaultOutlastsAStallAndReportsItAsCongestion() {
+        reopen(LinkTiming.DEFAULT, LinkTiming.DEFAULT);
+        silence(true);
+        send("held");
+        eventually(() -> a.silence("b") > 1_500);
+        long sinceCongested = a.sinceCongested("b");
+        silence(false);
+
+        eventually(() -> atB.hasText("held"));
+        assertThat(sinceCongested).isZero();
+        assertThat(atA.news()).containsExactly("b up 7");
+        assertThat(atB.news()).containsExactly("a up 1");
+    }
+
+    @Test
+    void aLongLimitKeepsTheHeartbeatsThatAPeerWithAShortOneNeeds() {
+        reopen(
+                LinkTiming.DEFAULT.withSilence(Duration.ofSeconds(10)),
+                LinkTiming.DEFAULT.withSilence(Duration.ofSeconds(1)));
+        await().during(Duration.ofMillis(1500))
+                .atMost(Duration.ofSeconds(4))
+                .until(() -> atA.news().size() == 1 && atB.news().size() == 1);
+
+        silence(true);
+        eventually(() -> atB.news().contains("a down"));
+        silence(false);
+
+        eventually(() -> atA.count("b up 7") == 2 && atB.count("a up 1") == 2);
+    }
+
+    private void reopen(LinkTiming ofA, LinkTiming ofB) {
+        a.close();
+        b.close();
+        a = nodes.open("a", 1, ofA);
+        b = nodes.open("b", 7, ofB);
+        meet();
     }
 
     /** As when a process is stopped: its connections stay, and it says nothing. */

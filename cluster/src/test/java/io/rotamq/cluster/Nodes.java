@@ -35,6 +35,12 @@ final class Nodes implements Closeable {
         return open(node, settings("test", node, incarnation, null));
     }
 
+    GrpcLink open(String node, long incarnation, LinkTiming timing) {
+        LinkIdentity self = new LinkIdentity("test", node, incarnation);
+        return open(
+                node, new LinkSettings(self, "127.0.0.1", 0, queueBytes, threads, timing, null));
+    }
+
     LinkSettings settings(String cluster, String node, long incarnation, @Nullable LinkTls tls) {
         LinkIdentity self = new LinkIdentity(cluster, node, incarnation);
         return new LinkSettings(self, "127.0.0.1", 0, queueBytes, threads, TIMING, tls);

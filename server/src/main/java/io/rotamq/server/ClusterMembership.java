@@ -227,7 +227,7 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
                 port,
                 link.queue(),
                 LINK_THREADS,
-                LinkTiming.DEFAULT,
+                LinkTiming.DEFAULT.withSilence(link.timeout()),
                 ca == null || certificate == null || key == null
                         ? null
                         : new LinkTls(ca, certificate, key, link.privateKeyPassword()));

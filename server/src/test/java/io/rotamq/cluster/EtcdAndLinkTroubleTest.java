@@ -9,6 +9,7 @@ import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.BrokerProcess;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Property;
+import io.rotamq.testkit.Await;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
 import io.rotamq.testkit.SubscribePacket;
@@ -186,10 +187,11 @@ class EtcdAndLinkTroubleTest {
         startEtcd();
         int port = FreePort.take();
         try (SlowRelay link = new SlowRelay(port)) {
-            TestBroker n1 = node("N1");
+            TestBroker n1 = node("N1", "cluster.link.timeout=1s");
             TestBroker n2 =
                     node(
                             "N2",
+                            "cluster.link.timeout=1s",
                             "cluster.link.port=" + port,
                             "cluster.link.advertise=" + link.address());
             RawClient subscriber = n2.v5();
@@ -201,6 +203,35 @@ class EtcdAndLinkTroubleTest {
             assertThat(n1.counted(Counter.CLUSTER_UNCERTAIN)).isZero();
             assertThat(n1.counted(Counter.CLUSTER_PLAIN)).isOne();
             assertThat(log.text()).contains("link to N2: congested");
+        }
+    }
+
+    @Test
+    void aStallWithinTheLinkTimeoutRepeatsNoJob() throws IOException {
+        startEtcd();
+        int port = FreePort.take();
+        try (TcpRelay link = TcpRelay.to(port)) {
+            TestBroker n1 = node("N1", "cluster.link.timeout=10s");
+            TestBroker n2 =
+                    node(
+                            "N2",
+                            "cluster.link.timeout=10s",
+                            "cluster.link.port=" + port,
+                            "cluster.link.advertise=127.0.0.1:" + link.port());
+            RawClient worker = n2.v5();
+            worker.subscribe(GROUP, 1);
+            eventually(() -> assertThat(n1.groups()).isOne());
+            RawClient publisher = n1.v5();
+
+            link.hold(true);
+            publish(publisher, 0, 1);
+            Await.silence(Duration.ofMillis(2_500), worker); // in all beyond the default
+            link.hold(false);
+            publish(publisher, 1, 2);
+
+            assertThat(worker.receive(2)).map(Received::text).isEqualTo(numbers(0, 2));
+            assertThat(n1.counted(Counter.CLUSTER_UNCERTAIN)).isZero();
+            assertThat(log.text()).doesNotContain("link to N2: down");
         }
     }
 

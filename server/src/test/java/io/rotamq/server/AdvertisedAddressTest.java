@@ -57,6 +57,17 @@ class AdvertisedAddressTest {
                 .contains("cluster.link.host", "without TLS", "inject messages");
     }
 
+    @Test
+    void warnsOfALinkTimeoutThatOutlastsTheLease() throws ConfigurationException {
+        assertThat(read("cluster.etcd.lease-ttl=2s").warnings()).isEmpty();
+        assertThat(read("cluster.link.timeout=5s", "cluster.etcd.lease-ttl=5s").warnings())
+                .isEmpty();
+        assertThat(read("cluster.link.timeout=5s").warnings())
+                .singleElement()
+                .asString()
+                .contains("cluster.link.timeout", "raise cluster.etcd.lease-ttl");
+    }
+
     private static LoadedConfiguration read(String... settings) throws ConfigurationException {
         Stream<String> all =
                 Stream.concat(

@@ -34,7 +34,8 @@ final class EtcdLease implements StreamObserver<LeaseKeepAliveResponse> {
         this.session = session;
         this.seconds = seconds;
         this.id = id;
-        interval = TimeUnit.SECONDS.toNanos(seconds) / 3;
+        // A stall may begin just before a renewal, and then has only the rest of the lease.
+        interval = TimeUnit.SECONDS.toNanos(seconds) / 6;
     }
 
     long id() {

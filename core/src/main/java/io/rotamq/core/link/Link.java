@@ -62,10 +62,15 @@ public interface Link {
      */
     long silence(String node);
 
+    /** The milliseconds of {@link #silence} after which a peer is down. */
+    default long silenceLimit() {
+        return 1_000;
+    }
+
     /**
-     * Milliseconds since frames to or from the peer were last held up by a link that was alive but
-     * slow; {@link Long#MAX_VALUE} if they never were. Such a delay is no reason to resend. Any
-     * thread.
+     * Milliseconds since frames to or from the peer were last held up while the link stayed up,
+     * because it was slow or a node stalled; {@link Long#MAX_VALUE} if they never were. Such a
+     * delay is no reason to resend. Any thread.
      */
     default long sinceCongested(String node) {
         return Long.MAX_VALUE;

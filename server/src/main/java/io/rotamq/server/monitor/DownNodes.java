@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,10 +21,8 @@ public final class DownNodes {
     /** How long a crashed node is missed although nothing says that it should run. */
     static final Duration REMEMBERED = Duration.ofHours(1);
 
-    /** A node that stops leaves etcd before it closes its links; a sample may fall in between. */
-    private static final int SAMPLES_OF_A_CRASH = 2;
-
     private final Map<String, Seen> nodes = new HashMap<>();
+    private final Predicate<String> hasLeft;
 
     /** {@code since} is null if the node has not been reachable since this one started. */
     public record Down(String node, @Nullable String since) {}
@@ -31,7 +30,14 @@ public final class DownNodes {
     private static final class Seen {
         @Nullable Instant reachable;
         Instant registered = Instant.EPOCH;
-        int unreachableSamples;
+    }
+
+    /**
+     * @param hasLeft whether a node announced its stop. The link cannot tell, since a silent node
+     *     may lose its lease before its link is down
+     */
+    DownNodes(Predicate<String> hasLeft) {
+        this.hasLeft = hasLeft;
     }
 
     /** Takes whether each node in etcd is reachable. */
@@ -41,7 +47,6 @@ public final class DownNodes {
                     Seen seen = nodes.computeIfAbsent(name, _ -> new Seen());
                     seen.registered = now;
                     seen.reachable = reachable ? now : seen.reachable;
-                    seen.unreachableSamples = reachable ? 0 : seen.unreachableSamples + 1;
                 });
     }
 
@@ -66,12 +71,7 @@ public final class DownNodes {
                                                 .registered
                                                 .plus(REMEMBERED)
                                                 .isBefore(now));
-        nodes.forEach(
-                (name, seen) -> {
-                    if (seen.unreachableSamples >= SAMPLES_OF_A_CRASH) {
-                        names.add(name);
-                    }
-                });
+        nodes.keySet().stream().filter(hasLeft.negate()).forEach(names::add);
         return names.stream()
                 .filter(name -> !registered.getOrDefault(name, false) && !removed.contains(name))
                 .map(name -> new Down(name, since(nodes.get(name))))

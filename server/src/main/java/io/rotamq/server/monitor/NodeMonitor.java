@@ -32,7 +32,7 @@ public final class NodeMonitor implements AutoCloseable {
     private final Configuration configuration;
     private final @Nullable Cluster cluster;
     private final Membership membership;
-    private final DownNodes down = new DownNodes();
+    private final DownNodes down = new DownNodes(this::hasLeft);
     private final Deque<CpuTime> cpu = new ArrayDeque<>();
     private final ScheduledExecutorService sampler =
             Executors.newSingleThreadScheduledExecutor(
@@ -94,6 +94,10 @@ public final class NodeMonitor implements AutoCloseable {
         }
         expected.removeAll(List.of(membership.node()));
         return down.find(registered(), expected, removed, Instant.now());
+    }
+
+    private boolean hasLeft(String node) {
+        return cluster != null && cluster.membership().peer(node).hasLeft();
     }
 
     /** A node that another runs in its place is dead, although it has a link. */

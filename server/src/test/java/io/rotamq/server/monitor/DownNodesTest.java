@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.server.monitor.DownNodes.Down;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class DownNodesTest {
@@ -14,7 +16,8 @@ class DownNodesTest {
     private static final Instant LATER = SOON.plus(DownNodes.REMEMBERED).plusSeconds(1);
     private static final Down N2 = new Down("n2", "2026-01-31T08:00:00Z");
 
-    private final DownNodes nodes = new DownNodes();
+    private final Set<String> stopped = new HashSet<>();
+    private final DownNodes nodes = new DownNodes(stopped::contains);
 
     private void leavesEtcdAfter(int unreachableSamples) {
         nodes.sample(Map.of("n2", true), START);
@@ -25,6 +28,7 @@ class DownNodesTest {
 
     @Test
     void missesAnExpectedNodeUntilItReturnsOrIsRemoved() {
+        stopped.add("n2");
         leavesEtcdAfter(0);
         List<String> expected = List.of("n2", "n3");
 
@@ -42,7 +46,15 @@ class DownNodesTest {
     }
 
     @Test
+    void missesAnUnlistedNodeThatLostItsLeaseBeforeItsLink() {
+        leavesEtcdAfter(0);
+
+        assertThat(nodes.find(Map.of(), List.of(), List.of(), SOON)).containsExactly(N2);
+    }
+
+    @Test
     void doesNotMissAnUnlistedNodeThatWasStopped() {
+        stopped.add("n2");
         leavesEtcdAfter(1);
 
         assertThat(nodes.find(Map.of(), List.of(), List.of(), SOON)).isEmpty();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * therefore repeats no delivery. Owned by the first shard.
  */
 public final class PeerSessions {
-    /** With the link's second of silence, about as long as an election. */
+    /** With the second of silence before it, about as long as an election. */
     private static final long TIMEOUT_MILLIS = 2_000;
 
     private static final long SILENCE_MILLIS = 1_000;
@@ -147,7 +147,9 @@ public final class PeerSessions {
 
         void tick() {
             long now = loop.now();
-            boolean healthy = linked && link.silence(node) <= SILENCE_MILLIS;
+            // A stall that the link outlasts ends no session either.
+            long tolerated = Math.max(SILENCE_MILLIS, link.silenceLimit() - TIMEOUT_MILLIS);
+            boolean healthy = linked && link.silence(node) <= tolerated;
             // Counted from noticing, so that a pause of this process ends no session.
             deadline = healthy ? Long.MAX_VALUE : Math.min(deadline, now + TIMEOUT_MILLIS);
             if (session != null && now >= deadline) {

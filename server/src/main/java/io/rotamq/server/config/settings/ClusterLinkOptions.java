@@ -8,6 +8,7 @@ import io.rotamq.server.config.parser.ValueTypes;
 import io.rotamq.server.config.parser.Values;
 import io.rotamq.server.config.settings.ClusterSettings.Link;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -67,9 +68,19 @@ final class ClusterLinkOptions {
                     NumericTypes.size(NumericTypes.MIB, 4 * NumericTypes.GIB),
                     "16MiB",
                     "The maximum size of the send queue for one peer.");
+    static final Setting<Duration> TIMEOUT =
+            Setting.of(
+                    "cluster.link.timeout",
+                    // gRPC's own keep-alive ends a connection that is silent for longer.
+                    NumericTypes.duration(Duration.ofSeconds(1), Duration.ofSeconds(10)),
+                    "3s",
+                    "How long another node may be silent before its link counts as down, and its"
+                            + " unconfirmed QoS 1 messages go to other members. Set it a second"
+                            + " above the longest stall of your machines, and"
+                            + " `cluster.etcd.lease-ttl` at least as high.");
 
     static final List<Setting<?>> SETTINGS =
-            List.of(HOST, PORT, ADVERTISE, CA, CERTIFICATE, KEY, KEY_PASSWORD, QUEUE);
+            List.of(HOST, PORT, ADVERTISE, CA, CERTIFICATE, KEY, KEY_PASSWORD, QUEUE, TIMEOUT);
 
     private ClusterLinkOptions() {}
 
@@ -82,12 +93,20 @@ final class ClusterLinkOptions {
                 values.get(CERTIFICATE).orElse(null),
                 values.get(KEY).orElse(null),
                 values.get(KEY_PASSWORD).isEmpty() ? null : values.get(KEY_PASSWORD),
-                values.get(QUEUE));
+                values.get(QUEUE),
+                values.get(TIMEOUT));
     }
 
     static void check(Link link, Values values) throws ConfigurationException {
         values.requireTogether(CERTIFICATE, KEY);
         values.requireTogether(CA, CERTIFICATE);
+        if (values.isSet(TIMEOUT)
+                && link.timeout().compareTo(values.get(ClusterEtcdOptions.LEASE_TTL)) > 0) {
+            values.warn(
+                    TIMEOUT,
+                    "a node that stalls for so long loses its lease first, and counts as lost;"
+                            + " raise cluster.etcd.lease-ttl too");
+        }
         if (link.ca() == null && !new Listener(true, link.host(), link.port()).isLoopback()) {
             values.warn(
                     HOST,

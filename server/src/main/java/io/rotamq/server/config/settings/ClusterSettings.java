@@ -83,6 +83,7 @@ public record ClusterSettings(
      * @param advertise the address that peers connect to; empty for the listening address
      * @param ca the CA certificates; null for plain text
      * @param queue the size of the send queue per peer, in bytes
+     * @param timeout how long a peer may be silent before it is down
      */
     public record Link(
             String host,
@@ -92,7 +93,8 @@ public record ClusterSettings(
             @Nullable Path certificate,
             @Nullable Path privateKey,
             @Nullable String privateKeyPassword,
-            long queue) {
+            long queue,
+            Duration timeout) {
         /** Omits the password, because records are logged. */
         @Override
         public String toString() {
@@ -135,8 +137,9 @@ public record ClusterSettings(
             timeout(
                     "cluster.answer-timeout",
                     "2s",
-                    "How long another node may take to confirm a forwarded message. A QoS 1 message"
-                            + " then goes to the next member, and may be duplicated.");
+                    "How long another node may take to confirm a forwarded message while its link"
+                            + " is neither congested nor stalled. A QoS 1 message then goes to the"
+                            + " next member, and may be duplicated.");
     static final Setting<Duration> ACK_WAIT =
             timeout(
                     "cluster.ack-wait",

@@ -215,6 +215,7 @@ class SettingsTest {
                     entry("cluster.link.certificate", "some.pem"),
                     entry("cluster.link.private-key", "some.pem"),
                     entry("cluster.link.queue", "2MiB"),
+                    entry("cluster.link.timeout", "4s"),
                     entry("cluster.answer-timeout", "3s"),
                     entry("cluster.ack-wait", "3s"),
                     entry("cluster.peer-wait", "3s"),
