@@ -64,6 +64,7 @@ record AccessWiring(
     }
 
     void addRoutes(AdminWiring admin, Node node) {
+        store.watchDownNodes(admin::downNodes);
         admin.addAll(nodes -> modules(node, nodes));
         admin.measure(new AccessMetrics(store, security, bans));
     }

@@ -37,6 +37,7 @@ import io.rotamq.server.loss.LossRoutes;
 import io.rotamq.server.metrics.MetricsSource;
 import io.rotamq.server.metrics.NodeMetrics;
 import io.rotamq.server.metrics.TransportMetrics;
+import io.rotamq.server.monitor.DownNodes;
 import io.rotamq.server.monitor.NodeMonitor;
 import io.rotamq.server.net.EventLoops;
 import io.rotamq.server.replication.ReplicationRoutes;
@@ -72,6 +73,7 @@ final class AdminWiring {
     private final List<Function<Nodes, List<ApiModule>>> added = new ArrayList<>();
     private final List<MetricsSource> measured = new ArrayList<>();
     private List<ApiModule> modules = List.of();
+    private volatile Supplier<List<DownNodes.Down>> down = List::of;
 
     AdminWiring(
             Configuration configuration,
@@ -148,6 +150,11 @@ final class AdminWiring {
         measured.add(source);
     }
 
+    /** The nodes that should run and cannot be reached; none before {@link #start}. */
+    List<String> downNodes() {
+        return down.get().stream().map(DownNodes.Down::node).toList();
+    }
+
     void stop() {
         modules.forEach(ApiModule::close);
     }
@@ -159,6 +166,7 @@ final class AdminWiring {
             WorkerCommand worker,
             Supplier<String> health) {
         NodeMonitor monitor = new NodeMonitor(configuration, node.cluster(), services.membership());
+        down = monitor::down;
         List<ApiModule> all = new ArrayList<>();
         all.add(new ExplainRoutes(node, nodes));
         all.add(new TraceRoutes(node.tracer(), nodes));

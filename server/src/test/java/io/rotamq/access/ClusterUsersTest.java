@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rotamq.cluster.EtcdSettings;
+import io.rotamq.cluster.TcpRelay;
 import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.launcher.EtcdProcess;
@@ -22,6 +23,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
@@ -101,12 +103,40 @@ class ClusterUsersTest {
             }
             a.run("users remove bob");
             awaitMirrored(a);
+            // A node that was stopped admits nobody, and is no reason for a warning.
+            eventually(() -> a.run("clients bans").err().isEmpty());
         }
 
         // No other node runs, so etcd is all that it can ask.
         try (ConfiguredBroker b = node("b")) {
             assertThat(login(b, bob)).isEqualTo(0x86);
             assertThat(login(b, ann)).isEqualTo(0x86);
+        }
+    }
+
+    @Test
+    void aChangeWarnsOfANodeThatIsCutOffAndHasLostItsLease() throws Exception {
+        String yaml =
+                "cluster: {enabled: true, node: b, link.port: 0, etcd.lease-ttl: 2s, etcd.endpoints: '127.0.0.1:%d'}";
+        try (TcpRelay network = TcpRelay.to(etcd.port());
+                ConfiguredBroker a = node("a");
+                ConfiguredBroker b =
+                        new ConfiguredBroker(
+                                Files.createDirectories(directory.resolve("b")),
+                                yaml.formatted(network.port()))) {
+            awaitLink(a, b);
+            ConnectPacket ann = add(a, "ann");
+
+            network.hold(true);
+            eventually(() -> a.metric("rotamq_cluster_peers") == 0);
+
+            assertThat(List.of("users remove ann", "acl add own/%u --force", "clients ban user ann"))
+                    .map(command -> a.run(command).err())
+                    .allMatch(warnings -> warnings.contains("node b did not reply"));
+            network.hold(false);
+            awaitLink(a, b);
+            assertThat(login(b, ann)).isNotZero();
+            eventually(() -> a.run("clients bans").err().isEmpty());
         }
     }
 

@@ -62,7 +62,7 @@ public final class BanRoutes implements ApiModule {
     }
 
     private Listed list() throws ApiException {
-        List<String> unreachable = synchronize();
+        List<String> unreachable = store.withDownNodes(synchronize());
         return new Listed(
                 bans.all().reversed().stream()
                         .filter(Bans::isInForce)
@@ -117,7 +117,7 @@ public final class BanRoutes implements ApiModule {
     /** Returns the nodes that did not confirm it. */
     private List<String> change(Ban ban, ApiRequest request) throws ApiException {
         List<String> unreachable = store.change(List.of(ban.toRecord(request.caller().name())));
-        return store.olderNodes().isEmpty() ? unreachable : olderNodes.push(ban);
+        return store.olderNodes().isEmpty() ? unreachable : store.withDownNodes(olderNodes.push(ban));
     }
 
     /** Takes what other nodes know; returns those that did not answer. */

@@ -13,6 +13,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +48,7 @@ public final class AccessStore implements AutoCloseable {
     private @Nullable EtcdMirror mirror;
 
     private volatile boolean changing;
+    private volatile Supplier<List<String>> downNodes = List::of;
 
     /** Confined to the timer. */
     private final PullSchedule pulls = new PullSchedule();
@@ -82,6 +85,22 @@ public final class AccessStore implements AutoCloseable {
         var _ =
                 timer.scheduleWithFixedDelay(
                         records::forgetEnded, FORGET_SECONDS, FORGET_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Names the nodes that should run but cannot be reached, also those that etcd has dropped. */
+    public void watchDownNodes(Supplier<List<String>> names) {
+        downNodes = names;
+    }
+
+    /**
+     * Adds the nodes that are down to those that did not answer. A node that is cut off loses its
+     * lease within seconds and is then not asked, but it may still admit clients.
+     */
+    public List<String> withDownNodes(List<String> unanswered) {
+        return Stream.concat(unanswered.stream(), downNodes.get().stream())
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     private void tick() {
@@ -131,7 +150,8 @@ public final class AccessStore implements AutoCloseable {
         }
         boolean hasRule = changes.stream().anyMatch(each -> each.kind().equals(AccessRecord.RULE));
         // A node that lacks earlier rules must not apply this one without them.
-        return peers.push(hasRule ? new ArrayList<>(records.all(AccessRecord.RULE)) : changes);
+        return withDownNodes(
+                peers.push(hasRule ? new ArrayList<>(records.all(AccessRecord.RULE)) : changes));
     }
 
     /** Returns once all that was merged is stored. */
