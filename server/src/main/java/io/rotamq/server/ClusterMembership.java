@@ -82,6 +82,7 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
         if (!settings.enabled()) {
             return null;
         }
+        awaitAdmission(configuration);
         long incarnation = SteadyClock.SYSTEM.wallMillis();
         GrpcLink link;
         try {
@@ -124,6 +125,17 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
             membership.services.etcd().ifPresent(own -> own.awaitFirstQuorum(ETCD_START));
         }
         return membership;
+    }
+
+    private static void awaitAdmission(Configuration configuration) throws StartException {
+        EtcdSupervisor etcd = NodeServices.of(configuration).etcd().orElse(null);
+        try {
+            if (etcd != null) {
+                etcd.awaitAdmission();
+            }
+        } catch (IOException e) {
+            throw new StartException(String.valueOf(e.getMessage()), e);
+        }
     }
 
     private static ClusterReplication replication(ClusterSettings settings, String linkAddress) {

@@ -116,21 +116,24 @@ class ClusterUsersTest {
 
     @Test
     void aChangeWarnsOfANodeThatIsCutOffAndHasLostItsLease() throws Exception {
-        String yaml =
-                "cluster: {enabled: true, node: b, link.port: 0, etcd.lease-ttl: 2s, etcd.endpoints: '127.0.0.1:%d'}";
         try (TcpRelay network = TcpRelay.to(etcd.port());
                 ConfiguredBroker a = node("a");
                 ConfiguredBroker b =
                         new ConfiguredBroker(
                                 Files.createDirectories(directory.resolve("b")),
-                                yaml.formatted(network.port()))) {
+                                "cluster: {enabled: true, node: b, link.port: 0, etcd.lease-ttl: 2s, etcd.endpoints: '127.0.0.1:%d'}"
+                                        .formatted(network.port()))) {
             awaitLink(a, b);
             ConnectPacket ann = add(a, "ann");
 
             network.hold(true);
             eventually(() -> a.metric("rotamq_cluster_peers") == 0);
 
-            assertThat(List.of("users remove ann", "acl add own/%u --force", "clients ban user ann"))
+            assertThat(
+                            List.of(
+                                    "users remove ann",
+                                    "acl add own/%u --force",
+                                    "clients ban user ann"))
                     .map(command -> a.run(command).err())
                     .allMatch(warnings -> warnings.contains("node b did not reply"));
             network.hold(false);

@@ -12,6 +12,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -28,6 +29,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,11 +44,10 @@ final class Connections implements AutoCloseable {
     private static final int MAX_TIMEOUTS = 5;
 
     private static final String SERVICE = "rotamq.Supervisor";
-    private static final MethodDescriptor<String, String> REPORT =
-            MethodDescriptor.newBuilder(new Text(), new Text())
-                    .setType(MethodDescriptor.MethodType.UNARY)
-                    .setFullMethodName(SERVICE + "/Report")
-                    .build();
+    private static final MethodDescriptor<String, String> REPORT = method("Report");
+
+    /** Takes a peer, and answers with the report that the called node gets at its address. */
+    private static final MethodDescriptor<String, String> RELAY = method("Relay");
 
     private final SupervisorSettings settings;
     private final InetAddress listening;
@@ -71,6 +72,13 @@ final class Connections implements AutoCloseable {
                         NioIoHandler.newFactory());
     }
 
+    private static MethodDescriptor<String, String> method(String name) {
+        return MethodDescriptor.newBuilder(new Text(), new Text())
+                .setType(MethodDescriptor.MethodType.UNARY)
+                .setFullMethodName(SERVICE + "/" + name)
+                .build();
+    }
+
     InetAddress listening() {
         return listening;
     }
@@ -91,6 +99,12 @@ final class Connections implements AutoCloseable {
                                             answer.onNext(StateFormat.write(report.get()));
                                             answer.onCompleted();
                                         }))
+                        .addMethod(
+                                RELAY,
+                                ServerCalls.asyncUnaryCall(
+                                        (peer, answer) ->
+                                                Thread.startVirtualThread(
+                                                        () -> relay(peer, answer))))
                         .build();
         server =
                 NettyServerBuilder.forAddress(
@@ -112,10 +126,41 @@ final class Connections implements AutoCloseable {
                         .start();
     }
 
+    private void relay(String peer, StreamObserver<String> answer) {
+        try {
+            answer.onNext(call(Peer.parse(peer), Peer.Port.SUPERVISOR, REPORT, "", TIMEOUT));
+            answer.onCompleted();
+        } catch (IOException | IllegalArgumentException e) {
+            answer.onError(Status.NOT_FOUND.withDescription(e.getMessage()).asException());
+        }
+    }
+
     /** The report of whichever node runs at that peer's address. */
     Report reportAt(Peer peer) throws IOException {
+        return parse(call(peer, Peer.Port.SUPERVISOR, REPORT, "", TIMEOUT));
+    }
+
+    /**
+     * The same as another node gets it; empty if that one is of a release that cannot tell.
+     *
+     * @throws IOException if either does not answer
+     */
+    Optional<Report> reportThrough(Peer witness, Peer peer) throws IOException {
+        Duration timeout = TIMEOUT.multipliedBy(2);
         try {
-            return StateFormat.report(call(peer, Peer.Port.SUPERVISOR, REPORT, "", TIMEOUT));
+            return Optional.of(
+                    parse(call(witness, Peer.Port.SUPERVISOR, RELAY, peer.toString(), timeout)));
+        } catch (IOException e) {
+            if (Status.fromThrowable(e).getCode() == Status.Code.UNIMPLEMENTED) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    private static Report parse(String report) throws IOException {
+        try {
+            return StateFormat.report(report);
         } catch (IllegalArgumentException e) {
             throw new IOException("its report cannot be read: " + e.getMessage(), e);
         }
@@ -159,6 +204,9 @@ final class Connections implements AutoCloseable {
         if (failure.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
             return "no answer";
         }
+        if (failure.getStatus().getCode() == Status.Code.NOT_FOUND) {
+            return String.valueOf(failure.getStatus().getDescription());
+        }
         Throwable root = failure;
         while (root.getCause() != null) {
             root = root.getCause();
@@ -167,8 +215,9 @@ final class Connections implements AutoCloseable {
     }
 
     private ManagedChannel connect(Peer peer, Peer.Port port) {
+        // A report is wanted from whoever has the address, which may be another process.
         NettyChannelBuilder builder =
-                settings.self().filter(peer::equals).isPresent()
+                port != Peer.Port.SUPERVISOR && settings.self().filter(peer::equals).isPresent()
                         ? NettyChannelBuilder.forAddress(
                                         new InetSocketAddress(local(), peer.port(port)))
                                 .overrideAuthority(peer.address(port))

@@ -62,6 +62,10 @@ final class EtcdChild {
         return process.isAlive();
     }
 
+    boolean endsWithin(Duration time) throws InterruptedException {
+        return process.waitFor(time);
+    }
+
     /** Whether it ended by itself, and not by SIGKILL, SIGTERM or SIGINT. */
     boolean hasFailed() {
         return !List.of(137, 143, 130).contains(process.exitValue());

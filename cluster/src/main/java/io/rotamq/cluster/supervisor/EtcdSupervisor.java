@@ -18,6 +18,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,7 @@ public final class EtcdSupervisor implements AutoCloseable {
     private final @Nullable MemberFiles files;
     private final @Nullable LocalMember local;
     private final Thread thread;
+    private final Admission admission = new Admission();
     private final CountDownLatch served = new CountDownLatch(1);
     private final CountDownLatch closing = new CountDownLatch(1);
     private volatile SupervisorStatus status =
@@ -66,6 +68,7 @@ public final class EtcdSupervisor implements AutoCloseable {
         Peer self = settings.self().orElse(null);
         if (self == null) {
             local = null;
+            admission.grant();
             LOG.info(
                     "{} is not in cluster.peers: it runs no etcd, and uses the peers'",
                     settings.node());
@@ -104,6 +107,16 @@ public final class EtcdSupervisor implements AutoCloseable {
         return status;
     }
 
+    /**
+     * Returns once a listed peer may take its place in the cluster. One without a member waits for
+     * as long as the other peers answer but do not reach it at its address.
+     *
+     * @throws IOException if another process runs under this node's name, or this one is stopping
+     */
+    public void awaitAdmission() throws IOException {
+        admission.await();
+    }
+
     /** Returns when etcd has served for the first time, or after the limit. */
     public void awaitFirstQuorum(Duration limit) {
         try {
@@ -116,7 +129,8 @@ public final class EtcdSupervisor implements AutoCloseable {
     private void run() {
         try {
             for (Duration pause = Duration.ZERO;
-                    !closing.await(pause.toMillis(), TimeUnit.MILLISECONDS); ) {
+                    !admission.isRefused()
+                            && !closing.await(pause.toMillis(), TimeUnit.MILLISECONDS); ) {
                 String waiting;
                 try {
                     waiting = pass();
@@ -135,6 +149,17 @@ public final class EtcdSupervisor implements AutoCloseable {
     }
 
     private String pass() throws IOException, InterruptedException {
+        if (local != null && !admission.isGranted()) {
+            reports = askPeers();
+            Report own = local.report();
+            String obstacle =
+                    admission.decide(
+                            NameCheck.through(connections, reports).judge(own, latestVoters()),
+                            own);
+            if (!obstacle.isEmpty()) {
+                return obstacle;
+            }
+        }
         try {
             if (local != null) {
                 local.observe(reports);
@@ -191,12 +216,24 @@ public final class EtcdSupervisor implements AutoCloseable {
         return voters;
     }
 
-    /** A node that is no longer listed gives up its member. */
+    /** A node that is no longer listed gives up its member, unless another runs under its name. */
     private void leave() throws IOException {
-        if (files != null && files.read() != null && reports.stream().anyMatch(Report::isServing)) {
-            remove(settings.node());
-            files.clear();
+        Membership stored = files == null ? null : files.read();
+        if (files == null || stored == null || reports.stream().noneMatch(Report::isServing)) {
+            return;
         }
+        NameCheck names = NameCheck.through(connections, reports);
+        for (Peer voter : latestVoters()) {
+            if (voter.name().equals(settings.node())
+                    && names.reportAt(voter)
+                            .filter(there -> there.self().name().equals(voter.name()))
+                            .isPresent()) {
+                throw new IOException("another running node is named " + voter);
+            }
+        }
+        // A member with another id belongs to the disk that has replaced this one.
+        remove(settings.node(), member -> stored.id() == 0 || member.id() == stored.id());
+        files.clear();
     }
 
     /**
@@ -205,6 +242,10 @@ public final class EtcdSupervisor implements AutoCloseable {
      * @throws IOException if etcd has no quorum, or would have none afterwards
      */
     public void remove(String node) throws IOException {
+        remove(node, _ -> true);
+    }
+
+    private void remove(String node, Predicate<EtcdAdmin.Member> which) throws IOException {
         List<Peer> serving =
                 allReports()
                         .filter(report -> report.isServing() && !report.self().name().equals(node))
@@ -216,7 +257,10 @@ public final class EtcdSupervisor implements AutoCloseable {
         EtcdAdmin via = new EtcdAdmin(connections, serving.getFirst());
         List<EtcdAdmin.Member> members = via.members();
         Optional<EtcdAdmin.Member> leaving =
-                members.stream().filter(member -> member.name().equals(node)).findFirst();
+                members.stream()
+                        .filter(member -> member.name().equals(node))
+                        .filter(which)
+                        .findFirst();
         if (leaving.isEmpty()) {
             return;
         }
@@ -249,6 +293,12 @@ public final class EtcdSupervisor implements AutoCloseable {
         if (waiting.isEmpty() && !failing.isEmpty()) {
             problems.add("etcd does not serve on " + String.join(", ", failing));
         }
+        reports.stream()
+                .filter(report -> !report.fault().isEmpty())
+                .forEach(
+                        report ->
+                                problems.add(
+                                        "etcd on " + report.self().name() + ": " + report.fault()));
         status =
                 new SupervisorStatus(
                         String.join("; ", problems),
@@ -292,6 +342,7 @@ public final class EtcdSupervisor implements AutoCloseable {
     @Override
     public void close() {
         closing.countDown();
+        admission.refuse(Admission.STOPPED);
         thread.interrupt();
         try (connections;
                 MemberFiles _ = files) {

@@ -3,6 +3,7 @@ package io.rotamq.cluster.supervisor;
 import io.etcd.jetcd.api.StatusResponse;
 import io.rotamq.cluster.supervisor.EtcdAdmin.Member;
 import io.rotamq.cluster.supervisor.Membership.Role;
+import io.rotamq.cluster.supervisor.NameCheck.Verdict;
 import io.rotamq.cluster.supervisor.Plan.Step;
 import java.io.IOException;
 import java.time.Duration;
@@ -25,6 +26,7 @@ final class LocalMember {
     private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
     private static final Duration HAND_OVER = Duration.ofSeconds(2);
     private static final long TURN_MILLIS = 60_000;
+    private static final String CATCHING_UP = "the local member is catching up";
 
     private final Peer self;
     private final Connections connections;
@@ -40,9 +42,7 @@ final class LocalMember {
         this.self = self;
         this.connections = connections;
         this.files = files;
-        etcd =
-                new RestartingEtcd(
-                        settings, EtcdProgram.find(settings.program()), connections, files);
+        etcd = new RestartingEtcd(settings, connections, files);
         etcd.requireFreePorts(
                 self, List.of(Peer.Port.ETCD_CLIENT, Peer.Port.ETCD_PEER, Peer.Port.SUPERVISOR));
         own = new EtcdAdmin(connections, self);
@@ -126,22 +126,31 @@ final class LocalMember {
                 serving
                         ? Report.Health.SERVING
                         : etcd.isDamaged() ? Report.Health.DAMAGED : Report.Health.WAITING;
-        report = new Report(self, report.listed(), report.ticket(), report.membership(), health);
+        report =
+                new Report(
+                        self,
+                        report.listed(),
+                        report.ticket(),
+                        report.membership(),
+                        health,
+                        etcd.fault());
     }
 
     /** Takes the next step; returns why the member does not serve, or nothing. */
     String act(Collection<Report> others) throws IOException, InterruptedException {
+        NameCheck names = NameCheck.through(connections, others);
         String waiting =
                 switch (Plan.next(report, others)) {
                     case Step.Stay(String reason) -> reason;
                     case Step.Found(Membership founding) -> found(founding);
-                    case Step.Check(Peer via) -> check(new EtcdAdmin(connections, via));
+                    case Step.Check(Peer via) -> check(new EtcdAdmin(connections, via), names);
                     case Step.Join(Peer via, Membership.Founding founding) ->
-                            join(new EtcdAdmin(connections, via), founding);
+                            join(new EtcdAdmin(connections, via), founding, names);
                 };
-        return waiting.isEmpty() || etcd.failure().isEmpty()
-                ? waiting
-                : waiting + "; the local member ended with " + etcd.failure();
+        if (waiting.isEmpty() || etcd.fault().isEmpty()) {
+            return waiting;
+        }
+        return waiting.equals(CATCHING_UP) ? etcd.fault() : waiting + "; " + etcd.fault();
     }
 
     private String found(Membership founding) throws IOException, InterruptedException {
@@ -155,7 +164,7 @@ final class LocalMember {
         return "starting";
     }
 
-    private String check(EtcdAdmin via) throws IOException, InterruptedException {
+    private String check(EtcdAdmin via, NameCheck names) throws IOException, InterruptedException {
         Membership stored = Objects.requireNonNull(report.membership());
         List<Member> members = via.members();
         Optional<Member> listed =
@@ -170,10 +179,10 @@ final class LocalMember {
             if (listed.get().learner()) {
                 promote(via, listed.get());
             }
-            return "the local member is catching up";
+            return CATCHING_UP;
         }
         if (stored.role() == Role.LEARNER || members.stream().anyMatch(this::isFormerSelf)) {
-            return join(via, stored.founding());
+            return join(via, stored.founding(), names);
         }
         LOG.warn("This node was removed from the cluster, and runs no etcd member any more");
         etcd.reset();
@@ -190,18 +199,16 @@ final class LocalMember {
         }
     }
 
-    private String join(EtcdAdmin via, Membership.Founding founding)
+    private String join(EtcdAdmin via, Membership.Founding founding, NameCheck names)
             throws IOException, InterruptedException {
         List<Member> members = via.members();
-        for (Member member : members) {
-            if (member.name().equals(self.name()) && !member.isAt(self) && isSupervised(member)) {
-                return "another running node is named %s: stop it".formatted(member.peer());
-            }
-            if (member.learner() && !isFormerSelf(member) && isSupervised(member)) {
-                return "waiting for "
-                        + member.peer()
-                        + " to finish joining"; // etcd takes one learner
-            }
+        String obstacle = obstacleToJoining(members, names);
+        if (!obstacle.isEmpty()) {
+            return obstacle;
+        }
+        etcd.requireVersionOf(via.member());
+        if (etcd.isDamaged()) {
+            LOG.warn("The local etcd member's data is damaged, and is replaced: {}", etcd.fault());
         }
         discard();
         for (Member member : members) {
@@ -232,21 +239,33 @@ final class LocalMember {
                                         .map(Member::peer)
                                         .toList(),
                                 0)));
-        return "the local member is catching up";
+        return CATCHING_UP;
     }
 
     private boolean isFormerSelf(Member member) {
         return member.name().equals(self.name()) || member.isAt(self);
     }
 
-    /** Whether a node runs at that member's address. */
-    private boolean isSupervised(Member member) {
-        try {
-            Report there = connections.reportAt(member.peer());
-            return there.usable() != null && member.isAt(there.self());
-        } catch (IOException e) {
-            return false;
+    /** Joining removes the members that are in the way, so none of those may have a node. */
+    private String obstacleToJoining(List<Member> members, NameCheck names) {
+        for (Member member : members) {
+            if (member.learner() && !isFormerSelf(member) && isSupervised(member, names)) {
+                return "waiting for %s to finish joining" // etcd takes one learner
+                        .formatted(member.peer());
+            }
         }
+        return switch (names.judge(report, members.stream().map(Member::peer).toList())) {
+            case Verdict.Taken(String reason) -> reason;
+            case Verdict.Unreachable(String reason) -> reason;
+            case Verdict.Own(), Verdict.Unknown() -> "";
+        };
+    }
+
+    /** Whether a node runs that member. */
+    private static boolean isSupervised(Member member, NameCheck names) {
+        return names.reportAt(member.peer())
+                .filter(there -> there.usable() != null && member.isAt(there.self()))
+                .isPresent();
     }
 
     private void discard() throws IOException, InterruptedException {

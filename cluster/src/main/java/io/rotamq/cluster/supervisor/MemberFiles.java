@@ -19,7 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The member's {@code membership} file and etcd's {@code data} directory, locked by one process.
+ * The member's {@code membership} file, etcd's {@code data} directory and the {@code version} of
+ * etcd that last worked with it, locked by one process.
  */
 final class MemberFiles implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberFiles.class);
@@ -29,11 +30,13 @@ final class MemberFiles implements AutoCloseable {
 
     private final Path directory;
     private final Path file;
+    private final Path versionFile;
     private final FileChannel lock;
 
     MemberFiles(Path directory) throws IOException {
         this.directory = Files.createDirectories(directory);
         file = directory.resolve("membership");
+        versionFile = directory.resolve("version");
         lock = FileChannel.open(directory.resolve("lock"), CREATE, WRITE);
         if (!tryLock()) {
             lock.close();
@@ -53,6 +56,28 @@ final class MemberFiles implements AutoCloseable {
         return directory.resolve("data").toAbsolutePath();
     }
 
+    /** The data directory of a {@link TrialRun}. */
+    Path trial() {
+        return directory.resolve("trial").toAbsolutePath();
+    }
+
+    void clearTrial() throws IOException {
+        delete(trial());
+    }
+
+    /** Empty if it is unknown, as for data from an earlier release. */
+    String version() throws IOException {
+        return Files.exists(versionFile)
+                ? new String(Files.readAllBytes(versionFile), StandardCharsets.UTF_8).strip()
+                : "";
+    }
+
+    void version(String version) throws IOException {
+        if (!version.equals(version())) {
+            replace(versionFile, version + "\n");
+        }
+    }
+
     boolean hasSpace() {
         return directory.toFile().getUsableSpace() > NEEDED_BYTES;
     }
@@ -67,7 +92,7 @@ final class MemberFiles implements AutoCloseable {
                     StateFormat.membership(
                             new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
             return stored.role() == Membership.Role.VOTER
-                            && !Files.isDirectory(data().resolve("member/wal"))
+                            && Files.notExists(data().resolve("member/wal"))
                     ? null
                     : stored;
         } catch (IllegalArgumentException e) {
@@ -80,10 +105,13 @@ final class MemberFiles implements AutoCloseable {
     }
 
     void write(Membership membership) throws IOException {
-        Path temporary = directory.resolve("membership.tmp");
-        Files.writeString(
-                temporary, StateFormat.write(membership), CREATE, TRUNCATE_EXISTING, WRITE, SYNC);
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        replace(file, StateFormat.write(membership));
+    }
+
+    private void replace(Path target, String text) throws IOException {
+        Path temporary = directory.resolve(target.getFileName() + ".tmp");
+        Files.writeString(temporary, text, CREATE, TRUNCATE_EXISTING, WRITE, SYNC);
+        Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
         syncDirectory();
     }
 
@@ -91,8 +119,13 @@ final class MemberFiles implements AutoCloseable {
     void clear() throws IOException {
         Files.deleteIfExists(file);
         syncDirectory();
-        if (Files.exists(data())) {
-            try (Stream<Path> paths = Files.walk(data())) {
+        Files.deleteIfExists(versionFile);
+        delete(data());
+    }
+
+    private static void delete(Path tree) throws IOException {
+        if (Files.exists(tree)) {
+            try (Stream<Path> paths = Files.walk(tree)) {
                 for (Path path : paths.toList().reversed()) {
                     Files.delete(path);
                 }

@@ -10,19 +10,30 @@ import org.jspecify.annotations.Nullable;
  * @param ticket random, and new whenever the process starts or its membership changes. A founding
  *     names its members by their tickets, so a wiped disk cannot take its former vote again
  * @param membership null without one
+ * @param fault why its etcd does not run; empty if it does, or if that is unknown
  */
 record Report(
         Peer self,
         List<Peer> listed,
         String ticket,
         @Nullable Membership membership,
-        Health health) {
+        Health health,
+        String fault) {
+
+    Report(
+            Peer self,
+            List<Peer> listed,
+            String ticket,
+            @Nullable Membership membership,
+            Health health) {
+        this(self, listed, ticket, membership, health, "");
+    }
 
     enum Health {
         /** It has just answered a linearizable read, so its cluster has a quorum. */
         SERVING,
         WAITING,
-        /** Its etcd keeps failing on its data. */
+        /** Its etcd keeps failing, and the data is known to be the cause. */
         DAMAGED
     }
 

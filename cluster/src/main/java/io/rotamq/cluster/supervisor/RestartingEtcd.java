@@ -1,25 +1,24 @@
 package io.rotamq.cluster.supervisor;
 
-import io.rotamq.cluster.tls.ReloadingKeyMaterial;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts the local etcd again when it has ended or hangs. Confined to the supervisor's thread. */
+/**
+ * Starts the local etcd again when it has ended or hangs, and finds out why it keeps failing.
+ * Confined to the supervisor's thread.
+ */
 final class RestartingEtcd {
     private static final Logger LOG = LoggerFactory.getLogger(RestartingEtcd.class);
 
@@ -27,31 +26,72 @@ final class RestartingEtcd {
     private static final int SILENT_PROBES = 3;
     private static final int SILENT_PROBES_AT_START = 30;
     private static final int PROBES_BEHIND_OTHERS = 120;
-    private static final int FAILURES_AS_DAMAGE = 3;
+    private static final int FAILURES_BEFORE_TRIAL = 2;
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
 
+    /** In the last words of an etcd that is older than its cluster. */
+    private static final Pattern CLUSTER_VERSION =
+            Pattern.compile("determined.cluster.version\\W+(3\\.\\d+)");
+
     private final SupervisorSettings settings;
-    private final EtcdProgram program;
     private final Connections connections;
     private final MemberFiles files;
+    private EtcdProgram program;
     private @Nullable EtcdChild child;
     private boolean hasAnswered;
     private int silent;
     private int behind;
     private int failures;
     private long notBefore = System.nanoTime();
-    private String failure = "";
+    private boolean passedTrial;
+    private boolean damaged;
+    private String fault = "";
     private long restarts;
 
-    RestartingEtcd(
-            SupervisorSettings settings,
-            EtcdProgram program,
-            Connections connections,
-            MemberFiles files) {
+    RestartingEtcd(SupervisorSettings settings, Connections connections, MemberFiles files)
+            throws IOException {
         this.settings = settings;
-        this.program = program;
         this.connections = connections;
         this.files = files;
+        program = findProgram();
+    }
+
+    /** Asked anew each time, because a package can be replaced or removed under a running node. */
+    private EtcdProgram findProgram() throws IOException {
+        try {
+            return EtcdProgram.find(settings.program());
+        } catch (IOException e) {
+            String version = files.version();
+            throw version.isEmpty()
+                    ? e
+                    : new IOException(
+                            "this member's data needs etcd %s, but %s"
+                                    .formatted(version, e.getMessage()),
+                            e);
+        }
+    }
+
+    /** Fails, with a message for the operator, if that member's cluster would refuse this etcd. */
+    void requireVersionOf(Peer member) throws IOException {
+        EtcdProgram installed = findProgram();
+        InetSocketAddress address =
+                new InetSocketAddress(member.host(), member.port(Peer.Port.ETCD_PEER));
+        int needed;
+        try {
+            needed = new PeerPort(settings.tls(), address).clusterMinor().orElse(0);
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot ask %s for its version of etcd: %s".formatted(member, e.getMessage()),
+                    e);
+        }
+        if (installed.minor() < needed) {
+            throw new IOException(tooOld(installed, "3." + needed));
+        }
+    }
+
+    private static String tooOld(EtcdProgram program, String needed) {
+        return "%s is version %s, but the cluster needs etcd %s: install that"
+                .formatted(program.path(), program.version(), needed);
     }
 
     /** Fails with a message for the operator. */
@@ -69,32 +109,94 @@ final class RestartingEtcd {
     }
 
     void keepRunning(Membership membership) throws IOException, InterruptedException {
-        if (child != null && !child.isAlive()) {
-            failure = child.ending();
-            failures += child.hasFailed() ? 1 : 0;
-            LOG.warn("etcd has ended with {}", failure);
+        EtcdChild last = child;
+        if (last != null && !last.isAlive()) {
             child = null;
             restarts++;
-            notBefore =
-                    System.nanoTime()
-                            + Math.min(
-                                    LONGEST_PAUSE.toNanos(),
-                                    Duration.ofMillis(500L * failures).toNanos());
+            String ending = last.ending();
+            LOG.warn("etcd has ended with {}", ending);
+            if (last.hasFailed()) {
+                diagnose(ending, membership);
+            }
+            pause(Duration.ofMillis(500L * failures));
         }
         if (child == null && System.nanoTime() - notBefore >= 0) {
-            requireFreePorts(
-                    membership.self(), List.of(Peer.Port.ETCD_CLIENT, Peer.Port.ETCD_PEER));
-            InetAddress address = connections.listening();
-            String host =
-                    address instanceof Inet6Address
-                            ? "[" + address.getHostAddress() + "]"
-                            : address.getHostAddress();
-            child = new EtcdChild(program.command(settings, membership, host, files.data()));
-            LOG.info("Started etcd {} as process {}", program.version(), child.pid());
-            hasAnswered = false;
-            silent = 0;
-            behind = 0;
+            try {
+                start(membership);
+            } catch (IOException e) {
+                fault = String.valueOf(e.getMessage());
+                failures = 0;
+                passedTrial = false;
+                damaged = false;
+                pause(Duration.ofSeconds(1));
+            }
         }
+    }
+
+    private void pause(Duration wanted) {
+        notBefore = System.nanoTime() + Math.min(LONGEST_PAUSE.toNanos(), wanted.toNanos());
+    }
+
+    private void start(Membership membership) throws IOException {
+        EtcdProgram installed = findProgram();
+        passedTrial &= installed.equals(program);
+        program = installed;
+        requireFreePorts(membership.self(), List.of(Peer.Port.ETCD_CLIENT, Peer.Port.ETCD_PEER));
+        if (Files.notExists(files.data())) {
+            files.version(program.version());
+        }
+        InetAddress address = connections.listening();
+        String host =
+                address instanceof Inet6Address
+                        ? "[" + address.getHostAddress() + "]"
+                        : address.getHostAddress();
+        child = new EtcdChild(program.command(settings, membership, host, files.data()));
+        LOG.info("Started etcd {} as process {}", program.version(), child.pid());
+        if (failures == 0) {
+            fault = "";
+        }
+        hasAnswered = false;
+        silent = 0;
+        behind = 0;
+    }
+
+    /**
+     * The data is blamed only if the same version has worked with it, runs without it, and then
+     * fails on it once more.
+     */
+    private void diagnose(String ending, Membership membership)
+            throws IOException, InterruptedException {
+        failures++;
+        damaged = false;
+        fault = "the local member ended with " + ending;
+        Matcher needed = CLUSTER_VERSION.matcher(ending);
+        String worked = files.version();
+        if (needed.find()) {
+            fault = tooOld(program, needed.group(1));
+        } else if (!worked.equals(program.version())
+                && membership.role() != Membership.Role.LEARNER) {
+            fault =
+                    "etcd %s fails on data from %s: install that again, or delete %s to rebuild the member. It ended with %s"
+                            .formatted(
+                                    program.version(),
+                                    worked.isEmpty() ? "an unknown version" : "etcd " + worked,
+                                    files.data(),
+                                    ending);
+        } else if (!files.hasSpace()) {
+            fault += "; its disk is nearly full";
+        } else if (passedTrial) {
+            damaged = true;
+            return;
+        } else if (failures >= FAILURES_BEFORE_TRIAL) {
+            passedTrial = TrialRun.succeeds(program, settings, files);
+            if (!passedTrial) {
+                fault =
+                        "etcd fails even without data, so its data is kept. It ended with "
+                                + ending;
+            }
+            return;
+        }
+        passedTrial = false;
     }
 
     boolean isRunning() {
@@ -102,12 +204,19 @@ final class RestartingEtcd {
     }
 
     /** Notes that it has served a read. */
-    void served() {
+    void served() throws IOException {
         hasAnswered = true;
         silent = 0;
         behind = 0;
+        forgetFailures();
+        files.version(program.version());
+    }
+
+    private void forgetFailures() {
         failures = 0;
-        failure = "";
+        passedTrial = false;
+        damaged = false;
+        fault = "";
     }
 
     /** Notes that it has not, and kills it if it hangs. */
@@ -125,42 +234,28 @@ final class RestartingEtcd {
         }
     }
 
-    /** Unlike the client port, the peer port is served without a quorum too. */
     private boolean isSilent(Peer self) {
-        int timeout = (int) Connections.TIMEOUT.toMillis();
-        try (Socket socket = context().getSocketFactory().createSocket()) {
-            socket.connect(
-                    new InetSocketAddress(connections.local(), self.port(Peer.Port.ETCD_PEER)),
-                    timeout);
-            socket.setSoTimeout(timeout);
-            socket.getOutputStream()
-                    .write("GET /version HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-            hasAnswered |= socket.getInputStream().read() >= 0;
+        InetSocketAddress address =
+                new InetSocketAddress(connections.local(), self.port(Peer.Port.ETCD_PEER));
+        try {
+            var _ = new PeerPort(settings.tls(), address).clusterMinor();
+            hasAnswered = true;
+            damaged = false; // it has opened its data after all
             return false;
-        } catch (IOException | GeneralSecurityException e) {
+        } catch (IOException e) {
             return e instanceof SocketTimeoutException
                     || e.getCause() instanceof SocketTimeoutException;
         }
     }
 
-    private SSLContext context() throws IOException, GeneralSecurityException {
-        SupervisorSettings.Tls tls = settings.tls();
-        ReloadingKeyMaterial material =
-                new ReloadingKeyMaterial(tls.ca(), tls.certificate(), tls.key());
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(
-                new KeyManager[] {material.keys()}, new TrustManager[] {material.trust()}, null);
-        return context;
-    }
-
-    /** Whether it keeps failing although its ports are free and its disk has space. */
+    /** Whether its data is known to be the cause of its failures. */
     boolean isDamaged() {
-        return failures >= FAILURES_AS_DAMAGE && files.hasSpace();
+        return damaged;
     }
 
-    /** How it ended last, unless it has served since. */
-    String failure() {
-        return failure;
+    /** Why it failed or could not be started, unless it has served since. */
+    String fault() {
+        return fault;
     }
 
     long restarts() {
@@ -177,6 +272,6 @@ final class RestartingEtcd {
     /** Stops it, and forgets the failures of the data that is about to be replaced. */
     void reset() throws InterruptedException {
         stop(Duration.ZERO);
-        failures = 0;
+        forgetFailures();
     }
 }

@@ -36,7 +36,8 @@ final class StateFormat {
                                 "self", report.self(),
                                 "listed", list(report.listed()),
                                 "ticket", report.ticket(),
-                                "health", report.health()))
+                                "health", report.health(),
+                                "fault", report.fault().replaceAll("\\R", " ")))
                 + (membership == null ? "" : write(membership));
     }
 
@@ -68,7 +69,8 @@ final class StateFormat {
                 Peer.parseAll(get(fields, "listed")),
                 get(fields, "ticket"),
                 fields.containsKey("member") ? membership(text) : null,
-                Report.Health.valueOf(get(fields, "health")));
+                Report.Health.valueOf(get(fields, "health")),
+                fields.getOrDefault("fault", ""));
     }
 
     private static String list(List<Peer> peers) {

@@ -120,7 +120,8 @@ class PlanTest {
                                 new Founding(3, "token", Map.of("a", "1", "b", "2")),
                                 PEERS.get(0),
                                 PEERS),
-                        Health.DAMAGED);
+                        Health.DAMAGED,
+                        "it ended with exit status 2");
 
         for (Report report : List.of(founded, empty(1))) {
             assertThat(StateFormat.report(StateFormat.write(report) + "later-key value\n"))

@@ -117,7 +117,9 @@ public final class BanRoutes implements ApiModule {
     /** Returns the nodes that did not confirm it. */
     private List<String> change(Ban ban, ApiRequest request) throws ApiException {
         List<String> unreachable = store.change(List.of(ban.toRecord(request.caller().name())));
-        return store.olderNodes().isEmpty() ? unreachable : store.withDownNodes(olderNodes.push(ban));
+        return store.olderNodes().isEmpty()
+                ? unreachable
+                : store.withDownNodes(olderNodes.push(ban));
     }
 
     /** Takes what other nodes know; returns those that did not answer. */
