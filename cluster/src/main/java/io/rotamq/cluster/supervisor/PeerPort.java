@@ -2,6 +2,7 @@ package io.rotamq.cluster.supervisor;
 
 import io.rotamq.cluster.tls.ReloadingKeyMaterial;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -31,17 +32,27 @@ record PeerPort(SupervisorSettings.Tls tls, InetSocketAddress address) {
             socket.setSoTimeout(timeout);
             socket.getOutputStream()
                     .write("GET /version HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-            byte[] answer = socket.getInputStream().readNBytes(LONGEST_ANSWER);
-            if (answer.length == 0) {
-                throw new IOException("etcd closed the connection");
-            }
-            Matcher minor = CLUSTER.matcher(new String(answer, StandardCharsets.US_ASCII));
+            Matcher minor = CLUSTER.matcher(answer(socket.getInputStream()));
             return minor.find()
                     ? OptionalInt.of(Integer.parseInt(minor.group(1)))
                     : OptionalInt.empty();
         } catch (GeneralSecurityException e) {
             throw new IOException(e.getMessage(), e);
         }
+    }
+
+    /** Ends with the JSON object, because etcd often leaves the connection open. */
+    private static String answer(InputStream in) throws IOException {
+        StringBuilder text = new StringBuilder();
+        int next = in.read();
+        if (next < 0) {
+            throw new IOException("etcd closed the connection");
+        }
+        while (next >= 0 && next != '}' && text.length() < LONGEST_ANSWER) {
+            text.append((char) next);
+            next = in.read();
+        }
+        return text.toString();
     }
 
     private SSLContext context() throws IOException, GeneralSecurityException {

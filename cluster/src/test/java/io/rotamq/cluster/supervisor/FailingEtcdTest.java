@@ -3,10 +3,12 @@ package io.rotamq.cluster.supervisor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,6 +85,21 @@ class FailingEtcdTest extends SupervisedPeers {
         awaitProblem("a", "is version 3.4.23", "needs etcd 3.5:");
 
         assertRecoversWithItsData();
+    }
+
+    @Test
+    void aMemberTellsTheVersionOfItsClusterEveryTime() throws IOException {
+        list("a");
+        start("a");
+        awaitServing(1);
+        int number = peers.get("a").port(Peer.Port.ETCD_PEER);
+        PeerPort port = new PeerPort(tls, new InetSocketAddress("127.0.0.1", number));
+        int minor = EtcdProgram.find(program).minor();
+        eventually().until(() -> port.clusterMinor().equals(OptionalInt.of(minor)));
+
+        for (int i = 0; i < 10; i++) {
+            assertThat(port.clusterMinor()).hasValue(minor);
+        }
     }
 
     @Test
