@@ -3,6 +3,7 @@ package io.rotamq.cluster.supervisor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,7 +94,7 @@ class FailingEtcdTest extends SupervisedPeers {
         start("a");
         awaitServing(1);
         int number = peers.get("a").port(Peer.Port.ETCD_PEER);
-        PeerPort port = new PeerPort(tls, new InetSocketAddress("127.0.0.1", number));
+        PeerPort port = new PeerPort(tls, new InetSocketAddress(InetAddress.getLoopbackAddress(), number));
         int minor = EtcdProgram.find(program).minor();
         eventually().until(() -> port.clusterMinor().equals(OptionalInt.of(minor)));
 
