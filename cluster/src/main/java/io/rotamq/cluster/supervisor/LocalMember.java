@@ -257,7 +257,10 @@ final class LocalMember {
         return switch (names.judge(report, members.stream().map(Member::peer).toList())) {
             case Verdict.Taken(String reason) -> reason;
             case Verdict.Unreachable(String reason) -> reason;
-            case Verdict.Own(), Verdict.Unknown() -> "";
+            case Verdict.Unknown() ->
+                    "cannot tell which node answers as %s: let this machine reach that address, or upgrade another peer"
+                            .formatted(self);
+            case Verdict.Own() -> "";
         };
     }
 

@@ -94,7 +94,8 @@ class FailingEtcdTest extends SupervisedPeers {
         start("a");
         awaitServing(1);
         int number = peers.get("a").port(Peer.Port.ETCD_PEER);
-        PeerPort port = new PeerPort(tls, new InetSocketAddress(InetAddress.getLoopbackAddress(), number));
+        PeerPort port =
+                new PeerPort(tls, new InetSocketAddress(InetAddress.getLoopbackAddress(), number));
         int minor = EtcdProgram.find(program).minor();
         eventually().until(() -> port.clusterMinor().equals(OptionalInt.of(minor)));
 
