@@ -48,6 +48,7 @@ public record SessionSnapshot(
     private static final String USER = "user";
 
     private static final String PAGES = "pages";
+    private static final String WAITING = "waiting";
 
     /** The item that holds the number of other items. */
     private static final String COUNT = "count";
@@ -61,8 +62,12 @@ public record SessionSnapshot(
      * @param gap identifies the latest loss of what the session had seen; 0 if there was none.
      *     Forwarded messages carry that of the sender's snapshot.
      */
-    public record History(List<Long> seen, List<Long> highWaterMarks, long gap) {
+    public record History(List<Long> seen, List<Long> highWaterMarks, long gap, Waiting waiting) {
         public static final History NONE = new History(List.of(), List.of(), 0);
+
+        public History(List<Long> seen, List<Long> highWaterMarks, long gap) {
+            this(seen, highWaterMarks, gap, Waiting.NONE);
+        }
     }
 
     /** Sent as an empty item of that name, which older nodes skip. */
@@ -159,6 +164,9 @@ public record SessionSnapshot(
         if (history.gap() != 0) {
             items.add(new Item(GAP, new byte[0], bytes(history.gap())));
         }
+        if (!history.waiting().sources().isEmpty()) {
+            items.add(numbers(WAITING, history.waiting().numbers()));
+        }
         String username = session.username();
         if (username != null) {
             items.add(new Item(USER, new byte[0], username.getBytes(StandardCharsets.UTF_8)));
@@ -232,7 +240,8 @@ public record SessionSnapshot(
                         new ArrayList<>(),
                         new ArrayList<>(),
                         new ArrayList<>(),
-                        new History(new ArrayList<>(), new ArrayList<>(), gap(items)));
+                        new History(
+                                new ArrayList<>(), new ArrayList<>(), gap(items), waiting(items)));
         Set<String> seen = new HashSet<>();
         List<Long> pages = new ArrayList<>();
         long expected = -1;
@@ -268,6 +277,15 @@ public record SessionSnapshot(
         }
         return snapshot.sorted(sessions.getFirst().withUsername(username), PageTransfer.of(pages))
                 .withForwarding(Forwarding.of(items));
+    }
+
+    private static Waiting waiting(List<Item> items) {
+        List<Long> numbers = new ArrayList<>();
+        items.stream()
+                .filter(item -> item.kind().equals(WAITING))
+                .findAny()
+                .ifPresent(item -> readNumbers(item.value(), numbers));
+        return Waiting.of(numbers);
     }
 
     private static long gap(List<Item> items) {

@@ -91,11 +91,11 @@ final class InboundTransfers {
     }
 
     private void deliverForwarded(Request request, SessionSnapshot messages) {
-        deliverForwarded(messages, verdict -> reply(request, verdict, 0));
+        deliverForwarded(request.node(), messages, verdict -> reply(request, verdict, 0));
     }
 
     /** Queues forwarded messages for a session of this shard, and replies after the commit. */
-    void deliverForwarded(SessionSnapshot messages, Consumer<Frame.Verdict> reply) {
+    void deliverForwarded(String from, SessionSnapshot messages, Consumer<Frame.Verdict> reply) {
         SessionEntry entry = sessions.find(messages.session().clientId());
         if (entry == null
                 || entry.isSuperseded()
@@ -105,7 +105,7 @@ final class InboundTransfers {
             return;
         }
         Frame.Verdict verdict =
-                snapshots.loadQueued(entry, messages)
+                snapshots.loadQueued(entry, messages, from)
                         ? Frame.Verdict.ACCEPTED
                         : Frame.Verdict.UNSTORABLE;
         loop.afterCommit(() -> reply.accept(verdict));
@@ -117,7 +117,7 @@ final class InboundTransfers {
      */
     void load(Request request, SessionSnapshot snapshot, boolean willPublished) {
         Cluster cluster = router.cluster;
-        SessionEntry entry = snapshots.load(snapshot);
+        SessionEntry entry = snapshots.load(snapshot, request.node());
         List<SubscriptionFilter> filters =
                 snapshot.subscriptions().stream().map(SubscriptionRecord::filter).toList();
         Timer timeout =
@@ -141,8 +141,8 @@ final class InboundTransfers {
     /**
      * Loads a frozen copy, and continues once it is committed and its subscriptions are registered.
      */
-    void loadFrozen(SessionSnapshot snapshot, Runnable then) {
-        String clientId = snapshots.loadFrozen(snapshot).clientId();
+    void loadFrozen(String from, SessionSnapshot snapshot, Runnable then) {
+        String clientId = snapshots.loadFrozen(snapshot, from).clientId();
         List<SubscriptionFilter> filters =
                 snapshot.subscriptions().stream().map(SubscriptionRecord::filter).toList();
         loop.afterCommit(

@@ -164,7 +164,9 @@ final class MessageForwarding {
 
         private void deliverLocally(SessionMigration shard) {
             shard.inbound.deliverForwarded(
-                    messages, verdict -> loop.execute(() -> answered(verdict)));
+                    router.peers.self(),
+                    messages,
+                    verdict -> loop.execute(() -> answered(verdict)));
         }
 
         private void drop(DropReason reason) {

@@ -113,7 +113,7 @@ final class SessionAcquirer {
                         loop.afterCommit(commit);
                     } else {
                         inbound.reply(request, Frame.Verdict.ACCEPTED, 0);
-                        inbound.loadFrozen(snapshot, commit);
+                        inbound.loadFrozen(request.node(), snapshot, commit);
                     }
                 },
                 () -> {

@@ -38,9 +38,11 @@ public final class SessionSnapshots {
                 .snapshot(clock, entry.pendingWill(), highWaterMarks.get());
     }
 
-    SessionEntry load(SessionSnapshot snapshot) {
+    SessionEntry load(SessionSnapshot snapshot, String from) {
         SessionEntry entry = sessions.adopt(snapshot.session());
-        entry.session().transfer().importSnapshot(snapshot, clock, arrivals);
+        entry.session()
+                .transfer()
+                .importSnapshot(snapshot, from, clock, arrivals, MigrationState.LOCAL);
         return entry;
     }
 
@@ -50,12 +52,12 @@ public final class SessionSnapshots {
     }
 
     /** False if the messages are for an earlier session of the client. */
-    boolean loadQueued(SessionEntry entry, SessionSnapshot messages) {
+    boolean loadQueued(SessionEntry entry, SessionSnapshot messages, String from) {
         PageTransfer page = messages.pages();
         if (page != null) {
-            return entry.session().transfer().importPage(messages, page, clock, arrivals);
+            return entry.session().transfer().importPage(messages, page, from, clock, arrivals);
         }
-        entry.session().transfer().importForwarded(messages, clock, arrivals);
+        entry.session().transfer().importForwarded(messages, from, clock, arrivals);
         return true;
     }
 
@@ -66,11 +68,11 @@ public final class SessionSnapshots {
     }
 
     /** Loads a copy that stays frozen until the registry decides on it. */
-    SessionEntry loadFrozen(SessionSnapshot snapshot) {
+    SessionEntry loadFrozen(SessionSnapshot snapshot, String from) {
         SessionEntry entry = sessions.adopt(snapshot.session());
         entry.session()
                 .transfer()
-                .importSnapshot(snapshot, clock, arrivals, MigrationState.OFFERED);
+                .importSnapshot(snapshot, from, clock, arrivals, MigrationState.OFFERED);
         entry.session().transfer().markSnapshotSent();
         entry.snapshots(SessionEntry.Snapshots.UNKNOWN);
         return entry;

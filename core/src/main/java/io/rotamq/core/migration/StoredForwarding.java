@@ -104,7 +104,9 @@ final class StoredForwarding {
         return owner.holder().equals(router.peers.self())
                 && router.onShardOf(
                         messages.session().clientId(),
-                        shard -> shard.inbound.deliverForwarded(messages, reply));
+                        shard ->
+                                shard.inbound.deliverForwarded(
+                                        router.peers.self(), messages, reply));
     }
 
     /** Pages wait for as long as the registry names an owner, since its node may return. */

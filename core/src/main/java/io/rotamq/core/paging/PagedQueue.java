@@ -77,6 +77,11 @@ public final class PagedQueue<T> {
             return false;
         }
 
+        /** Whether a tail entry must stay in memory, because older ones may yet go before it. */
+        default boolean isHeld(T entry) {
+            return false;
+        }
+
         /** Whether the segments must stay as they are. */
         default boolean isFrozen() {
             return false;
@@ -414,7 +419,7 @@ public final class PagedQueue<T> {
         if (closed || tail.isEmpty() || keepsTail || !canSpill()) {
             return true;
         }
-        while (!tail.isEmpty() && canSpill() && pager.mayWrite(host.stored(tail.getFirst()))) {
+        while (hasSpillable() && pager.mayWrite(host.stored(tail.getFirst()))) {
             boolean reuses = bytes < peakBytes;
             host.spill(tail.removeFirst(), last());
             // A last message that overshoots the old space must not enlarge it.
@@ -422,7 +427,11 @@ public final class PagedQueue<T> {
         }
         saveChanges(last());
         host.refill();
-        return closed || tail.isEmpty() || !canSpill();
+        return closed || !hasSpillable();
+    }
+
+    private boolean hasSpillable() {
+        return !tail.isEmpty() && canSpill() && !host.isHeld(tail.getFirst());
     }
 
     void tick() {

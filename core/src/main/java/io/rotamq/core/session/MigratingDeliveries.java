@@ -91,31 +91,28 @@ final class MigratingDeliveries {
     }
 
     /**
-     * Queues forwarded messages ahead of the {@linkplain HeldMessages held ones}. A held message
-     * that is among them takes its place in their order.
+     * Queues forwarded messages ahead of the {@linkplain HeldMessages held ones} of higher rank. A
+     * held message that is among them takes its place in their order.
      */
-    void queueAhead(HeldMessages held, List<Message> forwarded, Consumer<Message> deliver) {
+    void queueAhead(
+            HeldMessages held, int rank, List<Message> forwarded, Consumer<Message> deliver) {
         List<QueuedDelivery> waiting =
-                queue.select(each -> each.member() == null && held.contains(each.message()));
+                queue.select(each -> each.member() == null && held.isBehind(each.message(), rank));
         Map<Long, List<QueuedDelivery>> byIdentity = new LinkedHashMap<>();
         for (QueuedDelivery each : waiting) {
             byIdentity
                     .computeIfAbsent(each.message().identity(), _ -> new ArrayList<>(1))
                     .add(each);
         }
-        if (queue.pages() != null && byIdentity.size() < held.size()) {
-            // Some are paged and cannot move, so moving the others would reorder them.
-            session.outbox.releaseHeld();
-            forwarded.forEach(deliver);
-            return;
-        }
+
         state.execute(new SessionChange.Dequeued(waiting, Disposition.REASSIGNED));
         for (Message message : forwarded) {
             List<QueuedDelivery> direct = byIdentity.remove(message.identity());
             if (direct == null) {
+                held.hold(message, rank);
                 deliver.accept(message);
             } else {
-                direct.forEach(each -> held.release(each.message()));
+                direct.forEach(each -> held.hold(each.message(), rank));
                 requeue(direct);
             }
         }

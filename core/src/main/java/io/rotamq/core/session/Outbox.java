@@ -210,22 +210,44 @@ final class Outbox {
     /** Like {@link #deliverPlain}, for a message that must not overtake forwarded ones. */
     void deliverDirect(Message message, Grant grant) {
         if (held != null && grant.qosOf(message) > 0) {
-            if (held.isOverdue(port.now())) {
-                releaseHeld();
-            } else if (held.add(message)) {
+            reviewHeld(port.now());
+            if (held != null) {
+                held.add(message);
                 schedulePurge();
             }
         }
         deliverPlain(message, grant);
     }
 
-    /** No older messages are expected any more. */
-    void releaseHeld() {
-        held = null;
-        sendQueued();
+    /** Stops waiting for previous owners that are silent, or for all if memory has run out. */
+    private void reviewHeld(long now) {
+        if (held == null) {
+            return;
+        }
+        SessionPages pages = queue.pages();
+        if (pages != null && port.memory().isExhausted()) {
+            // Held messages are not paged, and their order is not worth their loss.
+            held = null;
+            releaseHeld();
+        } else if (held.isOverdue(now) && (pages == null || !pages.awaitsSenders())) {
+            held.endOverdue(now);
+            releaseHeld();
+        }
     }
 
-    private boolean isHeld(Message message) {
+    /** Sends or pages the messages that no longer wait for a previous owner. */
+    void releaseHeld() {
+        if (held != null && held.isOver()) {
+            held = null;
+        }
+        sendQueued();
+        SessionPages pages = queue.pages();
+        if (pages != null) {
+            pages.paged.schedule();
+        }
+    }
+
+    boolean isHeld(Message message) {
         return held != null && held.contains(message);
     }
 
@@ -346,9 +368,7 @@ final class Outbox {
      * again.
      */
     boolean purge(long now) {
-        if (held != null && held.isOverdue(now)) {
-            releaseHeld();
-        }
+        reviewHeld(now);
         boolean awaitsAck = failures().checkAckTimeout(now);
         boolean trimLater = inflight.trim();
         purgeScheduled = limits.purge(now) || awaitsAck || trimLater || held != null;

@@ -129,6 +129,11 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     }
 
     @Override
+    public boolean isHeld(QueuedDelivery entry) {
+        return session.outbox.isHeld(entry.message());
+    }
+
+    @Override
     public long quota() {
         return session.outbox.limits.diskQuota(bytesOnDisk, offlineShare);
     }
@@ -363,6 +368,11 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
                 paged.inherit(awaited);
             }
         }
+    }
+
+    /** Whether nothing is sent until another node has completed a segment. */
+    boolean awaitsSenders() {
+        return !overdue && paged.segments().stream().anyMatch(each -> each.source() != 0);
     }
 
     /** The session continues on another node, to which its pages follow. */

@@ -9,6 +9,7 @@ import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.durable.SessionSnapshot.Forwarding;
 import io.rotamq.core.durable.StoredMessage;
+import io.rotamq.core.durable.Waiting;
 import io.rotamq.core.migration.snapshot.Deduplicator;
 import io.rotamq.core.migration.snapshot.HeldMessages;
 import io.rotamq.core.migration.snapshot.SnapshotBuilder;
@@ -76,8 +77,7 @@ public final class SessionTransfer {
                 .values()
                 .forEach(each -> builder.subscription(each.record(SessionSnapshot.SESSION)));
         state.awaitingPubrel().forEach(builder::inbound);
-        // The deliveries in a snapshot must keep their places.
-        outbox.held = null;
+
         deliveries.addTo(builder);
         Deduplicator known =
                 session.deduplicator == null
@@ -85,15 +85,18 @@ public final class SessionTransfer {
                         : session.deduplicator;
         SessionSnapshot.History history = known.past(highWaterMarks);
         outbox.snapshotGap = history.gap();
+        Set<Long> seen = new LinkedHashSet<>(history.seen());
         Receipts receipts = port.receipts();
         if (receipts != null) {
-            Set<Long> seen = new LinkedHashSet<>(history.seen());
             receipts.forEach(session.storeId(), seen::add);
-            history =
-                    new SessionSnapshot.History(
-                            List.copyOf(seen), history.highWaterMarks(), history.gap());
             renewReceipts(receipts, 1);
         }
+        history =
+                new SessionSnapshot.History(
+                        List.copyOf(seen),
+                        history.highWaterMarks(),
+                        history.gap(),
+                        outbox.held == null ? Waiting.NONE : outbox.held.handOn(port.now()));
         SessionSnapshot snapshot =
                 builder.session(state.record(), will, history)
                         .withForwarding(
@@ -257,14 +260,12 @@ public final class SessionTransfer {
      * Restores another node's snapshot into this new session.
      *
      * @param arrivalNumbers supplies this shard's arrival numbers
+     * @param migrationState {@link MigrationState#OFFERED} freezes the copy until the registry
+     *     decides on it
      */
-    public void importSnapshot(SessionSnapshot snapshot, Clock clock, LongSupplier arrivalNumbers) {
-        importSnapshot(snapshot, clock, arrivalNumbers, MigrationState.LOCAL);
-    }
-
-    /** As {@link MigrationState#OFFERED}, the copy is frozen until the registry decides on it. */
     public void importSnapshot(
             SessionSnapshot snapshot,
+            String from,
             Clock clock,
             LongSupplier arrivalNumbers,
             MigrationState migrationState) {
@@ -272,7 +273,10 @@ public final class SessionTransfer {
         deduplicator().resume(snapshot.history());
         outbox.snapshotGap = snapshot.history().gap();
         if (snapshot.forwarding() == Forwarding.FOLLOWS) {
-            outbox.held = new HeldMessages(snapshot.subscriptions(), port.now());
+            outbox.held = new HeldMessages(snapshot, from, messages.values(), port.now());
+            if (outbox.held.size() > 0) {
+                outbox.schedulePurge();
+            }
         }
         SessionRecord imported = snapshot.session();
         state.username(imported.username());
@@ -335,6 +339,7 @@ public final class SessionTransfer {
     public boolean importPage(
             SessionSnapshot batch,
             PageTransfer transfer,
+            String sender,
             Clock clock,
             LongSupplier arrivalNumbers) {
         PageTransfer.Cursor from = transfer.segments().getFirst();
@@ -343,13 +348,16 @@ public final class SessionTransfer {
         if (store != null) {
             store.pager().forwarding().received();
         }
+        if (outbox.held != null) {
+            outbox.held.postpone(port.now());
+        }
         Map<Long, Message> messages = SnapshotMessages.restore(batch, clock, arrivalNumbers);
         if ((pages != null && pages.receive(from, batch.deliveries(), messages))
                 || batch.deliveries().isEmpty()) {
             return true;
         }
         if (!session.isDurable() || transfer.type() == PageTransfer.Type.UNANNOUNCED_BATCH) {
-            importForwarded(batch, clock, arrivalNumbers);
+            importForwarded(batch, sender, clock, arrivalNumbers);
             return true;
         }
         return false;
@@ -360,7 +368,7 @@ public final class SessionTransfer {
      * no subscription matches any more are counted as dropped.
      */
     public void importForwarded(
-            SessionSnapshot snapshot, Clock clock, LongSupplier arrivalNumbers) {
+            SessionSnapshot snapshot, String from, Clock clock, LongSupplier arrivalNumbers) {
         Map<Long, Message> messages = SnapshotMessages.restore(snapshot, clock, arrivalNumbers);
         boolean following = snapshot.session().migrationState() == MigrationState.TRANSFERRED;
         Deduplicator deduplicator = session.deduplicator;
@@ -381,15 +389,17 @@ public final class SessionTransfer {
                                 && deduplicator.hasNoGapSince(snapshot.history().gap()));
         Consumer<Message> deliver = message -> importForwarded(message, following, remembered);
         HeldMessages held = following ? outbox.held : null;
-        if (held != null) {
-            held.heard(port.now());
-        }
-        if (held == null || forwarded.isEmpty()) {
+        if (held == null) {
             forwarded.forEach(deliver);
-        } else {
-            deliveries.queueAhead(held, forwarded, deliver);
+            return;
+        }
+        int rank = held.heard(from, port.now());
+        if (!forwarded.isEmpty()) {
+            outbox.schedulePurge();
+            deliveries.queueAhead(held, rank, forwarded, deliver);
         }
         if (snapshot.forwarding() == Forwarding.ENDED) {
+            held.ended(from);
             outbox.releaseHeld();
         }
     }

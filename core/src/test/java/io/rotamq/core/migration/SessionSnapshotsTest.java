@@ -37,7 +37,7 @@ class SessionSnapshotsTest {
         SessionSnapshot arrived = SessionSnapshot.of(luggage.items());
         assertThat(arrived.toString()).isEqualTo(luggage.toString());
         assertThat(NodeInternals.directory(there.node()).claim(id, 1)).isEqualTo(1);
-        Objects.requireNonNull(NodeInternals.snapshots(there.shard(1)).load(arrived));
+        Objects.requireNonNull(NodeInternals.snapshots(there.shard(1)).load(arrived, "n1"));
         return leaving;
     }
 
@@ -47,11 +47,11 @@ class SessionSnapshotsTest {
         leaving.session().transfer().snapshotAccepted();
         SessionSnapshot rest =
                 SessionSnapshot.of(
-                        from.drainQueued(leaving, MigrationState.LOCAL)
+                        from.drainQueued(leaving, MigrationState.TRANSFERRED)
                                 .withForwarding(SessionSnapshot.Forwarding.ENDED)
                                 .items());
         NodeInternals.snapshots(there.shard(1))
-                .loadQueued(entry(there, leaving.session().clientId()), rest);
+                .loadQueued(entry(there, leaving.session().clientId()), rest, "n1");
         from.deleteMoved(leaving);
         here.settle();
         there.settle();

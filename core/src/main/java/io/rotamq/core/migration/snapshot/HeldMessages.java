@@ -1,19 +1,27 @@
 package io.rotamq.core.migration.snapshot;
 
+import io.rotamq.core.durable.Receipts;
+import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.durable.SubscriptionRecord;
+import io.rotamq.core.durable.Waiting;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
-import java.util.Collections;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
- * The plain messages that reached a migrated session directly while its previous owner may still
- * forward older ones. They are queued and stored as usual, but not sent. That node forwards them
- * too, in order, for as long as it is subscribed; so each waits only until its forwarded copy
- * arrives or the forwarding ends. Owned by the session's shard.
+ * The plain messages that must wait while a session's previous owners may still forward older ones.
+ * They are queued and stored as usual, but neither sent nor paged. Owned by the session's shard.
+ *
+ * <p>Each previous owner forwards in order for as long as it is subscribed, and the next one has
+ * subscribed before that ends. So a message has a <em>rank</em>: the position of the oldest owner
+ * that has forwarded it, or the last position if it only arrived directly. The queue is kept in
+ * order of rank, and a message waits while an owner before its rank is still forwarding.
  */
 @Internal
 public final class HeldMessages {
@@ -23,48 +31,155 @@ public final class HeldMessages {
     /** Nothing is forwarded for later subscriptions. */
     private final List<SubscriptionFilter> filters;
 
-    private final Set<Message> messages = Collections.newSetFromMap(new IdentityHashMap<>(0));
-    private final long begun;
-    private long heard;
+    /** The oldest first. */
+    private final List<Source> sources = new ArrayList<>(1);
 
-    public HeldMessages(List<SubscriptionRecord> migrated, long now) {
+    private final IdentityHashMap<Message, Integer> ranks = new IdentityHashMap<>(0);
+
+    /** The position of the oldest source that has not ended. */
+    private int first;
+
+    private static final class Source {
+        final long node;
+        long begun;
+        long heard;
+        boolean ended;
+
+        Source(long node, long begun, long heard) {
+            this.node = node;
+            this.begun = begun;
+            this.heard = heard;
+        }
+    }
+
+    /**
+     * Continues the wait of the node that has sent the session, and adds that node to it.
+     *
+     * @param messages those of the snapshot
+     */
+    public HeldMessages(
+            SessionSnapshot snapshot, String from, Collection<Message> messages, long now) {
         filters =
-                migrated.stream()
+                snapshot.subscriptions().stream()
                         .filter(SubscriptionRecord::queuesPlain)
                         .map(SubscriptionRecord::filter)
                         .toList();
-        begun = now;
-        heard = now;
+        Waiting earlier = snapshot.history().waiting();
+        for (Waiting.Source each : earlier.sources()) {
+            sources.add(new Source(each.node(), now - each.age(), now - each.silence()));
+        }
+        sources.add(new Source(Receipts.scope(from), now, now));
+        for (Message message : messages) {
+            hold(message, earlier.ranks().getOrDefault(message.identity(), 0));
+        }
     }
 
-    /** Holds a direct arrival if the previous owner is subscribed to it; else returns false. */
-    public boolean add(Message message) {
-        if (filters.stream().noneMatch(each -> each.filter().matches(message.topic()))) {
-            return false;
+    /** What the next owner needs to continue the wait. */
+    public Waiting handOn(long now) {
+        List<Waiting.Source> open = new ArrayList<>();
+        int[] openBefore = new int[sources.size() + 1];
+        for (int i = 0; i < sources.size(); i++) {
+            Source each = sources.get(i);
+            if (!each.ended) {
+                open.add(new Waiting.Source(each.node, now - each.begun, now - each.heard));
+            }
+            openBefore[i + 1] = open.size();
         }
-        messages.add(message);
-        return true;
+        Map<Long, Integer> byIdentity = new TreeMap<>();
+        ranks.forEach(
+                (message, rank) ->
+                        byIdentity.merge(message.identity(), openBefore[rank], Math::min));
+        return new Waiting(open, byIdentity);
+    }
+
+    /** Holds a direct arrival if the previous owner is subscribed to it. */
+    public void add(Message message) {
+        if (filters.stream().anyMatch(each -> each.filter().matches(message.topic()))) {
+            hold(message, sources.size());
+        }
+    }
+
+    /** Gives a message a rank, which releases it unless an earlier source is still forwarding. */
+    public void hold(Message message, int rank) {
+        if (rank > first) {
+            ranks.put(message, rank);
+        } else {
+            ranks.remove(message);
+        }
     }
 
     public boolean contains(Message message) {
-        return messages.contains(message);
+        return ranks.containsKey(message);
+    }
+
+    /** Whether a message must stay behind those of that rank. */
+    public boolean isBehind(Message message, int rank) {
+        return ranks.getOrDefault(message, 0) > rank;
     }
 
     public int size() {
-        return messages.size();
+        return ranks.size();
     }
 
-    public void release(Message message) {
-        messages.remove(message);
+    /** A node has forwarded a batch; returns the rank of its messages. */
+    public int heard(String node, long now) {
+        int rank = rankOf(node);
+        if (rank >= 0) {
+            sources.get(rank).heard = now;
+        }
+        return Math.max(rank, 0);
     }
 
-    /** The previous owner is still forwarding. */
-    public void heard(long now) {
-        heard = now;
+    private int rankOf(String node) {
+        long id = Receipts.scope(node);
+        for (int i = first; i < sources.size(); i++) {
+            if (sources.get(i).node == id && !sources.get(i).ended) {
+                return i;
+            }
+        }
+        return -1;
     }
 
-    /** Whether the session must go on without the rest. */
+    /** A node has forwarded its last batch. */
+    public void ended(String node) {
+        int rank = rankOf(node);
+        if (rank >= 0) {
+            end(rank);
+        }
+    }
+
+    private void end(int rank) {
+        sources.get(rank).ended = true;
+        while (!isOver() && sources.get(first).ended) {
+            first++;
+        }
+        ranks.values().removeIf(each -> each <= first);
+    }
+
+    /** Whether nothing more is forwarded. */
+    public boolean isOver() {
+        return first == sources.size();
+    }
+
+    /** Starts the time limits again, because the session has to wait anyway. */
+    public void postpone(long now) {
+        for (Source each : sources) {
+            each.begun = now;
+            each.heard = now;
+        }
+    }
+
+    /** Whether the session must go on without the oldest source. */
     public boolean isOverdue(long now) {
-        return now - heard >= Deduplicator.MEMORY || now - begun >= LONGEST_MILLIS;
+        return !isOver()
+                && (now - sources.get(first).heard >= Deduplicator.MEMORY
+                        || now - sources.get(first).begun >= LONGEST_MILLIS);
+    }
+
+    /** Stops waiting for the sources that are overdue. */
+    public void endOverdue(long now) {
+        while (isOverdue(now)) {
+            end(first);
+        }
     }
 }

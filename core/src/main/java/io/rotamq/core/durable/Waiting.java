@@ -1,0 +1,57 @@
+package io.rotamq.core.durable;
+
+import io.rotamq.core.port.StoreException;
+import io.rotamq.mqtt.Internal;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What a {@link SessionSnapshot} says about earlier owners that are still forwarding, so that the
+ * next owner keeps their messages ahead of newer ones.
+ *
+ * @param sources the oldest first
+ * @param ranks for each message that waits, by its identity, the number of sources that it waits
+ *     for
+ */
+@Internal
+public record Waiting(List<Source> sources, Map<Long, Integer> ranks) {
+    public static final Waiting NONE = new Waiting(List.of(), Map.of());
+
+    /**
+     * An earlier owner.
+     *
+     * @param node a hash of its name
+     * @param age milliseconds since the session left it
+     * @param silence milliseconds since it last forwarded
+     */
+    public record Source(long node, long age, long silence) {}
+
+    List<Long> numbers() {
+        List<Long> numbers = new ArrayList<>(List.of((long) sources.size()));
+        sources.forEach(each -> numbers.addAll(List.of(each.node(), each.age(), each.silence())));
+        ranks.forEach((identity, rank) -> numbers.addAll(List.of(identity, (long) rank)));
+        return numbers;
+    }
+
+    static Waiting of(List<Long> numbers) {
+        if (numbers.isEmpty()) {
+            return NONE;
+        }
+        int count = Math.clamp(numbers.getFirst(), 0, numbers.size());
+        int end = 1 + 3 * count;
+        if (end > numbers.size() || (numbers.size() - end) % 2 != 0) {
+            throw new StoreException("the earlier owners in a session snapshot are damaged");
+        }
+        List<Source> sources = new ArrayList<>();
+        for (int i = 1; i < end; i += 3) {
+            sources.add(new Source(numbers.get(i), numbers.get(i + 1), numbers.get(i + 2)));
+        }
+        Map<Long, Integer> ranks = new HashMap<>();
+        for (int i = end; i < numbers.size(); i += 2) {
+            ranks.put(numbers.get(i), Math.clamp(numbers.get(i + 1), 0, count));
+        }
+        return new Waiting(sources, ranks);
+    }
+}
