@@ -144,6 +144,12 @@ final class ShardPort implements LocalShard, GroupPort {
     }
 
     @Override
+    public @Nullable Receipts receipts(String clientId) {
+        Cluster cluster = node.cluster();
+        return cluster == null ? null : cluster.replicated().receipts(clientId);
+    }
+
+    @Override
     public CoreSettings settings() {
         return shared.settings();
     }

@@ -3,6 +3,8 @@ package io.rotamq.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.ClusterWorld.Box;
+import io.rotamq.core.cluster.transfer.KnownNodes;
+import io.rotamq.core.link.Frame;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
@@ -16,6 +18,7 @@ import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What is durable, on several nodes. */
@@ -150,6 +153,7 @@ class ClusterDurableTest {
         world.settle();
         publisher(world, "n1").publish("t", 1, "m");
         world.settle();
+        world.pass(1_000);
         Box killed = world.box("n1");
         world.kill("n1");
         world.kill("n2");
@@ -157,24 +161,33 @@ class ClusterDurableTest {
         world.pass(5_000);
         world.restart("n1", killed);
         world.pass(35_000);
+        assertThat(world.dropped()).as("while the member's node may return").isZero();
+        world.skip(KnownNodes.FORGET_MILLIS);
+        world.pass(35_000);
         assertThat(world.box("n1").dropped(DropReason.GROUP_ENDED)).isEqualTo(1);
         nothingIsLeft();
     }
 
-    @Test
-    void atQos2WhatMayHaveArrivedElsewhereIsGivenToNobodyElseAfterACrash() {
+    @ParameterizedTest
+    @CsvSource({"n1, false", "n1, true", "n2, false", "n2, true"})
+    void atQos2TheReceiptDecidesWhetherAMessageIsSentAgainAfterACrash(
+            String node, boolean arrived) {
         ClusterClient member = member(world, "n2", "member");
-        world.links.hold("n1", "n2");
+        world.pass(500);
+        world.links.lose(
+                arrived ? Frame.Answer.class::isInstance : Frame.Directed.class::isInstance);
         publisher(world, "n1").publish("t", 2, "m");
         world.settle();
-        Box killed = world.box("n1");
-        world.kill("n1");
-        world.settle();
-        world.links.release("n1", "n2");
-        world.restart("n1", killed);
+        Box killed = world.box(node);
+        world.kill(node);
+        world.links.lose(null);
+        world.pass(90_000);
+        world.restart(node, killed);
         world.pass(3_000);
-        assertThat(member.news()).isEmpty();
-        assertThat(world.box("n1").dropped(DropReason.QOS2_SESSION_ENDED)).isEqualTo(1);
+        ClusterClient again = world.box("n2").client(0, "member");
+        world.pass(3_000);
+        assertThat(member.received.size() + again.received.size()).isEqualTo(1);
+        assertThat(world.dropped()).isZero();
         nothingIsLeft();
     }
 

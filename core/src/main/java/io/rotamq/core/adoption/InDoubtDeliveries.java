@@ -18,6 +18,11 @@ public final class InDoubtDeliveries {
     /** Called once, on any thread; must not block. */
     public interface Outcome {
         void resolved(boolean accepted);
+
+        /** Instead, if the receiver has no replicas and will never be able to tell. */
+        default void unknown() {
+            resolved(true);
+        }
     }
 
     private record Query(String node, long receipt) {}
@@ -35,6 +40,20 @@ public final class InDoubtDeliveries {
         if (outcome != null) {
             outcome.resolved(accepted);
         }
+    }
+
+    public synchronized void unknown(String node, long receipt) {
+        Outcome outcome = open.remove(new Query(node, receipt));
+        if (outcome != null) {
+            outcome.unknown();
+        }
+    }
+
+    /** Gives up on the nodes that cannot tell. */
+    public synchronized void abandon(Predicate<String> cannotTell) {
+        List.copyOf(open.keySet()).stream()
+                .filter(query -> cannotTell.test(query.node()))
+                .forEach(query -> unknown(query.node(), query.receipt()));
     }
 
     public synchronized boolean awaits(String node) {

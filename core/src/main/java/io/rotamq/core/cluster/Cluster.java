@@ -11,6 +11,8 @@ import io.rotamq.core.cluster.membership.Peers;
 import io.rotamq.core.cluster.membership.PlaceholderMembers;
 import io.rotamq.core.cluster.membership.RemoteRoutes;
 import io.rotamq.core.cluster.ownership.KeyQueueOwnership;
+import io.rotamq.core.cluster.transfer.KnownNodes;
+import io.rotamq.core.cluster.transfer.TransferLedger;
 import io.rotamq.core.link.Channels;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.registry.NodeRecord;
@@ -58,6 +60,8 @@ public final class Cluster {
     private final RegistryWatcher watcher;
     private final ReplicatedNodes replicated;
     private final RetainedReplication retained;
+    private final TransferLedger transfers;
+    private final KnownNodes knownNodes;
     private @Nullable SessionListener sessionListener;
 
     /** Confined to the first shard. */
@@ -79,6 +83,8 @@ public final class Cluster {
         this.announcer =
                 new RegistryAnnouncer(
                         ports.node(), ports.registry(), ports.settings().replicated());
+        this.transfers = new TransferLedger(membership, channels);
+        this.knownNodes = new KnownNodes(membership, grace);
         this.watcher = new RegistryWatcher(this, index, announcer);
         this.replicated = new ReplicatedNodes(this, node, peers, announcer);
         node.routes().keyOwnerResolver(this::manageKeyQueues);
@@ -163,6 +169,16 @@ public final class Cluster {
 
     public ReplicatedNodes replicated() {
         return replicated;
+    }
+
+    @Internal
+    public TransferLedger transfers() {
+        return transfers;
+    }
+
+    @Internal
+    public KnownNodes knownNodes() {
+        return knownNodes;
     }
 
     public RetainedReplication retained() {
@@ -314,7 +330,7 @@ public final class Cluster {
         }
         watcher.checkCompleteness();
         announcer.tick(now);
-        index.tick(now, !membership.isComplete() || isOutdated());
+        index.tick(now, !membership.isComplete() || isOutdated() || knownNodes.awaitsRestoration());
         watcher.ruleListener.tick(now);
         peers.all().forEach(peer -> peer.retryAnswers(ports.link()));
         peers.all().forEach(remoteRoutes::resume);

@@ -71,7 +71,9 @@ public final class ClusterShard {
                         cluster.replicated().inDoubt());
         this.plainForwarder = new PlainForwarder(shard, ports.link(), ids, remoteAcks, settings);
         this.credits = new CreditUpdates(shard, ports.link());
-        this.receiver = new ForwardReceiver(shard, ports.link(), credits);
+        this.receiver =
+                new ForwardReceiver(
+                        shard, ports.link(), credits, cluster.replicated().groupReceipts());
         this.keyQueues =
                 new KeyQueueOwnership(
                         shard,
@@ -155,6 +157,10 @@ public final class ClusterShard {
         return !plainForwarder.hasStored(peer)
                 && !deliveries.awaits(peer)
                 && !cluster.retained().awaits(peer.name());
+    }
+
+    boolean hasStore() {
+        return shard.messageStore() != null;
     }
 
     void afterCommit(Journal.Action action) {

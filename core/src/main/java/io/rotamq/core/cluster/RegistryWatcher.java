@@ -59,6 +59,7 @@ final class RegistryWatcher implements Registry.Watcher {
         boolean wiped = completeness().snapshot(entries) || revision < membership.revision();
         index.snapshot(entries, wiped);
         if (wiped) {
+            cluster.knownNodes().registryWiped();
             cluster.onEveryShard(ClusterShard::registryWiped);
         }
         streamListener.snapshot(entries, revision);

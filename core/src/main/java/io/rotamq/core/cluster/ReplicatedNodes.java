@@ -13,10 +13,12 @@ import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.durable.Receipts;
 import io.rotamq.core.link.Channels;
+import io.rotamq.core.port.Batch;
 import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.registry.RegistryAnnouncer;
 import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
+import io.rotamq.mqtt.Internal;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,6 +43,7 @@ public final class ReplicatedNodes {
     private final RegistryCompleteness completeness;
     private final Retirement retirement;
     private BiConsumer<String, String> fetchRequests = (_, _) -> {};
+    private BiConsumer<String, Signal> transferSignals = (_, _) -> {};
     private final RecoveredGroups recovered;
 
     ReplicatedNodes(Cluster cluster, LocalNode node, Peers peers, RegistryAnnouncer announcer) {
@@ -65,6 +68,26 @@ public final class ReplicatedNodes {
     /** Null unless this node is replicated. */
     public @Nullable Receipts receipts() {
         return cluster.settings().replicated() ? receipts : null;
+    }
+
+    /**
+     * The receipts of a client's session; null if it needs none. Without replicas, a message can
+     * come twice only while a previous owner still forwards.
+     */
+    @Internal
+    public @Nullable Receipts receipts(String clientId) {
+        return cluster.transfers().expectsForwarding(clientId) ? receipts : receipts();
+    }
+
+    /** Reads an entry of the kind META, before the shards run. */
+    @Internal
+    public void restoreReceipt(byte[] key, byte[] value, Set<Long> uncommitted, Batch repairs) {
+        receipts.restore(key, value, uncommitted, repairs);
+    }
+
+    /** Those of groups' QoS 2 messages, which every node with a store keeps. */
+    Receipts groupReceipts() {
+        return receipts;
     }
 
     public RegistryCompleteness completeness() {
@@ -137,6 +160,12 @@ public final class ReplicatedNodes {
         fetchRequests = listener;
     }
 
+    /** Sets the listener for questions and answers about transfers; before the node joins. */
+    @Internal
+    public void onTransferSignal(BiConsumer<String, Signal> listener) {
+        transferSignals = listener;
+    }
+
     /** Resumes a recovered copy for another node's plain subscribers; before the shards run. */
     public void restoreForward(String peer, Message message, MessageRef ref) {
         cluster.shard(0).restoreForward(peers.get(peer), message, ref);
@@ -169,21 +198,38 @@ public final class ReplicatedNodes {
 
     /** On the first shard. */
     void tick(long now, @Nullable MessageStore messageStore) {
-        inDoubt.tick(name -> membership.isComplete() && !contains(name));
-        if (messageStore != null && cluster.settings().replicated()) {
-            boolean healthy =
-                    membership.isComplete()
-                            && !cluster.isOutdated()
-                            && !messageStore.journal().isUnavailable()
+        boolean replicated = cluster.settings().replicated();
+        if (!replicated && membership.isComplete()) {
+            inDoubt.abandon(this::cannotTell);
+        }
+        inDoubt.tick(name -> replicated && membership.isComplete() && !contains(name));
+        if (messageStore == null) {
+            return;
+        }
+        Journal journal = messageStore.journal();
+        cluster.transfers().tick(now, journal);
+        boolean healthy = membership.isComplete() && !cluster.isOutdated();
+        if (replicated) {
+            healthy &=
+                    !journal.isUnavailable()
                             && membership.liveOrLost().stream()
                                     .allMatch(peer -> peer.isStaying() && peer.isReachable());
-            receipts.expire(now, healthy, messageStore.journal());
+        } else if (healthy) {
+            cluster.knownNodes().tick(now, journal);
+            healthy = cluster.knownNodes().areAllReachable();
         }
+        receipts.expire(now, healthy && !cluster.transfers().isOverdue(), journal);
+    }
+
+    private boolean cannotTell(String name) {
+        return !contains(name)
+                && (cluster.transfers().isOlderRelease(name)
+                        || !(membership.isLive(name) || cluster.knownNodes().contains(name)));
     }
 
     private void received(String from, byte[] body) {
         Signal signal = Signal.parse(body);
-        if (signal == null) {
+        if (signal == null || cluster.transfers().received(from, signal)) {
             return;
         }
         switch (signal.type()) {
@@ -191,16 +237,22 @@ public final class ReplicatedNodes {
             case Signal.RECEIPT_QUERY -> afterCommitsIf(_ -> true, () -> answerQuery(from, signal));
             case Signal.RECEIPT_FOUND -> inDoubt.answered(from, signal.number(), true);
             case Signal.RECEIPT_MISSING -> inDoubt.answered(from, signal.number(), false);
+            case Signal.RECEIPT_UNKNOWN -> inDoubt.unknown(from, signal.number());
             case Signal.RETIRE_REQUEST -> grantRetirement(peers.get(from), signal);
             case Signal.RETIRE_GRANTED -> retirement.granted(from, signal);
+            case Signal.TRANSFER_QUERY,
+                    Signal.TRANSFER_COMMITTED,
+                    Signal.TRANSFER_REFUSED,
+                    Signal.TRANSFER_UNKNOWN ->
+                    transferSignals.accept(from, signal);
             default -> {} // a signal of a newer version
         }
     }
 
     private void answerQuery(String from, Signal query) {
         boolean found = receipts.contains(Receipts.scope(from), query.number());
-        query.reply(found ? Signal.RECEIPT_FOUND : Signal.RECEIPT_MISSING)
-                .send(cluster.channels(), from);
+        int missing = cluster.shard(0).hasStore() ? Signal.RECEIPT_MISSING : Signal.RECEIPT_UNKNOWN;
+        query.reply(found ? Signal.RECEIPT_FOUND : missing).send(cluster.channels(), from);
     }
 
     private void grantRetirement(Peer peer, Signal request) {

@@ -325,6 +325,13 @@ public final class SessionLifecycle {
         release(entry.clientId());
     }
 
+    /** Takes an evicted session back, without timers; false if the client has another by now. */
+    public boolean reinstate(SessionEntry entry) {
+        String clientId = entry.clientId();
+        return directory.claim(clientId, loop.index()) == loop.index()
+                && entry.equals(entries.computeIfAbsent(clientId, _ -> entry));
+    }
+
     /** Ends a session that another node replaces with a new one. */
     public void discard(SessionEntry entry) {
         takeOver(entry);

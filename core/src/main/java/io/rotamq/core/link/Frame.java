@@ -140,7 +140,8 @@ public sealed interface Frame {
 
     /**
      * The sender has a session that the receiver owns but has not requested. Repeated until {@link
-     * Moved} reports that nothing waits for it.
+     * Moved} reports that nothing waits for it: with {@link Verdict#UNSTORABLE} if the receiver has
+     * a store and no such session.
      */
     record Unclaimed(long id, String clientId) implements Frame {}
 

@@ -1,15 +1,18 @@
 package io.rotamq.core.migration;
 
+import io.rotamq.core.adoption.Signal;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.durable.Luggage;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.durable.SubscriptionRecord;
+import io.rotamq.core.durable.TransferRecord;
 import io.rotamq.core.lifecycle.ClusterSessions.AcquireCallback;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.loop.Timers.Timer;
+import io.rotamq.core.share.MessageStore;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Receives sessions and forwarded messages from other nodes. Owned by one shard. */
@@ -72,7 +76,10 @@ final class InboundTransfers {
             return;
         }
         router.replies.begin(request);
-        if (!received.isMessagesOnly()) {
+        if (router.cluster.transfers().hasReceipt(chunk.clientId(), from, chunk.id())) {
+            // An earlier process has committed it.
+            accept(request, router.cluster.announcedRevision());
+        } else if (!received.isMessagesOnly()) {
             new Offer(request, router.peers.process(from), received).claim();
         } else if (!router.onShardOf(
                 chunk.clientId(), shard -> shard.inbound.deliverForwarded(request, received))) {
@@ -100,7 +107,8 @@ final class InboundTransfers {
         if (entry == null
                 || entry.isSuperseded()
                 || entry.registration() == null
-                || (messages.pages() != null && entry.migrationState() != MigrationState.LOCAL)) {
+                || (messages.pages() != null && entry.migrationState() != MigrationState.LOCAL)
+                || (isOfStaleCopy(messages) && snapshots.isSubscribing(entry))) {
             reply.accept(Frame.Verdict.NOT_OWNER);
             return;
         }
@@ -108,7 +116,51 @@ final class InboundTransfers {
                 snapshots.loadQueued(entry, messages, from)
                         ? Frame.Verdict.ACCEPTED
                         : Frame.Verdict.UNSTORABLE;
-        loop.afterCommit(() -> reply.accept(verdict));
+        loop.afterCommit(() -> reply.accept(verdict), () -> reply.accept(Frame.Verdict.NOT_OWNER));
+    }
+
+    private static boolean isOfStaleCopy(SessionSnapshot messages) {
+        return messages.session().migrationState() == MigrationState.LOCAL
+                && !messages.deliveries().isEmpty();
+    }
+
+    /** Tells a node that has missed the reply whether its transfer is committed here. */
+    void answerQuery(String from, Signal query) {
+        Request request = new Request(from, query.number());
+        IntConsumer answer = type -> query.reply(type).send(router.cluster.channels(), from);
+        if (router.replies.isOpen(request)) {
+            return;
+        }
+        if (loop.store() == null) {
+            answer.accept(Signal.TRANSFER_UNKNOWN);
+        } else if (router.cluster.transfers().hasReceipt(query.text(), from, query.number())) {
+            loop.afterCommit(() -> answer.accept(Signal.TRANSFER_COMMITTED), () -> {});
+        } else {
+            incomplete.remove(request);
+            router.replies.remember(request, Frame.Verdict.NOT_OWNER);
+            answer.accept(Signal.TRANSFER_REFUSED);
+        }
+    }
+
+    /** The receipt shares the batch of the session's record, which is written last. */
+    private SessionEntry loadWithReceipt(Request request, SessionSnapshot snapshot) {
+        MessageStore store = loop.store();
+        if (store == null) {
+            return snapshots.load(snapshot, request.node());
+        }
+        TransferRecord receipt =
+                new TransferRecord(
+                        store.ids().next(),
+                        TransferRecord.Stage.RECEIVED,
+                        snapshot.session().clientId(),
+                        request.node(),
+                        request.id(),
+                        0,
+                        0);
+        router.cluster.transfers().add(receipt);
+        SessionEntry entry = snapshots.load(snapshot, request.node());
+        receipt.put(store.journal().record());
+        return entry;
     }
 
     /**
@@ -117,7 +169,7 @@ final class InboundTransfers {
      */
     void load(Request request, SessionSnapshot snapshot, boolean willPublished) {
         Cluster cluster = router.cluster;
-        SessionEntry entry = snapshots.load(snapshot, request.node());
+        SessionEntry entry = loadWithReceipt(request, snapshot);
         List<SubscriptionFilter> filters =
                 snapshot.subscriptions().stream().map(SubscriptionRecord::filter).toList();
         Timer timeout =
@@ -173,7 +225,9 @@ final class InboundTransfers {
     }
 
     private void accept(Request request, long revision) {
-        loop.afterCommit(() -> reply(request, Frame.Verdict.ACCEPTED, revision));
+        loop.afterCommit(
+                () -> reply(request, Frame.Verdict.ACCEPTED, revision),
+                () -> reply(request, Frame.Verdict.GONE, 0));
     }
 
     /** A stopping node's session. An unanswered claim is retried, even after that node has gone. */

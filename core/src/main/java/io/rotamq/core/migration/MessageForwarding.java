@@ -1,29 +1,41 @@
 package io.rotamq.core.migration;
 
 import io.rotamq.core.cluster.ClusterShard;
+import io.rotamq.core.cluster.transfer.TransferLedger;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.durable.SessionSnapshot.Forwarding;
+import io.rotamq.core.durable.TransferRecord;
+import io.rotamq.core.durable.TransferRecord.Stage;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;
+import io.rotamq.core.loop.Timers.Timer;
 import io.rotamq.core.migration.snapshot.Deduplicator;
+import io.rotamq.core.paging.PageForwarding;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.LogSubject;
+import io.rotamq.core.session.SessionTransfer;
+import io.rotamq.core.share.MessageStore;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards plain messages to a session's new owner. A moved session stays subscribed here until
- * every node routes to the new owner. Owned by one shard.
+ * Takes the messages that are left here to the current owner of their session, and keeps them until
+ * it has committed them. A moved session stays subscribed until every node routes to the new owner.
+ * Owned by one shard.
  */
 final class MessageForwarding {
     private static final long INTERVAL_MILLIS = 100;
+
+    /** Keeps the new owner's deduplication alive, well within {@link Deduplicator#MEMORY}. */
+    private static final long HEARTBEAT_MILLIS = 3_000;
+
     private static final long TIMEOUT_MILLIS = 30_000;
 
-    /**
-     * After this many intervals even an empty batch is sent, well within {@link
-     * Deduplicator#MEMORY}.
-     */
-    private static final int HEARTBEAT = 30;
+    /** In place of a count of the registry's wipes. */
+    private static final int NEVER = -1;
 
     private final MigrationRouter router;
     private final MigrationLoop loop;
@@ -31,11 +43,9 @@ final class MessageForwarding {
     private final SessionSnapshots snapshots;
     private final ReliableSender sender;
     private final ClusterShard clusterShard;
-    private int movedSessions;
-    private int inFlight;
-
-    /** The unanswered batches that end a forwarding, which may be empty. */
-    private int lastBatches;
+    private final TransferLedger ledger;
+    private int active;
+    private int onlyInMemory;
 
     MessageForwarding(
             MigrationRouter router,
@@ -50,136 +60,323 @@ final class MessageForwarding {
         this.snapshots = snapshots;
         this.sender = sender;
         this.clusterShard = clusterShard;
+        this.ledger = router.cluster.transfers();
+        PageForwarding pages = loop.pages();
+        if (pages != null) {
+            pages.connect(this::sendPage);
+        }
     }
 
     boolean isIdle() {
-        return movedSessions == 0 && inFlight == 0 && lastBatches == 0;
+        PageForwarding pages = loop.pages();
+        return active == 0 && onlyInMemory == 0 && (pages == null || pages.isIdle());
     }
 
+    /** The unconfirmed messages of a node without a store. */
     int inFlight() {
-        return inFlight;
+        return onlyInMemory;
     }
 
-    /** The new owner has the session, and registered its subscriptions at {@code revision}. */
-    void start(SessionEntry entry, String owner, long revision) {
-        movedSessions++;
-        entry.session().transfer().snapshotAccepted();
-        forwardPeriodically(entry, owner, 1);
-        stopAfter(entry, owner, revision);
+    /** Whether the ledger decides on this session's transfers, and not the registry. */
+    boolean isRecorded(SessionEntry entry) {
+        return entry.session().isDurable() && !router.cluster.settings().replicated();
     }
 
-    private void stopAfter(SessionEntry entry, String owner, long revision) {
-        if (revision == Frame.Moved.UNANNOUNCED) {
-            // Until the registry is back, other nodes know only the route to this one.
-            loop.schedule(
-                    TIMEOUT_MILLIS,
-                    () -> stopAfter(entry, owner, router.cluster.isOutdated() ? revision : 0));
-            return;
+    List<TransferRecord> transfers(SessionEntry entry) {
+        return ledger.sent(entry.clientId(), entry.session().storeId());
+    }
+
+    /** Records that a snapshot, which was just taken, goes to another node. */
+    void recordTransfer(SessionEntry entry, Request request) {
+        MessageStore store = loop.store();
+        if (store != null && isRecorded(entry)) {
+            record(
+                    new TransferRecord(
+                            store.ids().next(),
+                            ledger.keepsReceipts(request.node()) ? Stage.SENT : Stage.UNVERIFIABLE,
+                            entry.clientId(),
+                            request.node(),
+                            request.id(),
+                            entry.session().storeId(),
+                            entry.session().transfer().lastSequence()));
         }
-        clusterShard.flush(
-                revision,
-                () -> {
-                    forwardLast(entry, owner);
-                    snapshots.deleteMoved(entry);
-                    movedSessions--;
+    }
+
+    void record(TransferRecord transfer) {
+        MessageStore store = loop.store();
+        if (store != null) {
+            ledger.add(transfer);
+            transfer.put(store.journal().record());
+        }
+    }
+
+    /** Ends these transfers, once what was decided about them is committed. */
+    void finish(List<TransferRecord> transfers) {
+        MessageStore store = loop.store();
+        if (store != null && !transfers.isEmpty()) {
+            store.journal()
+                    .afterCommit(
+                            () -> transfers.forEach(each -> ledger.finish(each, store.journal())));
+        }
+    }
+
+    /**
+     * Another node has committed this evicted session.
+     *
+     * @param revision at which it registered the subscriptions
+     */
+    void accepted(SessionEntry entry, Request request, long revision) {
+        begin(entry, request, router.owners.wipes()).awaitRoutes(revision);
+    }
+
+    /** The same, if only its receipt or the registry says so. */
+    void resume(SessionEntry entry, @Nullable Request request) {
+        if (request == null && entry.snapshots() != SessionEntry.Snapshots.LATEST) {
+            entry.session().transfer().keepPlainMessages();
+        }
+        Forwarder forwarder = begin(entry, request, NEVER);
+        router.owners.afterSnapshot(() -> loop.execute(forwarder::awaitCurrentRoutes));
+    }
+
+    private Forwarder begin(SessionEntry entry, @Nullable Request request, int ownerSeen) {
+        active++;
+        for (TransferRecord each : transfers(entry)) {
+            if (new Request(each.node(), each.request()).equals(request)) {
+                entry.session().transfer().markSnapshotSent(each.lastSequence());
+                record(each.with(Stage.ACCEPTED));
+            }
+        }
+        entry.migrationState(MigrationState.TRANSFERRED);
+        entry.session().transfer().snapshotAccepted();
+        // A later session of the client may be stored by another shard.
+        loop.flush();
+        return new Forwarder(entry, ownerSeen);
+    }
+
+    /** Ends an evicted session that no other node has, and forwards its plain messages. */
+    void endAndForward(SessionEntry entry) {
+        SessionSnapshot unstored = snapshots.drainQueued(entry);
+        sessions.endEvicted(entry);
+        finish(transfers(entry));
+        if (!unstored.deliveries().isEmpty()) {
+            onlyInMemory += unstored.deliveries().size();
+            forwardUnstored(unstored, loop.now() + TIMEOUT_MILLIS);
+        }
+    }
+
+    private void forwardUnstored(SessionSnapshot messages, long deadline) {
+        send(
+                messages,
+                router.owners.wipes(),
+                verdict -> {
+                    if (verdict == Frame.Verdict.NOT_OWNER && loop.now() < deadline) {
+                        loop.schedule(INTERVAL_MILLIS, () -> forwardUnstored(messages, deadline));
+                        return;
+                    }
+                    onlyInMemory -= messages.deliveries().size();
+                    if (verdict != Frame.Verdict.ACCEPTED) {
+                        drop(
+                                messages,
+                                verdict == Frame.Verdict.GONE
+                                        ? DropReason.PEER_LOST
+                                        : DropReason.SESSION_ENDED);
+                    }
                 });
     }
 
-    private void forwardLast(SessionEntry entry, String owner) {
-        SessionSnapshot queued = snapshots.drainQueued(entry, MigrationState.TRANSFERRED);
-        if (entry.session().transfer().forwardsPlain() || !queued.deliveries().isEmpty()) {
-            new Batch(queued.withForwarding(Forwarding.ENDED)).send(owner);
-        }
-    }
-
-    private void forwardPeriodically(SessionEntry entry, String owner, int round) {
-        if (!entry.session().hasEnded()) {
-            forward(entry, owner, round % HEARTBEAT == 0);
-            loop.schedule(INTERVAL_MILLIS, () -> forwardPeriodically(entry, owner, round + 1));
-        }
-    }
-
-    private void forward(SessionEntry entry, String owner, boolean heartbeat) {
-        SessionSnapshot queued = snapshots.drainQueued(entry, MigrationState.TRANSFERRED);
-        if (heartbeat || !queued.deliveries().isEmpty()) {
-            new Batch(queued).send(owner);
-        }
-    }
-
-    /** Ends an evicted session that was not transferred, and forwards its plain messages. */
-    void endAndForward(SessionEntry entry) {
-        SessionSnapshot queued = snapshots.drainQueued(entry, MigrationState.LOCAL);
-        sessions.endEvicted(entry);
-        if (!queued.deliveries().isEmpty()) {
-            // Before the commit, a crash would have them sent twice.
-            loop.afterCommit(new Batch(queued)::retry);
-        }
-    }
-
-    /** Messages for a session, retried until they reach its current owner. */
-    private final class Batch {
-        private final SessionSnapshot messages;
-        private final int count;
-        private final long deadline = loop.now() + TIMEOUT_MILLIS;
-
-        Batch(SessionSnapshot messages) {
-            this.messages = messages;
-            this.count = messages.deliveries().size();
-            account(1);
-        }
-
-        private void account(int sign) {
-            inFlight += sign * count;
-            lastBatches += messages.forwarding() == Forwarding.ENDED ? sign : 0;
-        }
-
-        void send(String owner) {
-            sender.push(
-                    loop.unsolicitedRequest(owner), messages, answer -> answered(answer.verdict()));
-        }
-
-        private void answered(Frame.Verdict verdict) {
-            switch (verdict) {
-                case ACCEPTED -> account(-1);
-                case NOT_OWNER -> retry();
-                default -> drop(DropReason.PEER_LOST);
-            }
-        }
-
-        void retry() {
-            loop.schedule(INTERVAL_MILLIS, this::route);
-        }
-
-        private void route() {
-            String clientId = messages.session().clientId();
-            SessionOwners.Known owner = router.owners.owner(clientId);
-            if (owner == null || loop.now() >= deadline) {
-                drop(DropReason.SESSION_ENDED);
-            } else if (!owner.node().equals(router.peers.self())) {
-                send(owner.node());
-            } else if (!router.onShardOf(clientId, this::deliverLocally)) {
-                retry();
-            }
-        }
-
-        private void deliverLocally(SessionMigration shard) {
-            shard.inbound.deliverForwarded(
-                    router.peers.self(),
-                    messages,
-                    verdict -> loop.execute(() -> answered(verdict)));
-        }
-
-        private void drop(DropReason reason) {
-            account(-1);
-            if (count == 0) {
-                return;
-            }
+    private void drop(SessionSnapshot messages, DropReason reason) {
+        if (!messages.deliveries().isEmpty()) {
             loop.meter()
                     .drop(
                             reason,
-                            count,
+                            messages.deliveries().size(),
                             LogSubject.of("client", messages.session().clientId()),
-                            "its session moved to another node");
+                            "its session moved to another node, and ended or was lost there");
+        }
+    }
+
+    /**
+     * Sends messages to the current owner of their session, and reports the verdict on this shard.
+     * {@code UNSTORABLE} means that the session exists nowhere.
+     *
+     * @param ownerSeen the registry's wipes when the session last had an owner
+     */
+    private void send(SessionSnapshot messages, int ownerSeen, Consumer<Frame.Verdict> answered) {
+        String clientId = messages.session().clientId();
+        boolean complete = router.knowsAllOwners();
+        SessionOwners.Known owner = router.owners.owner(clientId);
+        complete &= ownerSeen == router.owners.wipes() || !router.awaitsOwners();
+        Consumer<Frame.Verdict> reply = verdict -> loop.execute(() -> answered.accept(verdict));
+        if (owner == null && !complete) {
+            reply.accept(Frame.Verdict.NOT_OWNER);
+        } else if (owner == null || router.hasEnded(clientId)) {
+            reply.accept(Frame.Verdict.UNSTORABLE);
+        } else if (!send(owner, messages, reply)) {
+            boolean awaited =
+                    router.peers.isLive(owner.holder())
+                            || router.peers.isReplicated(owner)
+                            || !router.peers.hasApplied(owner.epoch())
+                            || (owner.persistent() && router.isStoredUnreplicated());
+            reply.accept(awaited ? Frame.Verdict.NOT_OWNER : Frame.Verdict.UNSTORABLE);
+        }
+    }
+
+    /** False if the owner cannot be reached; otherwise any shard may call {@code reply}. */
+    private boolean send(
+            SessionOwners.Known owner, SessionSnapshot messages, Consumer<Frame.Verdict> reply) {
+        if (router.peers.isReachable(owner.holder())) {
+            sender.push(
+                    loop.unsolicitedRequest(owner.holder()),
+                    messages,
+                    answer -> reply.accept(answer.verdict()));
+            return true;
+        }
+        String self = router.peers.self();
+        return owner.holder().equals(self)
+                && router.onShardOf(
+                        messages.session().clientId(),
+                        shard -> shard.inbound.deliverForwarded(self, messages, reply));
+    }
+
+    /** Pages wait for as long as the registry names an owner, since its node may return. */
+    private void sendPage(SessionSnapshot page, Consumer<PageForwarding.Outcome> outcome) {
+        String clientId = page.session().clientId();
+        boolean complete = router.knowsAllOwners();
+        SessionOwners.Known owner = router.owners.owner(clientId);
+        Runnable retry =
+                () ->
+                        loop.schedule(
+                                INTERVAL_MILLIS,
+                                () -> outcome.accept(PageForwarding.Outcome.RETRY));
+        Consumer<Frame.Verdict> answered =
+                verdict -> {
+                    switch (verdict) {
+                        case ACCEPTED -> outcome.accept(PageForwarding.Outcome.ACCEPTED);
+                        case UNSTORABLE -> outcome.accept(PageForwarding.Outcome.REFUSED);
+                        default -> retry.run();
+                    }
+                };
+        if ((owner == null && !complete) || router.cluster.isOutdated()) {
+            retry.run();
+        } else if (owner == null && router.awaitsOwners()) {
+            loop.execute(() -> outcome.accept(PageForwarding.Outcome.UNKNOWN));
+        } else if (owner == null || router.hasEnded(clientId)) {
+            loop.execute(() -> outcome.accept(PageForwarding.Outcome.GONE));
+        } else if (!send(owner, page, verdict -> loop.execute(() -> answered.accept(verdict)))) {
+            retry.run();
+        }
+    }
+
+    /** Forwards what a moved session has queued since its snapshot, one batch at a time. */
+    private final class Forwarder {
+        private final SessionEntry entry;
+        private final boolean endAwaited;
+        private int ownerSeen;
+        private boolean flushed;
+        private long lastSent = loop.now();
+
+        /** Null while a batch is on its way. */
+        private @Nullable Timer pause;
+
+        Forwarder(SessionEntry entry, int ownerSeen) {
+            this.entry = entry;
+            this.ownerSeen = ownerSeen;
+            this.endAwaited = entry.session().transfer().forwardsPlain();
+        }
+
+        /**
+         * The new owner registered the subscriptions before the registry or its receipt told of it.
+         */
+        void awaitCurrentRoutes() {
+            SessionOwners.Known owner = router.owners.owner(entry.clientId());
+            awaitRoutes(
+                    Math.max(
+                            router.cluster.membership().revision(),
+                            owner == null ? 0 : owner.epoch()));
+        }
+
+        void awaitRoutes(long revision) {
+            flush(revision);
+            next();
+        }
+
+        private void flush(long revision) {
+            if (revision == Frame.Moved.UNANNOUNCED) {
+                // Until the registry is back, other nodes know only the route to this one.
+                loop.schedule(
+                        TIMEOUT_MILLIS, () -> flush(router.cluster.isOutdated() ? revision : 0));
+            } else {
+                clusterShard.flush(revision, this::routesUpdated);
+            }
+        }
+
+        /** Under steady traffic the queue would never drain if the session stayed subscribed. */
+        private void routesUpdated() {
+            flushed = true;
+            entry.session().transfer().unsubscribePlain();
+            if (pause != null) {
+                pause.cancel();
+                next();
+            }
+        }
+
+        private void next() {
+            pause = null;
+            boolean empty = entry.session().queued() == 0;
+            if (empty && flushed) {
+                finishForwarding();
+            } else if (empty && loop.now() - lastSent < HEARTBEAT_MILLIS) {
+                pause = loop.schedule(INTERVAL_MILLIS, this::next);
+            } else {
+                lastSent = loop.now();
+                int wipes = router.owners.wipes();
+                ownerSeen = router.owners.owner(entry.clientId()) == null ? ownerSeen : wipes;
+                SessionTransfer.QueuedMessages rest = snapshots.copyQueued(entry);
+                loop.afterCommit(
+                        entry,
+                        () -> send(rest.messages(), ownerSeen, verdict -> answered(rest, verdict)));
+            }
+        }
+
+        private void answered(SessionTransfer.QueuedMessages rest, Frame.Verdict verdict) {
+            if (verdict == Frame.Verdict.UNSTORABLE) {
+                drop(rest.messages(), DropReason.SESSION_ENDED);
+            }
+            boolean settled =
+                    verdict == Frame.Verdict.UNSTORABLE || verdict == Frame.Verdict.ACCEPTED;
+            if (settled) {
+                rest.remove().run();
+            }
+            if (settled && flushed) {
+                next();
+            } else {
+                pause = loop.schedule(INTERVAL_MILLIS, this::next);
+            }
+        }
+
+        private void finishForwarding() {
+            SessionSnapshot last = snapshots.copyQueued(entry).messages();
+            snapshots.deleteMoved(entry);
+            finish(transfers(entry));
+            if (endAwaited) {
+                reportEnd(last.withForwarding(Forwarding.ENDED), loop.now() + Deduplicator.MEMORY);
+            } else {
+                loop.afterCommit(() -> active--);
+            }
+        }
+
+        /** By the deadline, the new owner has stopped waiting by itself. */
+        private void reportEnd(SessionSnapshot last, long deadline) {
+            send(
+                    last,
+                    ownerSeen,
+                    verdict -> {
+                        if (verdict == Frame.Verdict.NOT_OWNER && loop.now() < deadline) {
+                            loop.schedule(INTERVAL_MILLIS, () -> reportEnd(last, deadline));
+                        } else {
+                            loop.afterCommit(() -> active--);
+                        }
+                    });
         }
     }
 }

@@ -61,6 +61,11 @@ final class MigrationLoop {
         return store == null ? null : store.pager().forwarding();
     }
 
+    /** Null without a store. */
+    @Nullable MessageStore store() {
+        return loop.storage().messageStore();
+    }
+
     Meter meter() {
         return loop.meter();
     }
@@ -68,6 +73,23 @@ final class MigrationLoop {
     /** Also runs if the store has failed, which must not keep a session from leaving. */
     void afterCommit(Runnable action) {
         loop.storage().afterCommit(Journal.Action.eitherWay(action));
+    }
+
+    /** For an answer on which another node deletes its copy. */
+    void afterCommit(Runnable committed, Runnable failed) {
+        loop.storage()
+                .afterCommit(
+                        new Journal.Action() {
+                            @Override
+                            public void committed() {
+                                committed.run();
+                            }
+
+                            @Override
+                            public void failed() {
+                                failed.run();
+                            }
+                        });
     }
 
     /** Also waits for the QoS 2 publishes from and to a session, which other shards may commit. */
@@ -91,6 +113,10 @@ final class MigrationLoop {
 
     Request unsolicitedRequest(String node) {
         return new Request(node, UNSOLICITED | request());
+    }
+
+    static boolean isUnsolicited(long request) {
+        return (request & UNSOLICITED) != 0;
     }
 
     static int shardOf(long request) {

@@ -1,6 +1,7 @@
 package io.rotamq.core.migration;
 
 import io.rotamq.core.adoption.RegistryCompleteness;
+import io.rotamq.core.adoption.Signal;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ClusterPorts;
 import io.rotamq.core.cluster.ClusterShard;
@@ -77,6 +78,7 @@ public final class MigrationRouter {
         cluster.ownerListener(owners);
         cluster.sessionListener(events);
         owners.listen(events);
+        cluster.replicated().onTransferSignal(this::transferSignal);
         cluster.replicated()
                 .onFetchRequest(
                         (from, clientId) ->
@@ -103,6 +105,16 @@ public final class MigrationRouter {
         return cluster.isViewComplete()
                 && (!completeness.isEnabled()
                         || completeness.own() == RegistryCompleteness.Level.COMPLETE);
+    }
+
+    /** Whether this node has a store, and no other node has a replica of it. */
+    boolean isStoredUnreplicated() {
+        return !cluster.settings().replicated() && shards.getFirst().loop.store() != null;
+    }
+
+    /** Whether a node without replicas may yet restore the record of a session. */
+    boolean awaitsOwners() {
+        return isStoredUnreplicated() && !cluster.knownNodes().isSettled();
     }
 
     /** Whether the registry names this replicated node for a session that it does not have. */
@@ -193,12 +205,14 @@ public final class MigrationRouter {
         }
     }
 
-    /** A session offered at shutdown has left the directory, so the shards are asked in turn. */
+    /**
+     * A session that is offered or sent has left the directory, so the shards are asked in turn.
+     */
     private void findOffered(String from, Frame.Take take, int index) {
         onShard(
                 index,
                 shard -> {
-                    if (index + 1 == shards.size() || shard.handover.isOffered(take.clientId())) {
+                    if (index + 1 == shards.size() || shard.outbound.isLeaving(take.clientId())) {
                         shard.take(from, take);
                     } else {
                         findOffered(from, take, index + 1);
@@ -207,16 +221,33 @@ public final class MigrationRouter {
     }
 
     private void unclaimed(String from, Frame.Unclaimed query) {
-        Frame unwanted = new Frame.Moved(query.id(), Frame.Verdict.NOT_OWNER, 0);
-        Consumer<SessionMigration> reply =
+        Consumer<Frame.Verdict> reply =
+                verdict -> peers.send(from, new Frame.Moved(query.id(), verdict, 0));
+        Consumer<SessionMigration> refuse =
                 shard -> {
                     if (!shard.owned.isAcquiring(query.clientId())) {
-                        peers.send(from, unwanted);
+                        reply.accept(Frame.Verdict.NOT_OWNER);
                     }
                 };
-        if (!onShardOf(query.clientId(), reply)) {
-            peers.send(from, unwanted);
+        if (!onShardOf(query.clientId(), refuse)) {
+            // Without a store, a crash may have erased a session that has replaced the sender's.
+            reply.accept(
+                    isStoredUnreplicated() ? Frame.Verdict.UNSTORABLE : Frame.Verdict.NOT_OWNER);
         }
+    }
+
+    /** A query goes to the shard that gets the chunks of its transfer, so it follows them. */
+    private void transferSignal(String from, Signal signal) {
+        if (signal.type() != Signal.TRANSFER_QUERY) {
+            onEveryShard(shard -> shard.copies.answered(from, signal));
+            return;
+        }
+        long id = signal.number();
+        onShard(
+                MigrationLoop.isUnsolicited(id)
+                        ? signal.text().hashCode()
+                        : MigrationLoop.shardOf(id),
+                shard -> shard.answerQuery(from, signal));
     }
 
     private final class Events implements Cluster.SessionListener, SessionOwners.Listener {

@@ -5,13 +5,15 @@ import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends sessions to new owners that request them. Owned by one shard.
  *
  * <p>A transfer is journalled before it is sent, and the session is kept until the reply. If no
- * reply comes, its messages are in doubt, like any delivery that a peer has not acknowledged.
+ * reply comes, {@link SupersededCopies} finds out what became of it.
  */
 final class OutboundTransfers {
     private static final long RETRY_MILLIS = 100;
@@ -26,21 +28,25 @@ final class OutboundTransfers {
     private final ReliableSender sender;
     private final MessageForwarding forwarding;
     private final ShutdownHandover handover;
+    private final SupersededCopies copies;
     private final TransferQueue queue;
-    private int active;
+
+    /** The number of unanswered transfers of each client. */
+    private final Map<String, Integer> active = new HashMap<>();
 
     OutboundTransfers(
             MigrationRouter router,
             MigrationLoop loop,
-            SessionLifecycle sessions,
-            SessionSnapshots snapshots,
+            MigrationRouter.Participant shard,
             ReliableSender sender,
             MessageForwarding forwarding,
-            ShutdownHandover handover) {
+            ShutdownHandover handover,
+            SupersededCopies copies) {
         this.router = router;
         this.loop = loop;
-        this.sessions = sessions;
-        this.snapshots = snapshots;
+        this.sessions = shard.sessions();
+        this.snapshots = shard.snapshots();
+        this.copies = copies;
         this.sender = sender;
         this.forwarding = forwarding;
         this.handover = handover;
@@ -48,7 +54,45 @@ final class OutboundTransfers {
     }
 
     boolean isIdle() {
-        return active == 0;
+        return active.isEmpty();
+    }
+
+    /**
+     * Whether the client's session has left the directory for another node, which has not answered.
+     */
+    boolean isLeaving(String clientId) {
+        return active.containsKey(clientId) || handover.isOffered(clientId);
+    }
+
+    /** Deals with a request for a copy that another node may have; false for any other. */
+    boolean takeInDoubt(
+            @Nullable SessionEntry entry, String from, Frame.Take take, Runnable retry) {
+        if (take.will() == SessionFetcher.SEARCH && isLeaving(take.clientId())) {
+            loop.schedule(RETRY_MILLIS, retry);
+            return true;
+        }
+        if (entry == null || !forwarding.isRecorded(entry)) {
+            return false;
+        }
+        if (take.will() == SessionFetcher.SEARCH
+                && entry.migrationState() == MigrationState.OFFERED) {
+            copies.doubt(entry, true);
+            retry.run();
+            return true;
+        }
+        if (entry.migrationState() != MigrationState.TRANSFERRED) {
+            return false;
+        }
+        // A request that an earlier process has answered in part must end before the doubt can.
+        boolean repeated =
+                forwarding.transfers(entry).stream()
+                        .anyMatch(each -> each.request() == take.id() && each.node().equals(from));
+        if (copies.isUndecided(entry) && !repeated && !take.discard()) {
+            loop.schedule(RETRY_MILLIS, retry);
+        } else {
+            deny(from, take);
+        }
+        return true;
     }
 
     void take(String from, Frame.Take take) {
@@ -57,9 +101,10 @@ final class OutboundTransfers {
             deny(from, take);
             return;
         }
+        forwarding.finish(forwarding.transfers(entry));
         entry.takePendingWill();
         boolean willDue = router.owners.dueWills().take(take.will());
-        active++;
+        active.merge(take.clientId(), 1, Integer::sum);
         Request request = new Request(from, take.id());
         router.fetchRequests.promise(request, willDue);
         queue.add(
@@ -93,6 +138,7 @@ final class OutboundTransfers {
 
     /** Evicts the requested session; null if there is none, or the request ends it. */
     private @Nullable SessionEntry withdraw(Frame.Take take) {
+
         // The registry still named this node, so no successor has accepted an offer.
         SessionEntry offered = handover.cancel(take.clientId());
         if (offered != null) {
@@ -101,6 +147,7 @@ final class OutboundTransfers {
             }
             sessions.wills().publishPending(offered);
             sessions.endEvicted(offered);
+            forwarding.finish(forwarding.transfers(offered));
             return null;
         }
         SessionEntry entry = sessions.find(take.clientId());
@@ -136,6 +183,7 @@ final class OutboundTransfers {
             if (!router.peers.isSilent(request.node())) {
                 SessionSnapshot snapshot = snapshots.snapshot(entry);
                 entry.migrationState(MigrationState.TRANSFERRED);
+                forwarding.recordTransfer(entry, request);
                 loop.afterCommit(() -> send(snapshot, done));
             } else if (loop.now() < deadline && router.peers.isLive(request.node())) {
                 loop.schedule(RETRY_MILLIS, () -> begin(done, deadline));
@@ -148,7 +196,8 @@ final class OutboundTransfers {
 
         @Override
         public void abandon() {
-            end(new Frame.Moved(request.id(), Frame.Verdict.NOT_OWNER, 0));
+            close();
+            copies.retain(entry);
         }
 
         private void send(SessionSnapshot snapshot, Runnable done) {
@@ -167,17 +216,18 @@ final class OutboundTransfers {
                     });
         }
 
-        private void end(Frame.Moved answer) {
+        private void close() {
             router.fetchRequests.close(request, willDue);
-            active--;
-            if (answer.verdict() == Frame.Verdict.ACCEPTED) {
-                forwarding.start(entry, request.node(), answer.revision());
-                return;
+            active.computeIfPresent(entry.clientId(), (_, count) -> count > 1 ? count - 1 : null);
+        }
+
+        private void end(Frame.Moved answer) {
+            close();
+            switch (answer.verdict()) {
+                case ACCEPTED -> forwarding.accepted(entry, request, answer.revision());
+                case NOT_OWNER -> forwarding.endAndForward(entry);
+                default -> copies.doubt(entry, false);
             }
-            if (answer.verdict() != Frame.Verdict.NOT_OWNER) {
-                entry.session().transfer().snapshotInDoubt();
-            }
-            forwarding.endAndForward(entry);
         }
     }
 }

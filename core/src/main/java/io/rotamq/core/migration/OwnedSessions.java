@@ -13,12 +13,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The owner records that this node holds for the sessions of one shard. Owned by the shard. */
 final class OwnedSessions implements ClusterSessions {
     private final MigrationRouter router;
-    private final StoredForwarding forwarding;
+    private final Consumer<SessionEntry> recoveredTransfers;
     final PendingAcquisitions acquisitions;
     private final Map<String, Ownership> owned = new HashMap<>();
 
@@ -26,8 +27,10 @@ final class OwnedSessions implements ClusterSessions {
     private final Set<String> wiped = new HashSet<>();
 
     OwnedSessions(
-            MigrationRouter router, PendingAcquisitions acquisitions, StoredForwarding forwarding) {
-        this.forwarding = forwarding;
+            MigrationRouter router,
+            PendingAcquisitions acquisitions,
+            Consumer<SessionEntry> recoveredTransfers) {
+        this.recoveredTransfers = recoveredTransfers;
         this.router = router;
         this.acquisitions = acquisitions;
     }
@@ -155,6 +158,6 @@ final class OwnedSessions implements ClusterSessions {
 
     @Override
     public void resumeForwarding(SessionEntry entry) {
-        forwarding.start(entry);
+        recoveredTransfers.accept(entry);
     }
 }

@@ -3,7 +3,6 @@ package io.rotamq.core.migration;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
-import io.rotamq.core.link.Frame;
 import io.rotamq.core.registry.Registry;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,22 +20,19 @@ final class OwnershipReconciler {
     private final MigrationLoop loop;
     private final SessionLifecycle sessions;
     private final OwnedSessions owned;
-    private final ReliableSender sender;
-    private final MessageForwarding forwarding;
+    private final SupersededCopies copies;
 
     OwnershipReconciler(
             MigrationRouter router,
             MigrationLoop loop,
             SessionLifecycle sessions,
             OwnedSessions owned,
-            ReliableSender sender,
-            MessageForwarding forwarding) {
+            SupersededCopies copies) {
         this.router = router;
         this.loop = loop;
         this.sessions = sessions;
         this.owned = owned;
-        this.sender = sender;
-        this.forwarding = forwarding;
+        this.copies = copies;
     }
 
     /** After a snapshot of the registry; {@code wiped} if it has lost its records. */
@@ -120,10 +116,12 @@ final class OwnershipReconciler {
         }
         Ownership ownership = owned.get(clientId);
         if (owner != null && !owner.node().equals(router.peers.self())) {
-            entry.superseded(true);
-            sessions.takeOver(entry);
-            // The new owner may still fetch it, perhaps over a link that is not up yet.
-            loop.schedule(2 * router.cluster.settings().takeoverWait(), () -> notFetched(entry));
+            copies.supersede(entry);
+        } else if (owner == null
+                && entry.migrationState() == MigrationState.OFFERED
+                && router.isStoredUnreplicated()) {
+            // No record says whether a successor has accepted it.
+            copies.doubt(entry, true);
         } else if (owner == null || ownership == null || ownership.isLost()) {
             owned.acquisitions.claim(
                     clientId,
@@ -162,59 +160,12 @@ final class OwnershipReconciler {
             owned.acquisitions.fetchOffline(clientId, present -> present.node().equals(self));
         } else {
             owned.remove(clientId);
-            fence(entry);
+            copies.fence(entry);
         }
         return true;
     }
 
-    /** A live owner must confirm that it will not fetch the session: its request may be delayed. */
-    private void notFetched(SessionEntry entry) {
-        if (!isCurrent(entry)) {
-            return;
-        }
-        SessionOwners.Known owner = router.owners.owner(entry.clientId());
-        if (owner == null || router.peers.isSilent(owner.node())) {
-            fenceIfSuperseded(entry);
-            return;
-        }
-        Request request = loop.unsolicitedRequest(owner.node());
-        sender.ask(
-                request,
-                List.of(new Frame.Unclaimed(request.id(), entry.clientId())),
-                _ -> fenceIfSuperseded(entry));
-    }
-
     private boolean isCurrent(SessionEntry entry) {
         return entry.equals(sessions.find(entry.clientId()));
-    }
-
-    private void fenceIfSuperseded(SessionEntry entry) {
-        if (!entry.isSuperseded() || !isCurrent(entry)) {
-            return;
-        }
-        if (owned.isAcquiring(entry.clientId())) {
-            loop.schedule(RETRY_MILLIS, () -> fenceIfSuperseded(entry));
-            return;
-        }
-        owned.remove(entry.clientId());
-        fence(entry);
-    }
-
-    /** Ends a stale copy. Shared messages return to their groups; plain ones go to the owner. */
-    void fence(SessionEntry entry) {
-        if (entry.session().expiryInterval() == 0) {
-            sessions.discard(entry);
-            return;
-        }
-        sessions.evict(entry);
-        entry.takePendingWill();
-        if (entry.migrationState() == MigrationState.OFFERED && router.isReplicated(entry)) {
-            owned.resumeForwarding(entry);
-            return;
-        }
-        if (entry.migrationState() == MigrationState.OFFERED) {
-            entry.session().transfer().snapshotInDoubt();
-        }
-        forwarding.endAndForward(entry);
     }
 }

@@ -35,6 +35,15 @@ final class PeerView {
         return cluster.membership().incarnation(node);
     }
 
+    /** Whether the record's node is back as another process than the one that wrote it. */
+    boolean hasRestarted(OwnerRecord record) {
+        if (record.node().equals(self())) {
+            return record.incarnation() != cluster.ports().incarnation();
+        }
+        NodeRecord process = cluster.replicated().process(record.node());
+        return process != null && process.incarnation() > record.incarnation();
+    }
+
     /** Changes whenever the link goes up or down; no frame is lost in between. */
     long stream(String node) {
         return cluster.membership().stream(node);

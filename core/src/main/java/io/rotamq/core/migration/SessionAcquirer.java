@@ -9,7 +9,9 @@ import io.rotamq.core.migration.PendingAcquisitions.FetchMode;
 import io.rotamq.core.migration.snapshot.Deduplicator;
 import io.rotamq.mqtt.Will;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -19,30 +21,32 @@ import org.jspecify.annotations.Nullable;
  * session, then lets the waiting clients in. Owned by one shard.
  */
 final class SessionAcquirer {
+    private static final long POLL_MILLIS = 100;
+
     private final MigrationRouter router;
     private final MigrationLoop loop;
     private final SessionLifecycle sessions;
     private final OwnedSessions owned;
     private final SessionFetcher fetcher;
     private final InboundTransfers inbound;
+    private final OutboundTransfers outbound;
     private final OwnershipReconciler reconciler;
+    private final SupersededCopies copies;
+    private final MessageForwarding forwarding;
     private final Map<String, List<Runnable>> deferred = new HashMap<>();
 
-    SessionAcquirer(
-            MigrationRouter router,
-            MigrationLoop loop,
-            SessionLifecycle sessions,
-            OwnedSessions owned,
-            SessionFetcher fetcher,
-            InboundTransfers inbound,
-            OwnershipReconciler reconciler) {
+    /** Call once the other parts of the shard exist. */
+    SessionAcquirer(MigrationRouter router, SessionLifecycle sessions, SessionMigration shard) {
         this.router = router;
-        this.loop = loop;
+        this.loop = shard.loop;
         this.sessions = sessions;
-        this.owned = owned;
-        this.fetcher = fetcher;
-        this.inbound = inbound;
-        this.reconciler = reconciler;
+        this.owned = shard.owned;
+        this.fetcher = shard.fetcher;
+        this.inbound = shard.inbound;
+        this.outbound = shard.outbound;
+        this.reconciler = shard.reconciler;
+        this.copies = shard.copies;
+        this.forwarding = shard.forwarding;
     }
 
     /** Runs another node's request after the next step of the client's acquisition. */
@@ -53,10 +57,28 @@ final class SessionAcquirer {
     void owned(String clientId, Ownership ownership, @Nullable OwnerRecord before, FetchMode mode) {
         owned.put(clientId, ownership);
         runDeferred(clientId);
+        SessionEntry local = sessions.find(clientId);
         if (before == null || router.owners.isOwn(before)) {
-            confirm(clientId, ownership, before, mode);
-            owned.acquisitions.complete(clientId);
-            finish(clientId);
+            boolean missing = local == null || local.migrationState() == MigrationState.TRANSFERRED;
+            if (local == null || !missing) {
+                confirm(clientId, ownership, before, mode);
+            }
+            if (missing && mode == FetchMode.ALL && mayBeElsewhere(before)) {
+                search(clientId, ownership, router.peers.live().iterator());
+            } else if (local != null && missing && mode == FetchMode.ALL) {
+                search(clientId, ownership, Collections.emptyIterator());
+            } else if (local != null && missing) {
+                install(clientId, () -> {});
+            } else if (local == null && router.cluster.knownNodes().awaitsNode()) {
+                // An absent node may have an earlier session, whose messages must be deduplicated.
+                admit(clientId);
+            } else {
+                owned.acquisitions.complete(clientId);
+                finish(clientId);
+            }
+        } else if (mode == FetchMode.NOTHING && local != null && copies.isReclaiming(local)) {
+            copies.revive(local);
+            admit(clientId);
         } else if (mode == FetchMode.NOTHING) {
             install(clientId, () -> {});
         } else if (ownership.isProvisional()) {
@@ -84,12 +106,63 @@ final class SessionAcquirer {
                 clean,
                 (request, snapshot) -> {
                     slow.cancel();
-                    install(
-                            clientId,
-                            snapshot == null
-                                    ? () -> {}
-                                    : () -> inbound.load(request, snapshot, false));
+                    if (snapshot != null) {
+                        install(clientId, () -> inbound.load(request, snapshot, false));
+                    } else if (!clean
+                            && mayBeElsewhere(before)
+                            && !router.peers.isSilent(before.node())) {
+                        search(clientId, ownership, router.peers.live().iterator());
+                    } else {
+                        install(clientId, () -> {});
+                    }
                 });
+    }
+
+    /** Whether an owner without the session may have crashed while it was fetching it. */
+    private boolean mayBeElsewhere(@Nullable OwnerRecord before) {
+        return before != null
+                && before.isPersistent()
+                && router.isStoredUnreplicated()
+                && router.peers.hasRestarted(before);
+    }
+
+    /** Looks for the copy that such an owner did not get, here and then on each of these nodes. */
+    private void search(String clientId, Ownership ownership, Iterator<String> nodes) {
+        SessionEntry local = sessions.find(clientId);
+        if (local != null && local.migrationState() == MigrationState.OFFERED) {
+            copies.doubt(local, true);
+        }
+        if (local == null ? outbound.isLeaving(clientId) : copies.isUndecided(local)) {
+            loop.schedule(POLL_MILLIS, () -> search(clientId, ownership, nodes));
+            return;
+        }
+        if (local != null
+                && local.equals(sessions.find(clientId))
+                && local.migrationState() == MigrationState.LOCAL
+                && forwarding.isRecorded(local)) {
+            copies.revive(local);
+            admit(clientId);
+            return;
+        }
+        while (nodes.hasNext()) {
+            String node = nodes.next();
+            if (!node.equals(router.peers.self())
+                    && router.cluster.transfers().keepsReceipts(node)) {
+                fetcher.search(
+                        clientId,
+                        node,
+                        ownership.epoch(),
+                        (request, snapshot) -> {
+                            if (snapshot == null) {
+                                search(clientId, ownership, nodes);
+                            } else {
+                                install(clientId, () -> inbound.load(request, snapshot, false));
+                            }
+                        });
+                return;
+            }
+        }
+        install(clientId, () -> {});
     }
 
     /** The client gets its own session or a refusal, never an empty session in its place. */
@@ -169,7 +242,7 @@ final class SessionAcquirer {
         } else if (before == null
                 && !(router.isReplicated(entry) && (mode == FetchMode.NOTHING || wiped))
                 && (entry.isSuperseded() || entry.migrationState() != MigrationState.LOCAL)) {
-            reconciler.fence(entry);
+            copies.fence(entry);
         } else {
             if ((recorded == null && !wiped) || hasOtherWill(before, entry)) {
                 owned.discardPublishedWill(entry);
@@ -187,6 +260,9 @@ final class SessionAcquirer {
 
     private void resume(SessionEntry entry, Ownership ownership) {
         boolean rolledBack = router.isReplicated(entry) && entry.isSuperseded();
+        if (entry.isSuperseded() && forwarding.isRecorded(entry)) {
+            entry.session().transfer().unfreeze();
+        }
         entry.registration(ownership);
         entry.superseded(false);
         Runnable claim = entry.takeDeferredWillClaim();
@@ -195,6 +271,7 @@ final class SessionAcquirer {
         }
         if (entry.migrationState() == MigrationState.OFFERED) {
             unfreeze(entry);
+            forwarding.finish(forwarding.transfers(entry));
             sessions.resumeOffline(entry, entry.session().disconnectRestored());
         }
         if (rolledBack && !entry.session().hasEnded()) {
@@ -212,7 +289,7 @@ final class SessionAcquirer {
     private void fenceStale(String clientId) {
         SessionEntry stale = sessions.find(clientId);
         if (stale != null) {
-            reconciler.fence(stale);
+            copies.fence(stale);
         }
     }
 

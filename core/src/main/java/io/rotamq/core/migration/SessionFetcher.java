@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * unreachable one. Owned by the shard of the connecting client.
  */
 final class SessionFetcher {
+    /** Sent in place of a will's fingerprint, which is always odd: see {@link #search}. */
+    static final long SEARCH = 4;
+
     /** The delay between attempts to send the request. */
     private static final long RETRY_MILLIS = 20;
 
@@ -101,6 +104,21 @@ final class SessionFetcher {
                         takeFrame,
                         found,
                         failed));
+    }
+
+    /** Asks a node for a copy that the recorded owner had not committed when it crashed. */
+    void search(String clientId, String node, long epoch, Found found) {
+        OwnerRecord holder = new OwnerRecord(node, 0, 0, 1, null, null, 0, null);
+        start(
+                new Fetch(
+                        holder,
+                        new Frame.Take(loop.request(), clientId, epoch, false, SEARCH),
+                        found,
+                        null));
+    }
+
+    boolean isOpen(Request request) {
+        return open.containsKey(request);
     }
 
     private void start(Fetch fetch) {

@@ -1,5 +1,6 @@
 package io.rotamq.core.migration;
 
+import io.rotamq.core.adoption.Signal;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
@@ -26,12 +27,12 @@ public final class SessionMigration {
     final OutboundTransfers outbound;
     final ShutdownHandover handover;
     final OwnershipReconciler reconciler;
+    final SupersededCopies copies;
+    final MessageForwarding forwarding;
     private final MigrationRouter router;
     private final SessionLifecycle sessions;
     private final ReliableSender sender;
-    private final MessageForwarding forwarding;
     private final SessionAcquirer acquirer;
-    private final StoredForwarding storedForwarding;
     private final ReplicatedTransfers replicated;
 
     SessionMigration(
@@ -41,15 +42,14 @@ public final class SessionMigration {
         this.loop = loop;
         this.sessions = shard.sessions();
         this.sender = new ReliableSender(loop, router.peers);
-        this.storedForwarding =
-                new StoredForwarding(router, loop, snapshots, sender, shard.clusterShard());
+
         this.replicated = new ReplicatedTransfers(router, loop, sessions, snapshots, sender);
         this.owned =
                 new OwnedSessions(
                         router,
                         new PendingAcquisitions(
                                 loop, router.owners, router.peers, new AcquisitionResults()),
-                        storedForwarding);
+                        this::resumeTransfer);
         this.fetcher =
                 new SessionFetcher(
                         loop,
@@ -60,18 +60,34 @@ public final class SessionMigration {
         this.forwarding =
                 new MessageForwarding(
                         router, loop, sessions, snapshots, sender, shard.clusterShard());
+        this.copies = new SupersededCopies(router, loop, sessions, owned, sender, forwarding);
         this.handover =
                 new ShutdownHandover(
-                        router.cluster, loop, sessions, snapshots, sender, forwarding, owned);
+                        router.cluster, loop, shard, sender, forwarding, owned, copies);
         this.outbound =
-                new OutboundTransfers(
-                        router, loop, sessions, snapshots, sender, forwarding, handover);
+                new OutboundTransfers(router, loop, shard, sender, forwarding, handover, copies);
         this.inbound = new InboundTransfers(router, loop, sessions, snapshots, sender, owned);
-        this.reconciler =
-                new OwnershipReconciler(router, loop, sessions, owned, sender, forwarding);
-        this.acquirer =
-                new SessionAcquirer(router, loop, sessions, owned, fetcher, inbound, reconciler);
+        this.reconciler = new OwnershipReconciler(router, loop, sessions, owned, copies);
+        this.acquirer = new SessionAcquirer(router, sessions, this);
         sessions.joinCluster(owned);
+    }
+
+    /** An earlier process had sent this copy to another node. */
+    private void resumeTransfer(SessionEntry entry) {
+        if (forwarding.isRecorded(entry)) {
+            copies.doubt(entry, true);
+        } else {
+            forwarding.resume(entry, null);
+        }
+    }
+
+    /**
+     * A node asks what became of a transfer. While a request for it is open, nothing is decided.
+     */
+    void answerQuery(String from, Signal query) {
+        if (!fetcher.isOpen(new Request(from, query.number()))) {
+            inbound.answerQuery(from, query);
+        }
     }
 
     /** Another node has become a session's owner and asks for its state. */
@@ -84,6 +100,9 @@ public final class SessionMigration {
             return;
         }
         SessionEntry entry = sessions.find(clientId);
+        if (outbound.takeInDoubt(entry, from, take, () -> take(from, take))) {
+            return;
+        }
         if (entry != null && router.isReplicated(entry) && takeReplicated(entry, from, take)) {
             return;
         }
@@ -173,7 +192,7 @@ public final class SessionMigration {
                 && handover.isIdle()
                 && outbound.isIdle()
                 && forwarding.isIdle()
-                && storedForwarding.isIdle()
+                && copies.isIdle()
                 && router.owners.isSettled();
     }
 

@@ -13,6 +13,8 @@ import java.util.function.Supplier;
 
 /** Converts one shard's sessions to and from their transfer form. Owned by the shard. */
 public final class SessionSnapshots {
+    private static final long SUBSCRIBE_MILLIS = 2_000;
+
     private final SessionLifecycle sessions;
     private final Clock clock;
     private final LongSupplier arrivals;
@@ -46,9 +48,16 @@ public final class SessionSnapshots {
         return entry;
     }
 
-    /** Removes the queued plain messages from an evicted session. */
-    SessionSnapshot drainQueued(SessionEntry entry, MigrationState custody) {
-        return entry.session().transfer().takeQueued(clock, custody);
+    /** See {@link SessionTransfer#takeQueued}. */
+    SessionSnapshot drainQueued(SessionEntry entry) {
+        return entry.session().transfer().takeQueued(clock);
+    }
+
+    /** Whether a client has just got an empty session, and is about to subscribe again. */
+    boolean isSubscribing(SessionEntry entry) {
+        return entry.client() != null
+                && !entry.session().transfer().forwardsPlain()
+                && clock.wallMillis() - entry.connectedAt() < SUBSCRIBE_MILLIS;
     }
 
     /** False if the messages are for an earlier session of the client. */

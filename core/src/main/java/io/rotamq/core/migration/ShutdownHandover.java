@@ -3,6 +3,7 @@ package io.rotamq.core.migration;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.SessionSnapshot;
+import io.rotamq.core.durable.TransferRecord;
 import io.rotamq.core.lifecycle.ClusterSessions.Registration;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
@@ -31,20 +32,22 @@ final class ShutdownHandover {
     private final ReliableSender sender;
     private final MessageForwarding forwarding;
     private final OwnedSessions owned;
+    private final SupersededCopies copies;
     private final Map<String, Offer> offers = new HashMap<>();
 
     ShutdownHandover(
             Cluster cluster,
             MigrationLoop loop,
-            SessionLifecycle sessions,
-            SessionSnapshots snapshots,
+            MigrationRouter.Participant shard,
             ReliableSender sender,
             MessageForwarding forwarding,
-            OwnedSessions owned) {
+            OwnedSessions owned,
+            SupersededCopies copies) {
         this.cluster = cluster;
         this.loop = loop;
-        this.sessions = sessions;
-        this.snapshots = snapshots;
+        this.sessions = shard.sessions();
+        this.snapshots = shard.snapshots();
+        this.copies = copies;
         this.sender = sender;
         this.forwarding = forwarding;
         this.owned = owned;
@@ -53,7 +56,7 @@ final class ShutdownHandover {
     /** An unaccepted offer; {@code bytes} is 0 while there is no successor to send it to. */
     private record Offer(SessionEntry entry, Request request, long bytes, int refusals) {}
 
-    /** Offers more sessions; true once all are accepted. */
+    /** Offers more sessions; true once all are accepted, except those that no node can take. */
     boolean proceed() {
         boolean hasSuccessor = !cluster.membership().successors().isEmpty();
         for (SessionEntry entry : sessions.all()) {
@@ -65,7 +68,7 @@ final class ShutdownHandover {
                 offer(entry, 0);
             }
         }
-        return sessions.size() == 0 && offers.isEmpty();
+        return offers.isEmpty() && sessions.all().stream().allMatch(copies::isStranded);
     }
 
     /**
@@ -109,7 +112,7 @@ final class ShutdownHandover {
         if (successors.isEmpty()) {
             Offer unsent = new Offer(entry, new Request("", loop.request()), 0, refusals);
             offers.put(clientId, unsent);
-            retry(unsent);
+            retry(unsent, false);
             return;
         }
         int preferred = successors.indexOf(RendezvousHash.owner(clientId, successors));
@@ -119,30 +122,57 @@ final class ShutdownHandover {
                 new Offer(entry, loop.unsolicitedRequest(successor), snapshot.size(), refusals);
         offers.put(clientId, offer);
         entry.migrationState(MigrationState.OFFERED);
+        forwarding.recordTransfer(entry, offer.request());
         loop.afterCommit(
                 () -> {
                     if (isOpen(offer)) {
-                        sender.push(offer.request(), snapshot, answer -> answered(offer, answer));
+                        long process = cluster.membership().incarnation(successor);
+                        sender.push(
+                                offer.request(),
+                                snapshot,
+                                answer -> answered(offer, answer, process));
                     }
                 });
     }
 
-    private void answered(Offer offer, Frame.Moved answer) {
+    /** The next offer replaces one that was refused, whereas an unanswered one stays in doubt. */
+    private void offerAgain(Offer offer, boolean refused) {
+        SessionEntry entry = offer.entry();
+        boolean unanswered = !refused || forwarding.transfers(entry).size() > 1;
+        if (unanswered && copies.isClaimedByReceiver(entry)) {
+            offers.remove(entry.clientId());
+            owned.remove(entry.clientId());
+            copies.doubt(entry, false);
+            return;
+        }
+        List<TransferRecord> previous =
+                forwarding.transfers(entry).stream()
+                        .filter(each -> refused && each.request() == offer.request().id())
+                        .toList();
+        offer(entry, offer.refusals() + 1);
+        if (forwarding.transfers(entry).size() > previous.size()) {
+            forwarding.finish(previous);
+        }
+    }
+
+    private void answered(Offer offer, Frame.Moved answer, long process) {
         if (answer.verdict() != Frame.Verdict.ACCEPTED) {
-            retry(offer);
+            retry(
+                    offer,
+                    answer.verdict() == Frame.Verdict.NOT_OWNER
+                            && process == cluster.membership().incarnation(offer.request().node()));
             return;
         }
         offers.remove(offer.entry().clientId());
-        offer.entry().migrationState(MigrationState.TRANSFERRED);
-        forwarding.start(offer.entry(), offer.request().node(), answer.revision());
+        forwarding.accepted(offer.entry(), offer.request(), answer.revision());
     }
 
-    private void retry(Offer offer) {
+    private void retry(Offer offer, boolean refused) {
         loop.schedule(
                 RETRY_MILLIS,
                 () -> {
                     if (isOpen(offer)) {
-                        offer(offer.entry(), offer.refusals() + 1);
+                        offerAgain(offer, refused);
                     }
                 });
     }

@@ -14,9 +14,14 @@ import io.rotamq.core.port.LogSubject;
 import io.rotamq.mqtt.Internal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,11 +37,18 @@ public final class PageForwarding {
     /** The least time for which a session must be missing before its messages are dropped. */
     private static final long GONE_MILLIS = 3_000;
 
+    private static final Comparator<Forwarder> IN_QUEUE_ORDER =
+            Comparator.<Forwarder>comparingLong(each -> each.initial.rank())
+                    .thenComparingLong(each -> each.initial.id());
+
     private final Pager pager;
     private final Deque<Forwarder> waiting = new ArrayDeque<>();
 
+    /** The segments of stale copies by client. Their owners await none, so they go one by one. */
+    private final Map<String, Queue<Forwarder>> stale = new HashMap<>();
+
     private @Nullable Transport transport;
-    private long goneMillis = GONE_MILLIS;
+
     private int active;
     private int inFlight;
     private long lastReceived;
@@ -48,6 +60,8 @@ public final class PageForwarding {
         RETRY,
         /** The owner has a later session of the client. */
         REFUSED,
+        /** The session has no owner, but a node may yet restore its record. */
+        UNKNOWN,
         /** The session exists nowhere. */
         GONE
     }
@@ -62,14 +76,9 @@ public final class PageForwarding {
         this.pager = pager;
     }
 
-    /**
-     * Before the shard runs. Without a transport, every session counts as gone.
-     *
-     * @param ownerWait how long a missing owner may take to restore its record in a wiped registry
-     */
-    public void connect(Transport next, long ownerWait) {
+    /** Before the shard runs. Without a transport, every session counts as gone. */
+    public void connect(Transport next) {
         transport = next;
-        goneMillis = Math.max(GONE_MILLIS, ownerWait);
     }
 
     public boolean isIdle() {
@@ -79,7 +88,11 @@ public final class PageForwarding {
     /** Sends a segment that belongs to no local session. */
     public void start(SegmentRecord segment) {
         active++;
-        Forwarder forwarder = new Forwarder(segment.owner());
+        Forwarder forwarder = new Forwarder(segment);
+        if (!forwarder.announced) {
+            stale.computeIfAbsent(segment.owner().name(), _ -> new PriorityQueue<>(IN_QUEUE_ORDER))
+                    .add(forwarder);
+        }
         forwarder.queue = PagedQueue.restore(pager, forwarder, List.of(segment));
     }
 
@@ -109,13 +122,44 @@ public final class PageForwarding {
     }
 
     private final class Forwarder implements PagedQueue.Host<Void> {
+        private final SegmentRecord initial;
         private final SegmentRecord.Owner owner;
         private @Nullable PagedQueue<Void> queue;
         private Stage stage = Stage.IDLE;
         private long goneSince = Long.MAX_VALUE;
 
-        Forwarder(SegmentRecord.Owner owner) {
-            this.owner = owner;
+        /** Whether the owner has a segment that awaits these pages, or else has no use for them. */
+        private boolean announced;
+
+        Forwarder(SegmentRecord initial) {
+            this.initial = initial;
+            this.owner = initial.owner();
+            this.announced = owner.type() == SegmentRecord.Type.MIGRATED;
+        }
+
+        private @Nullable Queue<Forwarder> line() {
+            return owner.type() == SegmentRecord.Type.MIGRATED ? null : stale.get(owner.name());
+        }
+
+        private boolean hasTurn() {
+            Queue<Forwarder> line = line();
+            return line == null || equals(line.peek());
+        }
+
+        private void close() {
+            active--;
+            queue().close(DropReason.SESSION_ENDED);
+            Queue<Forwarder> line = line();
+            if (line == null) {
+                return;
+            }
+            line.remove(this);
+            if (line.isEmpty()) {
+                stale.remove(owner.name());
+            } else {
+                line.element().goneSince = goneSince;
+                line.element().queue().schedule();
+            }
         }
 
         private PagedQueue<Void> queue() {
@@ -136,7 +180,7 @@ public final class PageForwarding {
         public void refill() {
             if (stage == Stage.READING && !queue().last().reading) {
                 end(Stage.BACKING_OFF); // nothing could be read
-            } else if (stage == Stage.IDLE) {
+            } else if (stage == Stage.IDLE && hasTurn()) {
                 stage = Stage.WAITING;
                 waiting.add(this);
                 startWaiting();
@@ -188,7 +232,6 @@ public final class PageForwarding {
                                 0));
             }
 
-            boolean announced = owner.type() == SegmentRecord.Type.MIGRATED;
             return new SessionSnapshot(
                     new SessionRecord(
                             SessionSnapshot.SESSION,
@@ -214,17 +257,21 @@ public final class PageForwarding {
             long now = pager.clock().millis();
 
             goneSince = outcome == Outcome.GONE ? Math.min(goneSince, now) : Long.MAX_VALUE;
-            boolean gone = outcome == Outcome.GONE && now - goneSince >= goneMillis;
+            boolean gone = outcome == Outcome.GONE && now - goneSince >= GONE_MILLIS;
+            // Its client may get an empty session before the owner is back, and still wants these.
+            announced &= outcome != Outcome.UNKNOWN;
             if (gone
                     || outcome == Outcome.REFUSED
                     || (outcome == Outcome.ACCEPTED && page.isEmpty())) {
-                active--;
-                queue().close(DropReason.SESSION_ENDED);
+                close();
             } else if (outcome == Outcome.ACCEPTED) {
                 queue().remove(queue().last(), page);
             }
             queue().schedule();
-            end(outcome == Outcome.GONE ? Stage.BACKING_OFF : Stage.IDLE);
+            end(
+                    outcome == Outcome.GONE || outcome == Outcome.UNKNOWN
+                            ? Stage.BACKING_OFF
+                            : Stage.IDLE);
         }
 
         private void end(Stage next) {

@@ -1,12 +1,12 @@
 package io.rotamq.core.recovery;
 
+import io.rotamq.core.adoption.InDoubtDeliveries;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ReplicatedNodes;
 import io.rotamq.core.durable.BacklogRecord;
 import io.rotamq.core.durable.ForwardKey;
 import io.rotamq.core.durable.KeyQueueRecord;
 import io.rotamq.core.durable.MessageRef;
-import io.rotamq.core.durable.Receipts;
 import io.rotamq.core.durable.SegmentRecord;
 import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.loop.EventLoop;
@@ -128,13 +128,28 @@ public final class BacklogRecovery {
             nodes.inDoubt()
                     .resolve(
                             key,
-                            accepted ->
+                            new InDoubtDeliveries.Outcome() {
+                                @Override
+                                public void resolved(boolean accepted) {
+                                    loop.execute(() -> settle(key, entry.message(), ref, accepted));
+                                }
+
+                                @Override
+                                public void unknown() {
                                     loop.execute(
-                                            () -> resolved(key, entry.message(), ref, accepted)));
+                                            () ->
+                                                    loop.meter()
+                                                            .drop(
+                                                                    DropReason.UNCERTAIN,
+                                                                    LogSubject.of(
+                                                                            "group", key.group())));
+                                    resolved(true);
+                                }
+                            });
         }
     }
 
-    private void resolved(ForwardKey key, Message message, MessageRef ref, boolean accepted) {
+    private void settle(ForwardKey key, Message message, MessageRef ref, boolean accepted) {
         MessageStore messageStore = Objects.requireNonNull(loop.storage().messageStore());
         inDoubt.remove(key);
         if (accepted) {
@@ -171,8 +186,17 @@ public final class BacklogRecovery {
         Set<String> groups = new HashSet<>(posted);
         orphans.forEach(orphan -> groups.add(orphan.group().toString()));
         paged.keySet().forEach(group -> groups.add(group.toString()));
-        inDoubt.forEach(key -> groups.add(key.group()));
+        inDoubt.stream().filter(this::isAnsweredSoon).forEach(key -> groups.add(key.group()));
         return groups;
+    }
+
+    /** A node without replicas may never return, so its group does not wait for it. */
+    private boolean isAnsweredSoon(ForwardKey key) {
+        return cluster != null
+                && (cluster.settings().replicated()
+                        || !cluster.isViewComplete()
+                        || cluster.membership().isReachable(key.node())
+                        || cluster.membership().isExpected(key.node()));
     }
 
     private void reportRecovering() {
@@ -181,9 +205,9 @@ public final class BacklogRecovery {
         }
     }
 
-    /** Null unless the store is replicated. */
-    @Nullable Receipts receipts() {
-        return cluster == null ? null : cluster.replicated().receipts();
+    /** Null on a standalone node. */
+    @Nullable Cluster cluster() {
+        return cluster;
     }
 
     private @Nullable Group group(SubscriptionFilter filter) {
@@ -325,13 +349,13 @@ public final class BacklogRecovery {
                 || !cluster.membership().isComplete()) {
             return;
         }
-        if (deadline == Long.MAX_VALUE) {
+        if (deadline == Long.MAX_VALUE || cluster.knownNodes().awaitsNode()) {
             deadline = now + cluster.settings().peerWait();
         }
         orphans.removeIf(this::addIfGroupExists);
         loop.storage().flush();
         drain(false);
-        // Only replicated nodes know which others to expect.
+        // Only replicated nodes know when the others have restored their members.
         boolean allKnown = now >= deadline || cluster.replicated().completeness().isEnabled();
         placeholders.removeIf(placeholder -> removeIfUnneeded(placeholder, allKnown));
         if (now >= deadline) {

@@ -1,9 +1,9 @@
 package io.rotamq.core.recovery;
 
+import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.durable.BacklogRecord;
 import io.rotamq.core.durable.IdGenerator;
 import io.rotamq.core.durable.MessageRecord;
-import io.rotamq.core.durable.Receipts;
 import io.rotamq.core.durable.SegmentRecord;
 import io.rotamq.core.durable.StartCountRecord;
 import io.rotamq.core.lifecycle.SessionLifecycle;
@@ -88,12 +88,7 @@ public final class Recovery {
         pages.restore(sessions, backlogs, repairs);
         store.forEach(Kind.DELIVERY, sessions::delivery, progress);
         store.forEach(Kind.META, (key, value) -> backlogs.restoreOwnership(key, value, repairs));
-        Receipts receipts = backlogs.receipts();
-        if (receipts != null) {
-            store.forEach(
-                    Kind.META,
-                    (key, value) -> receipts.restore(key, value, sessions.uncommitted, repairs));
-        }
+        restoreTransfers(sessions);
         messages.forEachOrphan(number -> MessageRecord.delete(repairs, number));
 
         long lastArrival =
@@ -105,6 +100,22 @@ public final class Recovery {
         store.write(repairs.essential(), Unawaited.INSTANCE);
         sessions.resume();
         backlogs.fill();
+    }
+
+    private void restoreTransfers(SessionRecovery sessions) {
+        Cluster cluster = backlogs.cluster();
+        if (cluster == null) {
+            return;
+        }
+        store.forEach(
+                Kind.META,
+                (key, value) -> {
+                    cluster.replicated().restoreReceipt(key, value, sessions.uncommitted, repairs);
+                    cluster.transfers().restore(key, value, id -> sessions.find(id) != null);
+                    if (!cluster.settings().replicated()) {
+                        cluster.knownNodes().restore(key);
+                    }
+                });
     }
 
     /** Ids include the count of starts, so that none is reused. */

@@ -1,5 +1,6 @@
 package io.rotamq.core.recovery;
 
+import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.durable.BacklogRecord;
 import io.rotamq.core.durable.DeliveryRecord;
 import io.rotamq.core.durable.InboundRecord;
@@ -39,7 +40,7 @@ final class SessionRecovery {
     /** Wills that the previous process was publishing. */
     private final List<SessionRecord> wills = new ArrayList<>();
 
-    /** Sessions that had been sent to a new owner, which may have received them. */
+    /** On a node that has left its cluster, the sessions that it had sent to a new owner. */
     private final Set<Long> transferred = new HashSet<>();
 
     /** Messages that deliveries refer to, but whose publish was not committed. */
@@ -68,7 +69,8 @@ final class SessionRecovery {
         SessionRecord record = SessionRecord.read(key, value);
         if (record.isWill()) {
             wills.add(record);
-        } else if (record.migrationState() == MigrationState.TRANSFERRED && isReplicated()) {
+        } else if (record.migrationState() == MigrationState.TRANSFERRED
+                && backlogs.cluster() != null) {
             entries.put(record.id(), shardOf(record.clientId()).sessions().restoreMoved(record));
         } else if (record.migrationState() == MigrationState.TRANSFERRED) {
             transferred.add(record.id());
@@ -83,7 +85,8 @@ final class SessionRecovery {
     }
 
     private boolean isReplicated() {
-        return backlogs.receipts() != null;
+        Cluster cluster = backlogs.cluster();
+        return cluster != null && cluster.settings().replicated();
     }
 
     private Recovery.Target shardOf(String clientId) {
@@ -185,7 +188,8 @@ final class SessionRecovery {
             shard.loop().execute(() -> shard.sessions().wills().publishDetached(will));
         }
         for (SessionEntry entry : entries.values()) {
-            if (entry.migrationState() != MigrationState.LOCAL && isReplicated()) {
+            if (entry.migrationState() == MigrationState.TRANSFERRED
+                    || (entry.migrationState() == MigrationState.OFFERED && isReplicated())) {
                 resumeMigration(entry);
             } else if (entry.migrationState() == MigrationState.OFFERED) {
                 // Suspended until the registry says whether another node accepted it.

@@ -1,6 +1,7 @@
 package io.rotamq.core.session;
 
 import io.rotamq.core.durable.DeliveryRecord;
+import io.rotamq.core.durable.SegmentRecord;
 import io.rotamq.core.migration.snapshot.HeldMessages;
 import io.rotamq.core.migration.snapshot.SnapshotBuilder;
 import io.rotamq.core.port.Counter;
@@ -17,6 +18,7 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +69,13 @@ final class MigratingDeliveries {
     void markSnapshotted() {
         session.outbox.snapshotted = Collections.newSetFromMap(new IdentityHashMap<>());
         queue.forEach(session.outbox.snapshotted::add);
+    }
+
+    /** The same for a stored session, of which another node has the deliveries up to that one. */
+    void markSnapshotted(long lastSequence) {
+        markSnapshotted();
+        Objects.requireNonNull(session.outbox.snapshotted)
+                .removeIf(each -> each.ref() != null && each.ref().sequence() > lastSequence);
     }
 
     /** The other node did not accept the snapshot, and the session continues here. */
@@ -144,19 +153,18 @@ final class MigratingDeliveries {
     }
 
     /**
-     * It is unknown whether the other node has the snapshot. QoS 1 messages of groups stay, to be
-     * returned, and may be duplicated. No other message is delivered from here [MQTT-4.8.2-5].
+     * It will never be known whether the other node has the snapshot. QoS 1 messages stay, to be
+     * returned or forwarded, and may be duplicated. QoS 2 is not delivered from here
+     * [MQTT-4.8.2-5].
      */
     void snapshotInDoubt() {
         for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
-            if (o.member != null && o.qos == 1) {
+            if (o.qos == 1) {
                 port.meter().count(Counter.CLUSTER_UNCERTAIN);
             }
         }
         for (QueuedDelivery queued :
-                unfinished.dequeue(
-                        w -> isInSnapshot(w) && (w.member() == null || w.qos() == 2),
-                        Disposition.DONE)) {
+                unfinished.dequeue(w -> isInSnapshot(w) && w.qos() == 2, Disposition.DONE)) {
             Member member = queued.member();
             if (member == null) {
                 port.meter()
@@ -174,11 +182,37 @@ final class MigratingDeliveries {
         session.outbox.snapshotted = null;
     }
 
-    /** Moves the queued plain messages into a snapshot for the session's new owner. */
+    /**
+     * Takes the plain messages out of a stale copy, for the session that the client has now. A
+     * stored copy writes them to pages, which stay until that session has committed them; any other
+     * adds them to the snapshot. Unacknowledged QoS 2 stays behind, since the client may have it.
+     */
     void movePlainTo(SnapshotBuilder builder) {
-        unfinished
-                .dequeue(w -> w.member() == null, Disposition.DONE)
-                .forEach(each -> addQueued(builder, each));
+        List<InflightDelivery> unacknowledged = new ArrayList<>();
+        for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
+            if (o.member == null && o.qos == 1 && o.ref != null) {
+                unacknowledged.add(o);
+            }
+        }
+        List<QueuedDelivery> plain = queue.select(each -> each.member() == null);
+        if (!session.isDurable()) {
+            plain.forEach(each -> addQueued(builder, each));
+        } else if (queue.pages() != null || !plain.isEmpty() || !unacknowledged.isEmpty()) {
+            page(unacknowledged.stream().map(InflightDelivery::asQueued).toList(), plain);
+        }
+        unacknowledged.forEach(
+                each -> state.execute(new SessionChange.Finished(each, Disposition.DONE)));
+        unfinished.dequeue(each -> each.member() == null, Disposition.DONE);
+    }
+
+    private void page(List<QueuedDelivery> unacknowledged, List<QueuedDelivery> queued) {
+        SessionPages present = queue.pages();
+        SessionPages pages =
+                present == null ? queue.beginPaging(new SessionPages(session, List.of())) : present;
+        List<QueuedDelivery> head = new ArrayList<>(unacknowledged);
+        queued.stream().filter(each -> !pages.isBehind(each)).forEach(head::add);
+        pages.enclose(head, queued.stream().filter(pages::isBehind).toList());
+        pages.forward(SegmentRecord.Type.STALE);
     }
 
     /** The delivery continues on another node, and keeps its key locked. */

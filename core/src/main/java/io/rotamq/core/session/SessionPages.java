@@ -370,6 +370,22 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
         }
     }
 
+    /** Writes deliveries before and behind the pages; the caller removes them from memory. */
+    void enclose(List<QueuedDelivery> before, List<QueuedDelivery> behind) {
+        appendAll(paged.addSegment(-1, 0, 0), before);
+        appendAll(paged.last(), behind);
+    }
+
+    private void appendAll(QueueSegment segment, List<QueuedDelivery> deliveries) {
+        deliveries.forEach(
+                each ->
+                        append(
+                                segment,
+                                each.message(),
+                                SessionRecordWriter.options(each.grant(), false)));
+        paged.saveChanges(segment);
+    }
+
     /** Whether nothing is sent until another node has completed a segment. */
     boolean awaitsSenders() {
         return !overdue && paged.segments().stream().anyMatch(each -> each.source() != 0);

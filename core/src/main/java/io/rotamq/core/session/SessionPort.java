@@ -34,6 +34,11 @@ public interface SessionPort {
         return null;
     }
 
+    /** Null unless another node may send this client's QoS 2 messages again. */
+    default @Nullable Receipts receipts(String clientId) {
+        return receipts();
+    }
+
     /** A session of the shard has become durable. */
     default void durableSessionStarted() {}
 

@@ -86,7 +86,7 @@ public final class SessionTransfer {
         SessionSnapshot.History history = known.past(highWaterMarks);
         outbox.snapshotGap = history.gap();
         Set<Long> seen = new LinkedHashSet<>(history.seen());
-        Receipts receipts = port.receipts();
+        Receipts receipts = port.receipts(session.clientId());
         if (receipts != null) {
             receipts.forEach(session.storeId(), seen::add);
             renewReceipts(receipts, 1);
@@ -113,9 +113,9 @@ public final class SessionTransfer {
                 .anyMatch(each -> each.record(SessionSnapshot.SESSION).queuesPlain());
     }
 
-    /** False for a QoS 2 message that a replicated node has resent; else records its receipt. */
+    /** False for a QoS 2 message that another node has sent before; else records its receipt. */
     static boolean isFirstCopy(Session session, SessionPort port, Message message) {
-        Receipts receipts = port.receipts();
+        Receipts receipts = port.receipts(session.clientId());
         StoredMessage stored = message.stored();
         if (receipts == null || (stored == null && !session.isDurable())) {
             return true;
@@ -185,7 +185,7 @@ public final class SessionTransfer {
     /** Queued plain messages, and the action that removes them once the new owner has them. */
     public record QueuedMessages(SessionSnapshot messages, Runnable remove) {}
 
-    /** Like {@link #takeQueued}, but the messages stay stored. */
+    /** The plain messages that were queued after the snapshot; they stay until they are removed. */
     public QueuedMessages copyQueued(Clock clock) {
         SnapshotBuilder builder = new SnapshotBuilder(session.clientId(), clock);
         List<QueuedDelivery> plain = state.queue.select(each -> each.member() == null);
@@ -212,19 +212,31 @@ public final class SessionTransfer {
         deliveries.markSnapshotted();
     }
 
+    /** The latest delivery that a snapshot of a stored session has now. */
+    public long lastSequence() {
+        return state.writer.lastSequence();
+    }
+
+    /** Notes which snapshot another node has, by its {@link #lastSequence}. */
+    public void markSnapshotSent(long lastSequence) {
+        deliveries.markSnapshotted(lastSequence);
+    }
+
+    /** See {@link UnfinishedDeliveries#returnStranded}. */
+    public int returnStranded(boolean maybeSent) {
+        freeze();
+        return outbox.unfinished().returnStranded(maybeSent);
+    }
+
     /** The other node has the snapshot; later group messages return to their groups. */
     public void snapshotAccepted() {
-        forwardPages(SegmentRecord.Type.MIGRATED);
+        SessionPages pages = state.queue.pages();
+        if (pages != null) {
+            pages.forward(SegmentRecord.Type.MIGRATED);
+        }
         deliveries.snapshotAccepted();
         freeze();
         outbox.unfinished().returnShared();
-    }
-
-    private void forwardPages(SegmentRecord.Type type) {
-        SessionPages pages = state.queue.pages();
-        if (pages != null) {
-            pages.forward(type);
-        }
     }
 
     /** It is unknown whether another node has the snapshot, if one was taken. */
@@ -232,12 +244,11 @@ public final class SessionTransfer {
         deliveries.snapshotInDoubt();
     }
 
-    /** Removes the queued plain messages, for the node that owns the client's session now. */
-    public SessionSnapshot takeQueued(Clock clock, MigrationState migrationState) {
+    /** Empties a stale copy of its plain messages, and returns those that no page has taken. */
+    public SessionSnapshot takeQueued(Clock clock) {
         SnapshotBuilder builder = new SnapshotBuilder(session.clientId(), clock);
-        forwardPages(SegmentRecord.Type.STALE);
         deliveries.movePlainTo(builder);
-        return builder.messagesOnly(migrationState, outbox.snapshotGap);
+        return builder.messagesOnly(MigrationState.LOCAL, outbox.snapshotGap);
     }
 
     /** Every node routes to the new owner, so nothing more needs to be queued here. */
@@ -305,7 +316,7 @@ public final class SessionTransfer {
             state.queue.beginPaging(new SessionPages(session, List.of())).await(manifest);
             importDeliveries(all.subList(ahead, all.size()), messages);
         }
-        Receipts receipts = port.receipts();
+        Receipts receipts = port.receipts(session.clientId());
         if (receipts != null) {
             for (long identity : snapshot.history().seen()) {
                 receipts.add(session.storeId(), identity, 0);
@@ -413,7 +424,7 @@ public final class SessionTransfer {
             boolean certainlyNew =
                     (following
                                     && message.qos() == 2
-                                    && port.receipts() != null
+                                    && port.receipts(session.clientId()) != null
                                     && session.isDurable())
                             || (remembered
                                     && deduplicator != null
@@ -437,7 +448,7 @@ public final class SessionTransfer {
     }
 
     private boolean isNew(Message forwarded) {
-        Receipts receipts = port.receipts();
+        Receipts receipts = port.receipts(session.clientId());
         return receipts == null
                 || (!receipts.contains(session.storeId(), forwarded.identity())
                         && (forwarded.qos() < 2 || isFirstCopy(session, port, forwarded)));

@@ -7,7 +7,6 @@ import io.rotamq.core.ClusterWorld;
 import io.rotamq.core.NodeInternals;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.port.Counter;
-import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
@@ -117,7 +116,8 @@ class ClusterMoveTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"n1", "n2"})
-    void ifEitherNodeIsKilledBeforeThatWordQos1ComesAgainCountedAndQos2DoesNot(String node) {
+    void ifEitherNodeIsKilledBeforeThatWordTheReceiptDecidesAndOnlyQos1DoesNotWaitForIt(
+            String node) {
         ClusterClient other = keepForAnAbsentMember();
         world.links.lose(Frame.Moved.class::isInstance);
         ClusterClient after = client("n2", "a");
@@ -130,9 +130,11 @@ class ClusterMoveTest {
         world.pass(5_000);
         world.restart(node, killed);
         world.pass(10_000);
-        assertThat(other.news()).containsExactly("one");
-        assertThat(world.total(Counter.CLUSTER_UNCERTAIN)).isEqualTo(1);
-        assertThat(world.box("n1").dropped(DropReason.UNCERTAIN)).isEqualTo(1);
+        boolean receiverWasDown = node.equals("n2");
+        assertThat(other.news()).isEqualTo(receiverWasDown ? List.of("one") : List.of());
+        assertThat(world.total(Counter.CLUSTER_UNCERTAIN)).isEqualTo(receiverWasDown ? 1 : 0);
+        assertThat(world.dropped()).isZero();
+        assertThat(world.box("n1").node.sessionMemoryUsed()).isZero();
     }
 
     @Test

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.ClusterClient;
 import io.rotamq.core.ClusterWorld;
 import io.rotamq.core.link.Frame;
-import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Will;
@@ -173,15 +172,20 @@ class ClusterSlowMoveTest {
     }
 
     @Test
-    void onlyWhatWasUnderWayIsInDoubtWhenTheNewOwnerIsKilled() {
+    void sessionsThatWereUnderWayOrWaitingResumeWhenTheKilledNewOwnerIsBack() {
         queue(6, LARGE);
         world.links.jam("n1", "n2");
         clients("n2", 6);
+        ClusterWorld.Box killed = world.box("n2");
+
         world.kill("n2");
         world.pass(100_000);
-        assertThat(world.box("n1").dropped(DropReason.UNCERTAIN)).isEqualTo(2 * LARGE);
-        assertThat(world.dropped()).isEqualTo(6 * LARGE);
-        assertThat(world.box("n1").node.memoryUsed()).isZero();
+        world.links.release("n1", "n2");
+        world.restart("n2", killed);
+        world.pass(3_000);
+
+        assertThat(world.box("n1").node.sessions()).as("with the publisher's").isEqualTo(7);
+        clients("n3", 6).forEach(this::assertGotAll);
     }
 
     @ParameterizedTest

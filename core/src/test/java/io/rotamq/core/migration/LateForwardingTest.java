@@ -6,10 +6,10 @@ import io.rotamq.core.ClusterClient;
 import io.rotamq.core.ClusterWorld;
 import io.rotamq.core.migration.snapshot.Deduplicator;
 import io.rotamq.core.port.Counter;
-import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A session moves from n1 to n2 and on, and n1 forwards messages that n2 has delivered. */
@@ -55,10 +55,10 @@ class LateForwardingTest {
         world.pass(1_000);
     }
 
-    private void assertOnlyQos1IsRepeatedAndBothAreCounted(ClusterClient client, String node) {
+    private void assertOnlyQos1IsRepeatedAndCounted(ClusterClient client, String node) {
         assertThat(client.news()).containsExactly("one");
         assertThat(world.box(node).total(Counter.CLUSTER_UNCERTAIN)).isEqualTo(1);
-        assertThat(world.box(node).dropped(DropReason.UNCERTAIN)).isEqualTo(1);
+        assertThat(world.dropped()).isZero();
     }
 
     @Test
@@ -66,7 +66,7 @@ class LateForwardingTest {
         receiveBoth(moveToN2(), 2 * Deduplicator.MEMORY + 1_000);
         ClusterClient last = client("n3", "a");
         letN1Forward();
-        assertOnlyQos1IsRepeatedAndBothAreCounted(last, "n3");
+        assertOnlyQos1IsRepeatedAndCounted(last, "n3");
     }
 
     @ParameterizedTest
@@ -79,7 +79,30 @@ class LateForwardingTest {
         world.pass(5_000);
         ClusterClient last = client(next, "a");
         letN1Forward();
-        assertOnlyQos1IsRepeatedAndBothAreCounted(last, next);
+        assertOnlyQos1IsRepeatedAndCounted(last, next);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n2, false", "n2, true", "n3, false", "n3, true"})
+    void aQos2MessageThatOnlyThePreviousOwnerHasArrivesAfterAGap(String next, boolean crashes) {
+        client("n1", "a").subscribe("t", 2);
+        world.settle();
+        world.links.hold("n3", "n1");
+        world.links.hold("n4", "n1");
+        client("n4", "early").publish("t", 2, "only forwarded");
+        receiveBoth(client("n2", "a"), 2 * Deduplicator.MEMORY + 1_000);
+        if (crashes) {
+            ClusterWorld.Box killed = world.box("n2");
+            world.kill("n2");
+            world.restart("n2", killed);
+            world.pass(4_000);
+        }
+        ClusterClient last = client(next, "a");
+
+        letN1Forward();
+
+        assertThat(last.news()).containsExactly("only forwarded", "one");
+        assertThat(world.dropped()).isZero();
     }
 
     @Test

@@ -47,11 +47,13 @@ class SessionSnapshotsTest {
         leaving.session().transfer().snapshotAccepted();
         SessionSnapshot rest =
                 SessionSnapshot.of(
-                        from.drainQueued(leaving, MigrationState.TRANSFERRED)
+                        from.copyQueued(leaving)
+                                .messages()
                                 .withForwarding(SessionSnapshot.Forwarding.ENDED)
                                 .items());
         NodeInternals.snapshots(there.shard(1))
                 .loadQueued(entry(there, leaving.session().clientId()), rest, "n1");
+        from.copyQueued(leaving).remove().run();
         from.deleteMoved(leaving);
         here.settle();
         there.settle();

@@ -196,7 +196,7 @@ class ClusterPagingTest {
     @Test
     void pagesWaitForAnOwnerThatStartsLaterWithAnEmptyRegistry() {
         ClusterWorld.Box owner = restartPreviousNodeAloneWithAnEmptyRegistry();
-        world.pass(world.cluster.peerWait() - 5_000);
+        world.pass(10 * world.cluster.peerWait());
         world.restart("n2", owner);
         world.pass(3_000);
 
@@ -207,10 +207,26 @@ class ClusterPagingTest {
     }
 
     @Test
-    void pagesAreDroppedIfNoOwnerAppearsWithinThePeerWait() {
+    void aClientThatReturnsBeforeTheOwnerGetsThePagesOfBothNodes() {
+        ClusterWorld.Box owner = restartPreviousNodeAloneWithAnEmptyRegistry();
+        world.pass(60_000);
+        ClusterClient early = connect("n1", "slow").stuck();
+        world.pass(100);
+        early.subscribe("t", 2);
+        world.restart("n2", owner);
+        world.pass(10_000);
+
+        // Message 1 was in flight at QoS 2, so the new session must not get it again.
+        assertThat(drain(early)).containsExactlyInAnyOrderElementsOf(range(2, COUNT));
+    }
+
+    @Test
+    void pagesAreDroppedOnceAllNodesAreBackAndNoneHasTheSession() {
         restartPreviousNodeAloneWithAnEmptyRegistry();
         long left = paged("n1");
-        world.pass(world.cluster.peerWait() + 3_000);
+        List.of("n2", "n3").forEach(world::start);
+
+        world.pass(world.cluster.peerWait() + 6_000);
 
         assertThat(paged("n1")).isZero();
         assertThat(world.box("n1").dropped(DropReason.SESSION_ENDED)).isPositive().isEqualTo(left);

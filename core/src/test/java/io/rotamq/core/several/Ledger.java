@@ -280,7 +280,11 @@ final class Ledger implements Account, Bystander {
     private long drops(Set<DropReason> reasons) {
         long sum = 0;
         for (DropReason reason : reasons) {
-            sum += world.dropped(reason);
+            // With stores, receipts decide every doubt.
+            sum +=
+                    reason == DropReason.UNCERTAIN && world.plan.durable()
+                            ? 0
+                            : world.dropped(reason);
         }
         return sum;
     }

@@ -143,6 +143,25 @@ final class DeliveryOutcomes {
         }
     }
 
+    /** Like {@link #resolved}, for a delivery that was {@linkplain #release released}. */
+    void resolvedLate(ToMember delivery, boolean accepted) {
+        MessageStore messageStore = shard.messageStore();
+        if (accepted || messageStore == null || delivery.ref == null) {
+            erase(delivery);
+            return;
+        }
+        messageStore.markUnsent(delivery.ref);
+        eraseForward(delivery);
+        shard.requeueLater(
+                delivery.member.group(),
+                new BacklogEntry(delivery.message, null, null, delivery.ref));
+    }
+
+    void neverResolved(ToMember delivery) {
+        delivery.member.drop(DropReason.UNCERTAIN, shard.meter(), delivery.message);
+        erase(delivery);
+    }
+
     private void eraseForward(ToMember delivery) {
         MessageStore messageStore = shard.messageStore();
         if (messageStore != null && delivery.forward != null && delivery.ref != null) {
@@ -179,8 +198,17 @@ final class DeliveryOutcomes {
 
     /** This node is no longer responsible for the message. */
     private void finish(ToMember delivery) {
+        erase(delivery);
+        release(delivery);
+    }
+
+    private void erase(ToMember delivery) {
         eraseForward(delivery);
         shard.drop(delivery.ref);
+    }
+
+    /** Lets the later messages of its key and group go on. */
+    void release(ToMember delivery) {
         if (delivery.lock != null) {
             shard.unlock(delivery.lock);
         }

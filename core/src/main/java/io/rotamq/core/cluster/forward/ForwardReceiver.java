@@ -44,6 +44,7 @@ public final class ForwardReceiver {
     private final LocalShard shard;
     private final Link link;
     private final CreditUpdates credits;
+    private final Receipts receipts;
 
     /** Plain messages that wait for disk space; their senders' windows bound them. */
     private final Deque<Runnable> unstorable = new ArrayDeque<>(0);
@@ -55,7 +56,8 @@ public final class ForwardReceiver {
     private final Map<String, Publisher> tracedPublishers = new HashMap<>();
     private final Map<String, SubscriptionFilter> groups = new HashMap<>();
 
-    public ForwardReceiver(LocalShard shard, Link link, CreditUpdates credits) {
+    public ForwardReceiver(LocalShard shard, Link link, CreditUpdates credits, Receipts receipts) {
+        this.receipts = receipts;
         this.shard = shard;
         this.link = link;
         this.credits = credits;
@@ -288,9 +290,9 @@ public final class ForwardReceiver {
      * can ask whether the message arrived.
      */
     public void storeReceipt(Peer peer, long frameId, Message message) {
-        Receipts receipts = message.qos() == 2 ? shard.receipts() : null;
+
         MessageStore messageStore = shard.messageStore();
-        if (receipts != null && messageStore != null) {
+        if (message.qos() == 2 && messageStore != null) {
             long scope = Receipts.scope(peer.name());
             long receipt = ForwardKey.receiptOf(frameId, message.identity());
             receipts.add(scope, receipt, 0);

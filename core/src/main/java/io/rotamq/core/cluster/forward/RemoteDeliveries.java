@@ -5,6 +5,7 @@ import io.rotamq.core.cluster.forward.PendingForward.Target;
 import io.rotamq.core.cluster.forward.PendingForward.ToMember;
 import io.rotamq.core.cluster.membership.Peer;
 import io.rotamq.core.cluster.membership.RemoteSession;
+import io.rotamq.core.cluster.transfer.TransferLedger;
 import io.rotamq.core.durable.ForwardKey;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.MessageRef;
@@ -30,6 +31,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +49,10 @@ public final class RemoteDeliveries {
     private final boolean replicated;
     private final InDoubtDeliveries inDoubt;
     private final Set<ToMember> resolving = new LinkedHashSet<>();
+
+    /** In doubt without replicas. Their node may never return, so nothing waits for them. */
+    private final Set<ToMember> parked = new LinkedHashSet<>();
+
     private final OrderedForwards ordering;
 
     private final DeliveryOutcomes outcomes;
@@ -98,7 +104,8 @@ public final class RemoteDeliveries {
                                                 + queue.gated.size())
                         .sum()
                 + outcomes.returning().size()
-                + resolving.size();
+                + resolving.size()
+                + (int) parked.stream().filter(each -> each.peer.isReachable()).count();
     }
 
     private PeerQueue queue(Peer peer) {
@@ -182,6 +189,10 @@ public final class RemoteDeliveries {
             outcomes.lost(delivery);
             return;
         }
+        if (!replicated) {
+            park(delivery, forward);
+            return;
+        }
         resolving.add(delivery);
         inDoubt.resolve(
                 forward,
@@ -191,6 +202,31 @@ public final class RemoteDeliveries {
                                     resolving.remove(delivery);
                                     outcomes.resolved(delivery, accepted);
                                 }));
+    }
+
+    private void park(ToMember delivery, ForwardKey forward) {
+        parked.add(delivery);
+        outcomes.release(delivery);
+        Consumer<Runnable> settle =
+                outcome ->
+                        shard.later(
+                                () -> {
+                                    parked.remove(delivery);
+                                    outcome.run();
+                                });
+        inDoubt.resolve(
+                forward,
+                new InDoubtDeliveries.Outcome() {
+                    @Override
+                    public void resolved(boolean accepted) {
+                        settle.accept(() -> outcomes.resolvedLate(delivery, accepted));
+                    }
+
+                    @Override
+                    public void unknown() {
+                        settle.accept(() -> outcomes.neverResolved(delivery));
+                    }
+                });
     }
 
     private void transmit(PeerQueue queue, ToMember delivery) {
@@ -226,7 +262,9 @@ public final class RemoteDeliveries {
         if (messageStore == null || ref == null || delivery.qos != 2) {
             return false;
         }
-        if (replicated && delivery.peer.isReplicated()) {
+        if (replicated
+                ? delivery.peer.isReplicated()
+                : TransferLedger.keepsReceipts(delivery.peer)) {
             delivery.forward =
                     new ForwardKey(
                             delivery.peer.name(),
@@ -234,10 +272,12 @@ public final class RemoteDeliveries {
                             ref.group());
             messageStore.markSent(MessageRef.backlog(ref.stored(), delivery.forward.text()));
             messageStore.deleteRecord(ref);
-            return true;
+        } else {
+            messageStore.markSent(ref);
         }
-        messageStore.markSent(ref);
-        shard.flushJournal();
+        if (!replicated || delivery.forward == null) {
+            shard.flushJournal();
+        }
         return true;
     }
 

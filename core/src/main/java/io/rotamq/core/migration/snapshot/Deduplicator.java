@@ -117,7 +117,7 @@ public final class Deduplicator {
     /** Whether a message is not known to have been here. */
     @SuppressWarnings("ReferenceEquality") // the same arrival, not another of the same message
     public boolean admits(Message message) {
-        if (over || admitted == message) {
+        if (admitted == message) {
             return true;
         }
         admitted = remember(message.identity()) ? message : null;
