@@ -150,6 +150,12 @@ final class ShardPort implements LocalShard, GroupPort {
     }
 
     @Override
+    public boolean hasAllReceipts(String clientId) {
+        Cluster cluster = node.cluster();
+        return cluster != null && cluster.transfers().hasAllReceipts(clientId);
+    }
+
+    @Override
     public CoreSettings settings() {
         return shared.settings();
     }

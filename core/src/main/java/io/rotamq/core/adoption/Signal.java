@@ -35,7 +35,10 @@ public record Signal(int type, long number, String text) {
     /** The sender has no store, and so cannot tell. */
     public static final int TRANSFER_UNKNOWN = 10;
 
-    /** Asks whether the receiver still needs the sender's receipt of a transfer. */
+    /**
+     * Asks whether the receiver still needs the receipt of a transfer; with 0, whether it has a
+     * stale copy.
+     */
     public static final int RELEASE_QUERY = 11;
 
     /** The receipt of a transfer may go: nothing is left to ask about or to forward. */

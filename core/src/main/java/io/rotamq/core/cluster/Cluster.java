@@ -83,8 +83,8 @@ public final class Cluster {
         this.announcer =
                 new RegistryAnnouncer(
                         ports.node(), ports.registry(), ports.settings().replicated());
-        this.transfers = new TransferLedger(membership, channels);
         this.knownNodes = new KnownNodes(membership, grace);
+        this.transfers = new TransferLedger(membership, knownNodes, channels);
         this.watcher = new RegistryWatcher(this, index, announcer);
         this.replicated = new ReplicatedNodes(this, node, peers, announcer);
         node.routes().keyOwnerResolver(this::manageKeyQueues);

@@ -240,7 +240,8 @@ public final class ReplicatedNodes {
             case Signal.RECEIPT_UNKNOWN -> inDoubt.unknown(from, signal.number());
             case Signal.RETIRE_REQUEST -> grantRetirement(peers.get(from), signal);
             case Signal.RETIRE_GRANTED -> retirement.granted(from, signal);
-            case Signal.TRANSFER_QUERY,
+            case Signal.RELEASE_QUERY,
+                    Signal.TRANSFER_QUERY,
                     Signal.TRANSFER_COMMITTED,
                     Signal.TRANSFER_REFUSED,
                     Signal.TRANSFER_UNKNOWN ->

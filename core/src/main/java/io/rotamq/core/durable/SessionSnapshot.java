@@ -49,6 +49,7 @@ public record SessionSnapshot(
 
     private static final String PAGES = "pages";
     private static final String WAITING = "waiting";
+    private static final String COMPLETE = "seen-complete";
 
     /** The item that holds the number of other items. */
     private static final String COUNT = "count";
@@ -61,12 +62,18 @@ public record SessionSnapshot(
      *     nodes have seen
      * @param gap identifies the latest loss of what the session had seen; 0 if there was none.
      *     Forwarded messages carry that of the sender's snapshot.
+     * @param complete whether {@code seen} has every QoS 2 message since the session began
      */
-    public record History(List<Long> seen, List<Long> highWaterMarks, long gap, Waiting waiting) {
+    public record History(
+            List<Long> seen,
+            List<Long> highWaterMarks,
+            long gap,
+            Waiting waiting,
+            boolean complete) {
         public static final History NONE = new History(List.of(), List.of(), 0);
 
         public History(List<Long> seen, List<Long> highWaterMarks, long gap) {
-            this(seen, highWaterMarks, gap, Waiting.NONE);
+            this(seen, highWaterMarks, gap, Waiting.NONE, false);
         }
     }
 
@@ -167,6 +174,9 @@ public record SessionSnapshot(
         if (!history.waiting().sources().isEmpty()) {
             items.add(numbers(WAITING, history.waiting().numbers()));
         }
+        if (history.complete()) {
+            items.add(new Item(COMPLETE, new byte[0], new byte[0]));
+        }
         String username = session.username();
         if (username != null) {
             items.add(new Item(USER, new byte[0], username.getBytes(StandardCharsets.UTF_8)));
@@ -240,8 +250,7 @@ public record SessionSnapshot(
                         new ArrayList<>(),
                         new ArrayList<>(),
                         new ArrayList<>(),
-                        new History(
-                                new ArrayList<>(), new ArrayList<>(), gap(items), waiting(items)));
+                        emptyHistory(items));
         Set<String> seen = new HashSet<>();
         List<Long> pages = new ArrayList<>();
         long expected = -1;
@@ -277,6 +286,16 @@ public record SessionSnapshot(
         }
         return snapshot.sorted(sessions.getFirst().withUsername(username), PageTransfer.of(pages))
                 .withForwarding(Forwarding.of(items));
+    }
+
+    /** Its lists are filled while the items are read. */
+    private static History emptyHistory(List<Item> items) {
+        return new History(
+                new ArrayList<>(),
+                new ArrayList<>(),
+                gap(items),
+                waiting(items),
+                items.stream().anyMatch(item -> item.kind().equals(COMPLETE)));
     }
 
     private static Waiting waiting(List<Item> items) {

@@ -38,7 +38,17 @@ public record TransferRecord(
         REPLACED,
         /** Sent to a node of a release that keeps no receipts. */
         UNVERIFIABLE,
-        ACCEPTED
+        ACCEPTED,
+        /**
+         * The session began without an earlier one, whose messages may yet be forwarded. The
+         * request is 0 if the other node has that copy; otherwise the session came from there.
+         */
+        SKIPPED
+    }
+
+    /** Whether it is the receiver's side. */
+    public boolean isReceipt() {
+        return stage == Stage.RECEIVED || stage == Stage.SKIPPED;
     }
 
     public TransferRecord with(Stage next) {

@@ -142,6 +142,24 @@ final class InboundTransfers {
         }
     }
 
+    /** Makes the client's session keep receipts, until the node says that no stale copy is left. */
+    void skipped(String clientId, Request request) {
+        MessageStore store = loop.store();
+        if (store != null) {
+            TransferRecord record =
+                    new TransferRecord(
+                            store.ids().next(),
+                            TransferRecord.Stage.SKIPPED,
+                            clientId,
+                            request.node(),
+                            request.id(),
+                            0,
+                            0);
+            router.cluster.transfers().add(record);
+            record.put(store.journal().record());
+        }
+    }
+
     /** The receipt shares the batch of the session's record, which is written last. */
     private SessionEntry loadWithReceipt(Request request, SessionSnapshot snapshot) {
         MessageStore store = loop.store();
@@ -157,6 +175,9 @@ final class InboundTransfers {
                         request.id(),
                         0,
                         0);
+        if (snapshot.history().complete()) {
+            skipped(receipt.clientId(), request);
+        }
         router.cluster.transfers().add(receipt);
         SessionEntry entry = snapshots.load(snapshot, request.node());
         receipt.put(store.journal().record());

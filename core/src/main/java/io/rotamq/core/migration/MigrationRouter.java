@@ -238,6 +238,10 @@ public final class MigrationRouter {
 
     /** A query goes to the shard that gets the chunks of its transfer, so it follows them. */
     private void transferSignal(String from, Signal signal) {
+        if (signal.type() == Signal.RELEASE_QUERY) {
+            releaseIfNoCopy(from, signal, 0);
+            return;
+        }
         if (signal.type() != Signal.TRANSFER_QUERY) {
             onEveryShard(shard -> shard.copies.answered(from, signal));
             return;
@@ -248,6 +252,22 @@ public final class MigrationRouter {
                         ? signal.text().hashCode()
                         : MigrationLoop.shardOf(id),
                 shard -> shard.answerQuery(from, signal));
+    }
+
+    private void releaseIfNoCopy(String from, Signal query, int index) {
+        if (index == shards.size()) {
+            query.reply(Signal.RELEASE_RECEIPT).send(cluster.channels(), from);
+            return;
+        }
+        onShard(
+                index,
+                shard -> {
+                    if (!shard.copies.hasCopy(query.text())
+                            && !shard.outbound.isLeaving(query.text())) {
+                        shard.loop.afterCommit(
+                                () -> releaseIfNoCopy(from, query, index + 1), () -> {});
+                    }
+                });
     }
 
     private final class Events implements Cluster.SessionListener, SessionOwners.Listener {

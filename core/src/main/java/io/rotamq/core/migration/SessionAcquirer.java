@@ -113,6 +113,11 @@ final class SessionAcquirer {
                             && !router.peers.isSilent(before.node())) {
                         search(clientId, ownership, router.peers.live().iterator());
                     } else {
+                        if (before.isPersistent()
+                                && router.isStoredUnreplicated()
+                                && router.peers.isSilent(before.node())) {
+                            inbound.skipped(clientId, new Request(before.node(), 0));
+                        }
                         install(clientId, () -> {});
                     }
                 });

@@ -8,6 +8,7 @@ import io.rotamq.core.lifecycle.ClusterSessions.AcquireCallback;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;
+import io.rotamq.core.paging.PageForwarding;
 import io.rotamq.core.port.Counter;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -60,6 +61,17 @@ final class SupersededCopies {
     /** Whether no copy expects an answer soon. */
     boolean isIdle() {
         return stranded.containsAll(doubts.keySet());
+    }
+
+    /**
+     * Whether messages of an earlier session of the client may yet be forwarded from this shard.
+     */
+    boolean hasCopy(String clientId) {
+        SessionEntry entry = sessions.find(clientId);
+        PageForwarding pages = loop.pages();
+        return (entry != null && (entry.isSuperseded() || !owned.owns(clientId)))
+                || (pages != null && pages.hasStale(clientId))
+                || doubts.keySet().stream().anyMatch(each -> each.clientId().equals(clientId));
     }
 
     boolean isStranded(SessionEntry entry) {

@@ -85,6 +85,11 @@ public final class PageForwarding {
         return active == 0;
     }
 
+    /** Whether pages of a stale copy of the client's session are left. */
+    public boolean hasStale(String clientId) {
+        return stale.containsKey(clientId);
+    }
+
     /** Sends a segment that belongs to no local session. */
     public void start(SegmentRecord segment) {
         active++;

@@ -2,6 +2,7 @@ package io.rotamq.core.session;
 
 import io.rotamq.core.durable.DeliveryRecord;
 import io.rotamq.core.durable.SegmentRecord;
+import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.migration.snapshot.HeldMessages;
 import io.rotamq.core.migration.snapshot.SnapshotBuilder;
 import io.rotamq.core.port.Counter;
@@ -132,6 +133,20 @@ final class MigratingDeliveries {
     /** Their records get new sequence numbers, so that the order survives a restart. */
     private void requeue(List<QueuedDelivery> deliveries) {
         deliveries.forEach(each -> state.execute(SessionCommands.queue(state, each)));
+    }
+
+    List<StoredMessage> uncommitted() {
+        List<Message> all = new ArrayList<>();
+        queue.forEach(each -> all.add(each.message()));
+        for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
+            all.add(o.message);
+        }
+        return all.stream()
+                .filter(each -> each.qos() == 2)
+                .map(Message::stored)
+                .filter(Objects::nonNull)
+                .filter(each -> !each.isConfirmed())
+                .toList();
     }
 
     private boolean isInSnapshot(QueuedDelivery queued) {

@@ -39,6 +39,11 @@ public interface SessionPort {
         return receipts();
     }
 
+    /** Whether those receipts go back to the beginning of the client's session. */
+    default boolean hasAllReceipts(String clientId) {
+        return false;
+    }
+
     /** A session of the shard has become durable. */
     default void durableSessionStarted() {}
 

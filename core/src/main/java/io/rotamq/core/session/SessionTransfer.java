@@ -23,7 +23,6 @@ import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.Will;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -96,7 +95,8 @@ public final class SessionTransfer {
                         List.copyOf(seen),
                         history.highWaterMarks(),
                         history.gap(),
-                        outbox.held == null ? Waiting.NONE : outbox.held.handOn(port.now()));
+                        outbox.held == null ? Waiting.NONE : outbox.held.handOn(port.now()),
+                        port.hasAllReceipts(session.clientId()));
         SessionSnapshot snapshot =
                 builder.session(state.record(), will, history)
                         .withForwarding(
@@ -169,17 +169,7 @@ public final class SessionTransfer {
 
     /** Its QoS 2 messages whose publish is not committed, and would be repeated after a crash. */
     public List<StoredMessage> uncommitted() {
-        List<Message> all = new ArrayList<>();
-        state.queue.forEach(each -> all.add(each.message()));
-        for (InflightDelivery o = state.inflight.first(); o != null; o = o.next) {
-            all.add(o.message);
-        }
-        return all.stream()
-                .filter(each -> each.qos() == 2)
-                .map(Message::stored)
-                .filter(Objects::nonNull)
-                .filter(each -> !each.isConfirmed())
-                .toList();
+        return deliveries.uncommitted();
     }
 
     /** Queued plain messages, and the action that removes them once the new owner has them. */
@@ -422,7 +412,7 @@ public final class SessionTransfer {
                     .dropMessage(DropReason.SESSION_ENDED, session, message, session.clientId());
         } else if ((deduplicator == null || deduplicator.admits(message)) && isNew(message)) {
             boolean certainlyNew =
-                    (following
+                    ((following || port.hasAllReceipts(session.clientId()))
                                     && message.qos() == 2
                                     && port.receipts(session.clientId()) != null
                                     && session.isDurable())

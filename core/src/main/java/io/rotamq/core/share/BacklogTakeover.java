@@ -4,8 +4,10 @@ import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.paging.QueueSegment;
 import io.rotamq.core.paging.SegmentOrder;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -59,13 +61,21 @@ final class BacklogTakeover {
     void pageWindowFrom(long arrival) {
         Map<Long, List<BacklogEntry>> lastToFirst = new TreeMap<>();
         List<BacklogEntry> uncommitted = new ArrayList<>();
+        // QoS 0 needs no commit, but must not pass an earlier message of its publisher that does.
+        Set<String> waiting = new HashSet<>();
         for (BacklogEntry entry :
                 backlog.removeUndispatched(each -> each.message().arrival() >= arrival)) {
             long generation = Generations.of(entry.message().arrival());
-            (isCommitted(entry)
-                            ? lastToFirst.computeIfAbsent(generation, _ -> new ArrayList<>())
-                            : uncommitted)
-                    .add(entry);
+            String publisher = entry.message().publisher().clientId();
+            if (!isCommitted(entry)
+                    || (entry.ref() == null
+                            && entry.message().arrival() >= 0
+                            && waiting.contains(publisher))) {
+                waiting.add(publisher);
+                uncommitted.add(entry);
+            } else {
+                lastToFirst.computeIfAbsent(generation, _ -> new ArrayList<>()).add(entry);
+            }
         }
         lastToFirst.values().forEach(part -> pages.writeAll(part, order.createBefore(arrival)));
         uncommitted.reversed().forEach(pages::addFirst);

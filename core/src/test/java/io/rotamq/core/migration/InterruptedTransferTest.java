@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Nodes without replicas are killed at any step of a session's transfer, and come back in any
@@ -193,6 +194,27 @@ class InterruptedTransferTest {
                         world.pass(100);
                     }
                 });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n2", "n3"})
+    void theQueueOfADeadNodeFollowsAnEmptySessionThatHasRestartedAndMoved(String last) {
+        start(2, OfflineMembers.KEEP);
+        ClusterWorld.Box dead = kill(List.of("n1")).getFirst();
+        world.pass(5_000);
+        ClusterClient empty = connect("n2");
+        world.pass(2_000);
+        empty.subscribe("t", 2).subscribe("$share/g/jobs", 2);
+        world.pass(60_000);
+        world.restart("n2", kill(List.of("n2")).getFirst());
+        world.pass(5_000);
+        connect(last);
+        world.pass(60_000);
+
+        world.restart("n1", dead);
+        world.pass(20_000);
+
+        assertNothingIsLost();
     }
 
     @Test

@@ -133,9 +133,8 @@ public final class RemoteDeliveries {
                         target,
                         message,
                         lock,
-                        messageStore == null || (qos != 2 && !replicated)
-                                ? ref
-                                : messageStore.toBacklog(ref),
+                        // A record of the session that had it would go if that session moves.
+                        messageStore == null ? ref : messageStore.toBacklog(ref),
                         shard.now());
         PeerQueue queue = queue(session.peer());
         if (session.isKeyQueues()) {

@@ -31,7 +31,11 @@ public final class TransferLedger {
 
     private static final long QUERY_MILLIS = 1_000;
 
+    /** Spaces the rounds of queries when a lost node has left many receipts. */
+    private static final int CLIENTS_PER_MILLI = 5;
+
     private final Membership membership;
+    private final KnownNodes knownNodes;
     private final Channels channels;
 
     /** By client, in immutable lists. Changed under the monitor, and read without it. */
@@ -50,7 +54,8 @@ public final class TransferLedger {
     private boolean overdue;
     private long nextQuery;
 
-    public TransferLedger(Membership membership, Channels channels) {
+    public TransferLedger(Membership membership, KnownNodes knownNodes, Channels channels) {
+        this.knownNodes = knownNodes;
         this.membership = membership;
         this.channels = channels;
     }
@@ -66,7 +71,7 @@ public final class TransferLedger {
             return;
         }
         add(record);
-        if (record.stage() == Stage.RECEIVED) {
+        if (record.isReceipt()) {
             earlier.add(record);
             overdue = true;
         } else if (!isStored.test(record.session())) {
@@ -96,18 +101,17 @@ public final class TransferLedger {
     }
 
     private Stream<TransferRecord> receipts(String clientId) {
-        return of(clientId).filter(each -> each.stage() == Stage.RECEIVED);
+        return of(clientId).filter(TransferRecord::isReceipt);
     }
 
     /** The transfers in which a local copy was sent. */
     public List<TransferRecord> sent(String clientId, long session) {
-        return of(clientId)
-                .filter(each -> each.stage() != Stage.RECEIVED && each.session() == session)
-                .toList();
+        return of(clientId).filter(each -> !each.isReceipt() && each.session() == session).toList();
     }
 
     public boolean hasReceipt(String clientId, String node, long request) {
-        return receipts(clientId).anyMatch(each -> matches(each, node, request));
+        return of(clientId)
+                .anyMatch(each -> each.stage() == Stage.RECEIVED && matches(each, node, request));
     }
 
     private static boolean matches(TransferRecord record, String node, long request) {
@@ -117,6 +121,11 @@ public final class TransferLedger {
     /** Whether a previous owner of the client's session may still forward messages. */
     public boolean expectsForwarding(String clientId) {
         return records.containsKey(clientId) && receipts(clientId).findAny().isPresent();
+    }
+
+    /** Whether the client's session has kept receipts of its messages since it began. */
+    public boolean hasAllReceipts(String clientId) {
+        return of(clientId).anyMatch(each -> each.stage() == Stage.SKIPPED);
     }
 
     /** Whether some previous owner is slow to finish, so that its messages may come late. */
@@ -143,19 +152,16 @@ public final class TransferLedger {
         return true;
     }
 
-    /** False if the signal is of another type. */
+    /** False if the signal is of another type, or asks about a copy that was never sent. */
     public synchronized boolean received(String from, Signal signal) {
         if (signal.type() == Signal.RELEASE_RECEIPT) {
             receipts(signal.text())
                     .filter(each -> matches(each, from, signal.number()))
                     .forEach(this::releaseReceipt);
-        } else if (signal.type() != Signal.RELEASE_QUERY) {
+        } else if (signal.type() != Signal.RELEASE_QUERY || signal.number() == 0) {
             return false;
         } else if (of(signal.text())
-                .noneMatch(
-                        each ->
-                                each.stage() != Stage.RECEIVED
-                                        && matches(each, from, signal.number()))) {
+                .noneMatch(each -> !each.isReceipt() && matches(each, from, signal.number()))) {
             signal.reply(Signal.RELEASE_RECEIPT).send(channels, from);
         }
         return true;
@@ -177,7 +183,7 @@ public final class TransferLedger {
         if (now < nextQuery) {
             return;
         }
-        nextQuery = now + QUERY_MILLIS;
+        nextQuery = now + Math.max(QUERY_MILLIS, records.size() / CLIENTS_PER_MILLI);
         Set<TransferRecord> present = new LinkedHashSet<>();
         records.keySet().forEach(clientId -> receipts(clientId).forEach(present::add));
         earlier.retainAll(present);
@@ -187,7 +193,8 @@ public final class TransferLedger {
     }
 
     private void query(TransferRecord receipt) {
-        if (isOlderRelease(receipt.node())) {
+        if (isOlderRelease(receipt.node())
+                || (receipt.request() == 0 && !knownNodes.contains(receipt.node()))) {
             releaseReceipt(receipt);
         } else if (membership.isReachable(receipt.node())) {
             new Signal(Signal.RELEASE_QUERY, receipt.request(), receipt.clientId())
