@@ -361,7 +361,21 @@ public final class Cluster {
     private boolean sessionExists(RegistryKey.OfMember member) {
         OwnerListener owners = watcher.ownerListener;
         return replicated.contains(member.node())
-                || (owners != null && member.node().equals(owners.ownerNode(member.clientId())));
+                || (owners != null
+                        && (member.node().equals(owners.ownerNode(member.clientId()))
+                                || isOwnerDead(owners, member.clientId())));
+    }
+
+    /** A process that died while it fetched a session has left it on the member's node. */
+    private boolean isOwnerDead(OwnerListener owners, String clientId) {
+        String owner = owners.ownerNode(clientId);
+        long process = owners.ownerProcess(clientId);
+        if (owner == null || process == 0 || settings().replicated()) {
+            return false;
+        }
+        NodeRecord current =
+                owner.equals(ports.node()) ? ports.record() : replicated.process(owner);
+        return current == null || current.incarnation() != process;
     }
 
     private void peerLost(Peer peer) {
@@ -409,6 +423,11 @@ public final class Cluster {
         /** The node that owns a client's session; null if none does. Any thread. */
         default @Nullable String ownerNode(String clientId) {
             return null;
+        }
+
+        /** The incarnation that wrote the record of a persistent session; otherwise 0. */
+        default long ownerProcess(String clientId) {
+            return 0;
         }
     }
 

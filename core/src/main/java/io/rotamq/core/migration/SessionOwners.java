@@ -66,6 +66,7 @@ final class SessionOwners implements OwnerListener {
      */
     record Known(
             String node,
+            long incarnation,
             long epoch,
             boolean willPublished,
             boolean persistent,
@@ -172,7 +173,7 @@ final class SessionOwners implements OwnerListener {
     }
 
     private static Known unrestored(String holder) {
-        return new Known(holder, Registry.ABSENT, false, true, false, false, null);
+        return new Known(holder, 0, Registry.ABSENT, false, true, false, false, null);
     }
 
     int size() {
@@ -392,6 +393,7 @@ final class SessionOwners implements OwnerListener {
         long after = replaced == null || record.isWillPublished() ? 0 : replaced.epoch();
         return new Known(
                 record.node(),
+                record.incarnation(),
                 epoch,
                 record.isWillPublished(),
                 record.isPersistent(),
@@ -412,5 +414,11 @@ final class SessionOwners implements OwnerListener {
     public @Nullable String ownerNode(String clientId) {
         Known owner = known.get(clientId);
         return owner == null ? null : owner.holder();
+    }
+
+    @Override
+    public long ownerProcess(String clientId) {
+        Known owner = known.get(clientId);
+        return owner == null || !owner.persistent() ? 0 : owner.incarnation();
     }
 }

@@ -232,6 +232,24 @@ class InterruptedTransferTest {
     }
 
     @Test
+    void aBacklogWaitsForAMemberWhoseNewOwnerDiedBeforeItHadTheSession() {
+        start(1, OfflineMembers.SKIP);
+        world.links.jam("n2", "n1");
+        connect("n2");
+        world.settle();
+        List<ClusterWorld.Box> killed = kill(List.of("n2", "n1"));
+        world.links.release("n2", "n1");
+
+        for (ClusterWorld.Box box : killed) {
+            world.pass(3 * world.cluster.peerWait());
+            world.restart(box.name, box);
+        }
+        world.pass(10_000);
+
+        assertNothingIsLost();
+    }
+
+    @Test
     void aBacklogWaitsForADeadNodeWhoseRecordsTheRegistryLoses() {
         start(1, OfflineMembers.SKIP);
         ClusterWorld.Box killed = kill(List.of("n1")).getFirst();
