@@ -200,7 +200,7 @@ final class AdminWiring {
         all.add(
                 new ReplicationRoutes(
                         membership == null ? null : membership.replication(),
-                        NodeServices.of(configuration).etcd().orElse(null)));
+                        NodeServices.of(configuration)::etcd));
         added.forEach(factory -> all.addAll(factory.apply(nodes)));
         return all;
     }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -20,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  * The route that drains a node.
  *
  * @param replication null on a standalone broker or without storage
- * @param etcd null unless the peers run it
+ * @param etcd the current supervisor; empty unless the peers run etcd
  */
 public record ReplicationRoutes(
-        @Nullable ClusterReplication replication, @Nullable EtcdSupervisor etcd)
+        @Nullable ClusterReplication replication, Supplier<Optional<EtcdSupervisor>> etcd)
         implements ApiModule {
     public ReplicationRoutes(@Nullable ClusterReplication replication) {
-        this(replication, null);
+        this(replication, Optional::empty);
     }
 
     @Override
@@ -42,13 +43,14 @@ public record ReplicationRoutes(
     private Object remove(ApiRequest request) throws ApiException {
         String node = request.path("node");
         boolean oldDisk = request.flag("old-disk");
-        boolean member = !oldDisk && etcd != null && etcd.status().hasVoter(node);
+        EtcdSupervisor supervisor = etcd.get().orElse(null);
+        boolean member = !oldDisk && supervisor != null && supervisor.status().hasVoter(node);
         if (!member || hasReplicas(node)) {
             drain(node, request.flag("force"), oldDisk);
         }
         if (member) {
             try {
-                Objects.requireNonNull(etcd).remove(node);
+                Objects.requireNonNull(supervisor).remove(node);
             } catch (IOException e) {
                 throw ApiException.unavailable(
                         "the etcd member of %s is not removed yet: %s; try again"
