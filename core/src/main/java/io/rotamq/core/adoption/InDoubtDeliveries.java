@@ -14,6 +14,7 @@ import java.util.function.Predicate;
 public final class InDoubtDeliveries {
     private final Channels channels;
     private final Map<Query, Outcome> open = new LinkedHashMap<>();
+    private final Map<Query, Long> askedSince = new LinkedHashMap<>();
 
     /** Called once, on any thread; must not block. */
     public interface Outcome {
@@ -49,11 +50,17 @@ public final class InDoubtDeliveries {
         }
     }
 
-    /** Gives up on the nodes that cannot tell. */
-    public synchronized void abandon(Predicate<String> cannotTell) {
-        List.copyOf(open.keySet()).stream()
-                .filter(query -> cannotTell.test(query.node()))
-                .forEach(query -> unknown(query.node(), query.receipt()));
+    /**
+     * Gives up on the nodes that cannot tell, and on queries that are open for longer than that.
+     */
+    public synchronized void abandon(long now, long patience, Predicate<String> cannotTell) {
+        askedSince.keySet().retainAll(open.keySet());
+        for (Query query : List.copyOf(open.keySet())) {
+            if (now - askedSince.merge(query, now, Math::min) >= patience
+                    || cannotTell.test(query.node())) {
+                unknown(query.node(), query.receipt());
+            }
+        }
     }
 
     public synchronized boolean awaits(String node) {

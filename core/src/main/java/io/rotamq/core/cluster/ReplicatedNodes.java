@@ -9,6 +9,7 @@ import io.rotamq.core.cluster.membership.Membership;
 import io.rotamq.core.cluster.membership.Peer;
 import io.rotamq.core.cluster.membership.Peers;
 import io.rotamq.core.cluster.ownership.RecoveredGroups;
+import io.rotamq.core.cluster.transfer.KnownNodes;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.durable.Receipts;
@@ -200,7 +201,7 @@ public final class ReplicatedNodes {
     void tick(long now, @Nullable MessageStore messageStore) {
         boolean replicated = cluster.settings().replicated();
         if (!replicated && membership.isComplete()) {
-            inDoubt.abandon(this::cannotTell);
+            inDoubt.abandon(now, KnownNodes.FORGET_MILLIS, this::cannotTell);
         }
         inDoubt.tick(name -> replicated && membership.isComplete() && !contains(name));
         if (messageStore == null) {
@@ -222,9 +223,7 @@ public final class ReplicatedNodes {
     }
 
     private boolean cannotTell(String name) {
-        return !contains(name)
-                && (cluster.transfers().isOlderRelease(name)
-                        || !(membership.isLive(name) || cluster.knownNodes().contains(name)));
+        return !contains(name) && cluster.transfers().isOlderRelease(name);
     }
 
     private void received(String from, byte[] body) {
