@@ -4,6 +4,7 @@ import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.rotamq.tools.client.Packets;
+import io.rotamq.tools.client.SlowLine;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Queue;
@@ -14,12 +15,6 @@ import java.util.Queue;
  * needs for what precedes its request. Used on the event loop only.
  */
 final class KeepAlive {
-    /** 32 kbit/s, to which mobile networks throttle. */
-    private static final long SLOW_BYTES_PER_MILLI = 4;
-
-    /** More than sockets and proxies hold. */
-    private static final long MAX_BUFFERED_BYTES = 8 << 20;
-
     /** For each unanswered PINGREQ or PUBLISH, the payload bytes since the one before it. */
     private final Queue<Long> unanswered = new ArrayDeque<>();
 
@@ -60,7 +55,7 @@ final class KeepAlive {
     /** Called once per period, which is half of the keep alive, while the runner reads. */
     boolean isOverdue(long periodMillis) {
         long unseen = Objects.requireNonNullElse(unanswered.peek(), 0L);
-        long allowance = Math.min(unseen, MAX_BUFFERED_BYTES) / SLOW_BYTES_PER_MILLI;
+        long allowance = SlowLine.millis(unseen);
         return silentPeriods++ >= 2 + allowance / periodMillis;
     }
 }

@@ -3,6 +3,7 @@ package io.rotamq.server.bridge.relay;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.bridge.relay.Failures.Kind;
+import io.rotamq.tools.client.SlowLine;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package io.rotamq.server.bridge.remote;
 
-import io.rotamq.server.bridge.relay.SlowLine;
+import io.rotamq.tools.client.SlowLine;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.LongSupplier;

@@ -1,14 +1,17 @@
-package io.rotamq.server.bridge.relay;
+package io.rotamq.tools.client;
+
+import io.rotamq.worker.annotation.Internal;
 
 /**
  * The line that timeouts allow for. Bytes that the socket has taken may still wait in its buffer or
  * in a proxy, where their progress cannot be seen.
  */
+@Internal
 public final class SlowLine {
-
     /** 32 kbit/s, to which mobile networks throttle. */
     private static final long BYTES_PER_MILLI = 4;
 
+    /** More than sockets and proxies hold. */
     private static final long MAX_BUFFERED_BYTES = 8 << 20;
 
     private SlowLine() {}
