@@ -60,6 +60,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <logback.version>1.6.6</logback.version>
     <micrometer.version>1.18.0</micrometer.version>
+    <kafka.version>4.4.0</kafka.version>
     <mustache.version>0.9.14</mustache.version>
     <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
     <picocli.version>4.7.7</picocli.version>
@@ -269,6 +270,11 @@
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
         <version>${nimbus-jose-jwt.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kafka</groupId>
+        <artifactId>kafka-clients</artifactId>
+        <version>${kafka.version}</version>
       </dependency>
       <dependency>
         <groupId>org.postgresql</groupId>

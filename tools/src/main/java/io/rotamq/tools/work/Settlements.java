@@ -89,8 +89,7 @@ final class Settlements {
                     case Outcome.Dead(String cause) -> "dead " + Replies.printable(cause);
                     case Outcome.Retry(_, Duration delay, _) ->
                             delay == null ? "retry" : "retry " + delay.toMillis() + "ms";
-                    case Outcome.Unavailable _, Outcome.Ambiguous _ ->
-                            throw new IllegalArgumentException("not an end");
+                    default -> throw new IllegalArgumentException("not an end");
                 });
     }
 

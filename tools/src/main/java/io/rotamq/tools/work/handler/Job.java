@@ -1,5 +1,6 @@
 package io.rotamq.tools.work.handler;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -30,5 +31,77 @@ public record Job(
                     "content-type",
                     "response-topic",
                     "correlation-data",
-                    "properties");
+                    "properties",
+                    "time",
+                    "publisher",
+                    "after-dead-letter");
+
+    public String topic() {
+        return metadata.getOrDefault("topic", "");
+    }
+
+    /** The same in every attempt and after a redrive. Null unless the group is durable. */
+    public @Nullable String id() {
+        return metadata.get("id");
+    }
+
+    /** Null unless the group is durable. */
+    public @Nullable String key() {
+        return metadata.get("key");
+    }
+
+    /** The name of its stream; null unless the group is durable. */
+    public @Nullable String stream() {
+        return metadata.get("stream");
+    }
+
+    /** Differs from that of an earlier stream of the same name; -1 if it is not known. */
+    public long streamId() {
+        return number("stream-id", -1);
+    }
+
+    /** -1 unless the group is durable. */
+    public int partition() {
+        return (int) number("partition", -1);
+    }
+
+    /** Where this delivery is in its partition; -1 unless the group is durable. */
+    public long offset() {
+        return number("offset", -1);
+    }
+
+    /** 1 for the first delivery. */
+    public int attempt() {
+        return (int) number("attempt", 1);
+    }
+
+    /** When the broker received it; null if the broker does not say. */
+    public @Nullable Instant time() {
+        String time = metadata.get("time");
+        return time == null ? null : Instant.parse(time);
+    }
+
+    /** The client identifier of its publisher; null if the broker does not say. */
+    public @Nullable String publisher() {
+        return metadata.get("publisher");
+    }
+
+    /** The publisher's user properties as a JSON object. */
+    public String properties() {
+        return metadata.getOrDefault("properties", "{}");
+    }
+
+    /** Whether it has been a dead letter. */
+    public boolean isRedriven() {
+        return metadata.containsKey("redriven");
+    }
+
+    private long number(String name, long absent) {
+        String text = metadata.get(name);
+        try {
+            return text == null ? absent : Long.parseLong(text);
+        } catch (NumberFormatException e) {
+            return absent; // in a plain group, a publisher can imitate a stream's properties
+        }
+    }
 }

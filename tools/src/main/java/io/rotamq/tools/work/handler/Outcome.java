@@ -1,9 +1,10 @@
 package io.rotamq.tools.work.handler;
 
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** How one run of a job ended. */
+/** How one run of a job, or of a batch, ended. */
 public sealed interface Outcome {
     /** Success without a reply. */
     Outcome DONE = new Done(null);
@@ -35,6 +36,16 @@ public sealed interface Outcome {
 
     /** The job did not reach the handler, so it is not at fault. */
     record Unavailable(String cause) implements Outcome {}
+
+    /** The runner's set-up is wrong in a way that no waiting will mend, so it exits with 2. */
+    record Misconfigured(String cause) implements Outcome {}
+
+    /**
+     * The jobs of a batch have ended differently.
+     *
+     * @param outcomes for each job in turn: {@link Done}, {@link Dead} or {@link Unavailable}
+     */
+    record Each(List<Outcome> outcomes) implements Outcome {}
 
     /**
      * A failure that a bad job and a bad handler can both cause. Other jobs show which it is.
