@@ -123,6 +123,7 @@ final class ApiSurface {
                 publisher.publish(topic, "m", 1);
                 member.delivery();
             }
+            probe.awaitProcessorUse();
             probe.requests(REQUESTS);
             probe.metrics("rotamq_.*");
             probe.commands(COMMANDS);

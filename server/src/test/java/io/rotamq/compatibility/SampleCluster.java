@@ -157,6 +157,7 @@ final class SampleCluster implements AutoCloseable {
     /** The JSON fields and metrics of a replicated cluster. */
     Set<String> probe() throws Exception {
         try (SurfaceProbe probe = new SurfaceProbe(nodes.getFirst().adminUrl(), directory)) {
+            probe.awaitProcessorUse();
             probe.requests(REQUESTS);
             probe.commands("cluster status --admin=URL\ncluster remove n3 --admin=URL");
             probe.metrics("");

@@ -88,6 +88,11 @@ final class SurfaceProbe implements AutoCloseable {
                         () -> assertThat(send("GET " + path).body()).containsPattern(pattern));
     }
 
+    /** A node knows its use of the processor only after two samples. */
+    void awaitProcessorUse() {
+        awaitMatch("/api/v1/cluster", "\"cpu-used\":\\d");
+    }
+
     /** A null says nothing about the field's type. */
     private void fields(String path, JsonNode node) {
         lines.add(node.isNull() ? path : path + " " + node.getNodeType());
