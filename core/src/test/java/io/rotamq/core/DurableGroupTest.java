@@ -60,6 +60,39 @@ class DurableGroupTest {
     }
 
     @Test
+    void aQos2MessageReachesAMemberWithoutExpiryOnlyOnceItsPublisherCannotRepeatIt() {
+        Peer a = member(0, "a", 0, 2);
+        Peer p = broker.peer(1, "p").connect();
+        broker.settle();
+        p.publish("t", 2, 1);
+        p.publish("t", 1, 2);
+        broker.work();
+        assertThat(a.news()).isEmpty();
+        broker.settle();
+        assertThat(a.news()).containsExactly("1/2/1", "2/1/2");
+
+        broker.crash();
+        Peer b = member(0, "b", 0, 2);
+        again("p").publish("t", 2, 1);
+        broker.settle();
+        assertThat(b.news()).isEmpty();
+    }
+
+    @Test
+    void aFailedStoreDoesNotBlockAMemberWithoutExpiry() {
+        Peer a = member(0, "a", 0, 2);
+        Peer p = broker.peer(1, "p").connect();
+        broker.settle();
+        p.publish("t", 2, 1);
+        broker.work();
+        broker.store().fail("disk");
+        broker.settle();
+        broker.peer(0, "q").connect(false, 0, null).publish("t", 1, 2);
+        broker.settle();
+        assertThat(a.news()).containsExactly("1/2/1", "2/1/2");
+    }
+
+    @Test
     void whatWaitsForAGroupIsThereAfterACrashInOrder() {
         member(0, "a", 3_600, 1).drop();
         Peer p = publisher(1);

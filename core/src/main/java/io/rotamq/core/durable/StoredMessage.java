@@ -1,5 +1,6 @@
 package io.rotamq.core.durable;
 
+import io.rotamq.mqtt.Internal;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,7 @@ public final class StoredMessage {
 
     private volatile boolean written;
     private volatile boolean confirmed;
+    private volatile boolean failed;
 
     /**
      * A message whose references are written by several shards.
@@ -163,10 +165,24 @@ public final class StoredMessage {
         return remaining == 0;
     }
 
-    /** Marks the message as committed; returns the bit set of the shards to notify. */
+    /**
+     * Marks the message as committed, unless its commit has failed; returns the bit set of the
+     * shards to notify.
+     */
     public long confirm() {
-        confirmed = true;
+        confirmed = !failed;
         return awaiting;
+    }
+
+    /** The store has failed, so the message will never be confirmed. */
+    @Internal
+    public void commitFailed() {
+        failed = true;
+    }
+
+    @Internal
+    public boolean hasFailed() {
+        return failed;
     }
 
     public boolean isConfirmed() {

@@ -213,9 +213,10 @@ public final class PendingCommit {
         if (origin != null) {
             origin.settled(packetId, this);
         }
-        if (!failure) {
-            shards.committed(stored);
+        if (failure) {
+            stored.commitFailed();
         }
+        shards.committed(stored);
         if (listener != null) {
             listener.run();
         }

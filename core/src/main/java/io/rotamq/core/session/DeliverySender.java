@@ -1,6 +1,7 @@
 package io.rotamq.core.session;
 
 import io.rotamq.core.durable.MessageRef;
+import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.flow.SendQuota;
 import io.rotamq.core.flow.Window;
 import io.rotamq.core.job.ExplicitDeliveries;
@@ -234,18 +235,36 @@ final class DeliverySender {
 
     /**
      * A stored QoS 2 delivery is sent only after its record and its message are committed;
-     * otherwise a crash could duplicate it. Later QoS 1 and 2 deliveries wait behind it, to keep
-     * their order.
+     * otherwise a crash could duplicate it. A group's waits for its publish even if it is not
+     * stored: the publisher would repeat that after a crash, and another member would get it. Later
+     * QoS 1 and 2 deliveries wait behind it, to keep their order.
      */
     private void transmitWhenCommitted(Connection to, InflightDelivery delivery) {
         MessageStore messageStore = port.messageStore();
-        boolean needsCommit = delivery.qos == 2 && delivery.ref != null;
+        boolean needsCommit =
+                delivery.qos == 2 && (delivery.ref != null || awaitedMessage(delivery) != null);
         if (messageStore == null || (awaitingCommit.isEmpty() && !needsCommit)) {
             transmitUnlessHeld(to, delivery);
             return;
         }
+        if (delivery.ref == null) {
+            // It has written nothing, and must not depend on the records of others.
+            awaitCommit(new Uncommitted(delivery, 0));
+            sendCommitted();
+            return;
+        }
         awaitCommit(new Uncommitted(delivery, messageStore.journal().written()));
         messageStore.journal().afterCommit(this::sendCommitted);
+    }
+
+    /** The message whose commit a QoS 2 delivery still waits for; null if there is none. */
+    private static @Nullable StoredMessage awaitedMessage(InflightDelivery delivery) {
+        MessageRef ref = delivery.ref;
+        if (ref != null) {
+            return ref.stored().isConfirmed() ? null : ref.stored();
+        }
+        StoredMessage stored = delivery.member == null ? null : delivery.message.stored();
+        return stored == null || stored.isConfirmed() || stored.hasFailed() ? null : stored;
     }
 
     @SuppressWarnings("ReferenceEquality") // the shared instance
@@ -265,13 +284,16 @@ final class DeliverySender {
         }
         for (Uncommitted next = awaitingCommit.peek(); next != null; next = awaitingCommit.peek()) {
             InflightDelivery first = next.delivery();
-            MessageRef ref = first.ref;
             if (next.position() > messageStore.journal().committed()) {
                 return;
             }
-            if (first.qos == 2 && ref != null && !ref.stored().isConfirmed()) {
-                port.awaitCommit(session, ref.stored());
-                return;
+            StoredMessage awaited = first.qos == 2 ? awaitedMessage(first) : null;
+            if (awaited != null) {
+                port.awaitCommit(session, awaited);
+                // A commit that has failed meanwhile, on another shard, notifies nobody any more.
+                if (awaitedMessage(first) != null) {
+                    return;
+                }
             }
             awaitingCommit.remove();
             // The client may have acknowledged it before this resend.
