@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.model;
 
+import io.rotamq.mqtt.Internal;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,57 @@ public record SubscriptionStatus(
             int inFlight,
             long oldestAge,
             @Nullable String activeConsumer,
-            BlockedKeys blocked) {}
+            BlockedKeys blocked,
+            FailingJobs failing) {
+        public Progress(
+                int partition,
+                long position,
+                long lag,
+                int inFlight,
+                long oldestAge,
+                @Nullable String activeConsumer,
+                BlockedKeys blocked) {
+            this(
+                    partition,
+                    position,
+                    lag,
+                    inFlight,
+                    oldestAge,
+                    activeConsumer,
+                    blocked,
+                    FailingJobs.NONE);
+        }
+
+        @Internal
+        public Progress with(FailingJobs value) {
+            return new Progress(
+                    partition, position, lag, inFlight, oldestAge, activeConsumer, blocked, value);
+        }
+    }
+
+    /**
+     * The unfinished jobs that have had a failed attempt.
+     *
+     * @param running those of them that a worker is trying again
+     * @param parked the jobs that have been copied out of the log, whether or not they have failed
+     * @param oldestAge milliseconds since the first failure of the job that has failed for longest
+     * @param lastError of a failing job, the oldest if its error is at hand; empty if unknown
+     */
+    @Internal
+    public record FailingJobs(
+            long count, long running, long parked, long oldestAge, String lastError) {
+        public static final FailingJobs NONE = new FailingJobs(0, 0, 0, 0, "");
+
+        public FailingJobs plus(FailingJobs other) {
+            boolean older = other.oldestAge > oldestAge && !other.lastError.isEmpty();
+            return new FailingJobs(
+                    count + other.count,
+                    running + other.running,
+                    parked + other.parked,
+                    Math.max(oldestAge, other.oldestAge),
+                    older || lastError.isEmpty() ? other.lastError : lastError);
+        }
+    }
 
     /** Keys with messages that cannot be sent whatever the credit, and the oldest few of them. */
     public record BlockedKeys(int count, List<BlockedKey> oldest) {
@@ -70,6 +121,13 @@ public record SubscriptionStatus(
 
     public int blockedKeys() {
         return partitions.stream().mapToInt(each -> each.blocked().count()).sum();
+    }
+
+    @Internal
+    public FailingJobs failing() {
+        return partitions.stream()
+                .map(Progress::failing)
+                .reduce(FailingJobs.NONE, FailingJobs::plus);
     }
 
     public long count(SubscriptionCounter counter) {

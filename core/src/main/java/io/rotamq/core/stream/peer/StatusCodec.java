@@ -10,6 +10,7 @@ import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.model.SubscriptionStatus.BlockedKey;
 import io.rotamq.core.stream.model.SubscriptionStatus.BlockedKeys;
+import io.rotamq.core.stream.model.SubscriptionStatus.FailingJobs;
 import io.rotamq.core.stream.model.SubscriptionStatus.Progress;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -42,6 +43,12 @@ public final class StatusCodec {
         out.list(
                 status.gate().isEmpty() ? List.of() : List.of(GateFigure.values()),
                 figure -> out.number(status.gate().getOrDefault(figure, 0L)));
+        out.list(
+                status.subscriptions(),
+                each ->
+                        out.list(
+                                each.partitions(),
+                                progress -> writeFailing(out, progress.failing())));
     }
 
     /** Leaves out subscriptions that the definition does not have. */
@@ -62,6 +69,10 @@ public final class StatusCodec {
                 gate.put(figure, figures.next());
             }
         }
+        if (in.hasMore()) {
+            Iterator<Optional<SubscriptionStatus>> each = subscriptions.iterator();
+            subscriptions = in.list(() -> withFailing(each.next(), in.list(() -> readFailing(in))));
+        }
         return new StreamStatus(
                 stream,
                 appended,
@@ -76,6 +87,29 @@ public final class StatusCodec {
                         .toList(),
                 List.of(),
                 gate);
+    }
+
+    private static Optional<SubscriptionStatus> withFailing(
+            Optional<SubscriptionStatus> subscription, List<FailingJobs> byPartition) {
+        Iterator<FailingJobs> failing = byPartition.iterator();
+        return subscription.map(
+                each ->
+                        new SubscriptionStatus(
+                                each.definition(),
+                                each.consumers(),
+                                each.partitions().stream()
+                                        .map(progress -> progress.with(failing.next()))
+                                        .toList(),
+                                each.counts()));
+    }
+
+    private static void writeFailing(Encoder out, FailingJobs failing) {
+        out.number(failing.count()).number(failing.running()).number(failing.parked());
+        out.number(failing.oldestAge()).text(failing.lastError());
+    }
+
+    private static FailingJobs readFailing(Decoder in) {
+        return new FailingJobs(in.number(), in.number(), in.number(), in.number(), in.text());
     }
 
     private static void writeJobs(Encoder out, JobStatus jobs) {
