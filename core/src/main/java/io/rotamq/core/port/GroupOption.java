@@ -27,7 +27,7 @@ import java.util.Optional;
  * form, flags, the API's schema, the dashboard's forms and the reference page derive from it.
  *
  * @param index its place among the declarations, which is the order in which options are shown
- * @param featureLevel what every node needs before a runtime rule may set it
+ * @param featureLevel what every node needs before a runtime rule or a subscription may set it
  * @param label its name in a form
  * @param help Markdown. Flags and forms show the first sentence, and the last if it begins with
  *     "0:"
@@ -189,6 +189,16 @@ public record GroupOption<T>(
                             Failed attempts after which a QoS 1 delivery is given up and becomes a
                             dead letter. 0: no limit.
                             """);
+    public static final GroupOption<Long> RETRY_FOR =
+            option("retry-for", DURABLE, new OptionType.MillisOrForever(365 * 24 * HOUR), 0L)
+                    .since(3)
+                    .declare(
+                            "Retry for",
+                            """
+                            How long a failing job is retried at least, or `forever`. It is given
+                            up once it has used its `max-attempts` and has been failing for this
+                            long.
+                            """);
     public static final GroupOption<Long> MAX_RETRY_DELAY =
             option("max-retry-delay", BOTH, new Millis(HOUR), 60_000L)
                     .declare(
@@ -214,8 +224,7 @@ public record GroupOption<T>(
                             "On rejection",
                             """
                             What a negative PUBACK or PUBREC does. `discard`: the message is dropped
-                            and counted. `redeliver`: a failed attempt. `dead_letter`: it goes to
-                            `dead-letter-topic` at once.
+                            and counted. `redeliver`: a failed attempt. `dead_letter`: it becomes a dead letter at once.
                             """);
     public static final GroupOption<Long> RETRY_DELAY =
             option("retry-delay", BOTH, new Millis(HOUR), 100L)
@@ -234,6 +243,24 @@ public record GroupOption<T>(
                             """
                             How many of the group's jobs a member may have at once. It never has
                             more unacknowledged than its Receive Maximum. 0: `session.max-inflight`.
+                            """);
+    public static final GroupOption<Integer> MAX_RUNNING =
+            option("max-running", DURABLE, new Count(0, 1_000_000), 0)
+                    .since(3)
+                    .declare(
+                            "Running jobs",
+                            """
+                            How many of the group's jobs may run at once, over all workers and
+                            partitions. 0: no limit.
+                            """);
+    public static final GroupOption<DeliveryRate> MAX_RATE =
+            option("max-rate", DURABLE, new OptionType.Rate(), DeliveryRate.UNLIMITED)
+                    .since(3)
+                    .declare(
+                            "Maximum rate",
+                            """
+                            How fast the group's jobs are delivered at most, such as `100/s`, over
+                            all workers and partitions. Retries count too. 0: no limit.
                             """);
     public static final GroupOption<UnmatchedKeys> UNMATCHED_KEYS =
             option("unmatched-keys", DURABLE, new OneOf<>(UnmatchedKeys.class), UnmatchedKeys.SKIP)

@@ -16,6 +16,7 @@ public final class GroupOptions {
     /** What {@code rotamq groups create} gives a group: a job that fails is tried again. */
     public static final GroupOptions POOL =
             DEFAULTS.with(GroupOption.MAX_ATTEMPTS, 10)
+                    .with(GroupOption.RETRY_FOR, 24 * 3_600_000L)
                     .with(GroupOption.ON_REJECT, GroupSettings.OnReject.REDELIVER);
 
     private final Object[] values;
@@ -71,6 +72,12 @@ public final class GroupOptions {
 
     public RetryPolicy retry() {
         return retry;
+    }
+
+    /** Whether a durable group gives up a job that has failed so often and for so long. */
+    public boolean givesUp(int failures, long failingMillis) {
+        return retry.isExhausted(failures)
+                && Math.max(0, failingMillis) >= get(GroupOption.RETRY_FOR);
     }
 
     /** Milliseconds until the next attempt after so many rejections or timeouts. */

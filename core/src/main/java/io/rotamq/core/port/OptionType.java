@@ -7,6 +7,9 @@ import java.util.Optional;
 /** The type and range of a {@link GroupOption}. The server gives each its syntax. */
 @Internal
 public sealed interface OptionType<T> {
+    /** The value of a {@link MillisOrForever} that never ends. */
+    long FOREVER = Long.MAX_VALUE;
+
     /** The type of the values other than {@code auto}. */
     default OptionType<?> withoutAuto() {
         return this instanceof Auto<?> auto ? auto.otherwise() : this;
@@ -20,6 +23,11 @@ public sealed interface OptionType<T> {
 
     /** A duration from zero. */
     record Millis(long maximum) implements OptionType<Long> {}
+
+    /** A duration from zero, or {@link #FOREVER}. */
+    record MillisOrForever(long maximum) implements OptionType<Long> {}
+
+    record Rate() implements OptionType<DeliveryRate> {}
 
     record OneOf<E extends Enum<E>>(Class<E> constants) implements OptionType<E> {}
 

@@ -9,7 +9,9 @@ public enum FailureReason {
     /** The consumer did not acknowledge in time. */
     ACK_TIMEOUT,
     /** The consumer answered with a reason code of 0x80 or above. */
-    REJECTED;
+    REJECTED,
+    /** An operator gave the job up. */
+    SKIPPED;
 
     /** In snake case, as dead letters and the log show it. */
     public String label() {

@@ -3,6 +3,7 @@ package io.rotamq.core.stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.port.Batch;
+import io.rotamq.core.port.DeliveryRate;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings.OnReject;
@@ -166,7 +167,9 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
                 switch (type) {
                     case OptionType.Flag _ -> Boolean.valueOf(text);
                     case OptionType.Count _ -> Integer.valueOf(text);
-                    case OptionType.Bytes _, OptionType.Millis _ -> Long.valueOf(text);
+                    case OptionType.Bytes _, OptionType.Millis _, OptionType.MillisOrForever _ ->
+                            Long.valueOf(text);
+                    case OptionType.Rate _ -> DeliveryRate.decode(text);
                     case OptionType.OneOf<?> choice -> Enum.valueOf(choice.constants(), text);
                     case OptionType.Topic _ -> Optional.ofNullable(topic(text));
                     case OptionType.Key _, OptionType.Auto<?> _ ->

@@ -320,6 +320,12 @@ public final class Streams {
         return host.loop(0).clock().wallMillis();
     }
 
+    /** Whether every node of the cluster has that feature level; true without a cluster. */
+    @Internal
+    public boolean allNodesHave(int featureLevel) {
+        return backend().allNodesHave(featureLevel);
+    }
+
     StreamBackend backend() {
         return Objects.requireNonNull(backend);
     }

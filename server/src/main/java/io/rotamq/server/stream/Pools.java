@@ -84,6 +84,12 @@ public record Pools(Streams streams, StreamService service) {
                 request.put(option.key(), OptionSettings.json(GroupOptions.POOL, option));
             }
         }
+        // An explicit max-attempts keeps its meaning.
+        if (stated.containsKey(GroupOption.MAX_ATTEMPTS.key())
+                || !inherited.isDefault(GroupOption.MAX_ATTEMPTS)
+                || !streams.allNodesHave(GroupOption.RETRY_FOR.featureLevel())) {
+            request.remove(GroupOption.RETRY_FOR.key());
+        }
         if (covering == null) {
             request.put("retention.until-acknowledged", true);
         }

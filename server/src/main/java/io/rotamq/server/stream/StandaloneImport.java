@@ -12,7 +12,7 @@ import io.rotamq.core.stream.CatalogRecord;
 import io.rotamq.core.stream.Redrive;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.cluster.ClusterStreams;
-import io.rotamq.core.stream.dispatch.DeadLetterIndex;
+import io.rotamq.core.stream.deadletter.DeadLetterIndex;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;

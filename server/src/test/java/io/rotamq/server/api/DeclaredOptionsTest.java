@@ -143,6 +143,8 @@ class DeclaredOptionsTest {
             case OptionType.Count count -> Integer.toString(count.minimum() + 7);
             case OptionType.Bytes _ -> "7MiB";
             case OptionType.Millis _ -> "7s";
+            case OptionType.MillisOrForever _ -> "forever";
+            case OptionType.Rate _ -> "7/s";
             case OptionType.OneOf<?> choice -> {
                 Enum<?>[] constants = choice.constants().getEnumConstants();
                 Enum<?> other = constants[constants[0].equals(option.defaultValue()) ? 1 : 0];

@@ -189,7 +189,6 @@ class StreamsCommandTest {
                     read fixed --partition 2 | 2 | no partition 2
                     subscribe fixed a/b | 2 | one topic level
                     subscribe fixed x --type fast | 2 | key_shared
-                    subscribe fixed x --on-reject dead_letter | 2 | needs a dead-letter-topic
                     subscribe fixed x --dead-letter-topic fixed/dead | 2 | dead-letter loop
                     subscribe fixed-dead x --dead-letter-topic fixed/a | 2 | dead-letter loop
                     unsubscribe fixed .. | 2 | not a name

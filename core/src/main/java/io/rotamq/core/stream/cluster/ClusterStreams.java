@@ -8,6 +8,7 @@ import io.rotamq.core.stream.Redrive;
 import io.rotamq.core.stream.StreamBackend;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.catalog.ClusterCatalog;
+import io.rotamq.core.stream.catalog.NewerOptions;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.delay.DelayedReply;
@@ -126,6 +127,7 @@ public final class ClusterStreams implements StreamBackend {
         List<Consumer<Callback<Boolean>>> checks = new ArrayList<>();
         for (StreamDefinition next : change.apply(before).resolve(before, () -> 0).streams()) {
             refuseGateIfMixed(next, before);
+            NewerOptions.refuse(next, before, cluster::nodesBelow);
             for (SubscriptionDefinition added : before.missing(next)) {
                 checks.add(startCheck(next, added.start()));
             }

@@ -4,7 +4,6 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.port.LogSubject;
-import io.rotamq.core.stream.dispatch.DeadLetterIndex;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Retention;

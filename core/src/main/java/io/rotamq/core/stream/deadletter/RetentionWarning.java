@@ -3,7 +3,6 @@ package io.rotamq.core.stream.deadletter;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.LogSubject;
-import io.rotamq.core.stream.dispatch.DeadLetterIndex;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Retention;

@@ -1,6 +1,7 @@
 package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.port.Log;
+import io.rotamq.core.stream.log.OffsetSet;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;

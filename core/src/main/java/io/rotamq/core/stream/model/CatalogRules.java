@@ -1,7 +1,5 @@
 package io.rotamq.core.stream.model;
 
-import io.rotamq.core.port.GroupOption;
-import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -117,10 +115,7 @@ final class CatalogRules {
                             + stream.topics());
         }
         TopicName deadLetters = subscription.retry().deadLetterTopic();
-        if (deadLetters == null
-                && subscription.get(GroupOption.ON_REJECT) == OnReject.DEAD_LETTER) {
-            throw invalid(stream, group + ": on-reject dead_letter needs a dead-letter-topic");
-        }
+
         if (deadLetters != null && RESERVED.matcher(deadLetters.toString()).matches()) {
             throw invalid(
                     stream,

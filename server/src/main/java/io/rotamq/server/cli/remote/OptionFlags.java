@@ -104,7 +104,8 @@ final class OptionFlags {
             case OptionType.Flag _ -> "BOOL";
             case OptionType.Count _ -> "N";
             case OptionType.Bytes _ -> "SIZE";
-            case OptionType.Millis _ -> "TIME";
+            case OptionType.Millis _, OptionType.MillisOrForever _ -> "TIME";
+            case OptionType.Rate _ -> "RATE";
             case OptionType.OneOf<?> _ -> "NAME";
             case OptionType.Topic _ -> "TOPIC";
             case OptionType.Key _ -> "KEY";

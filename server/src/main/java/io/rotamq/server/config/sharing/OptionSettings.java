@@ -1,5 +1,7 @@
 package io.rotamq.server.config.sharing;
 
+import io.rotamq.core.client.Rate;
+import io.rotamq.core.port.DeliveryRate;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOption.Scope;
 import io.rotamq.core.port.GroupOptions;
@@ -13,12 +15,14 @@ import io.rotamq.server.config.parser.AutoType;
 import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.NumericTypes;
+import io.rotamq.server.config.parser.RateType;
 import io.rotamq.server.config.parser.RoutingKeyType;
 import io.rotamq.server.config.parser.Setting;
 import io.rotamq.server.config.parser.ValueType;
 import io.rotamq.server.config.parser.ValueType.InvalidValue;
 import io.rotamq.server.config.parser.ValueTypes;
 import io.rotamq.server.config.parser.Values;
+import io.rotamq.server.text.Tokens;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +34,7 @@ import java.util.stream.Stream;
 /** Makes a setting of each {@link GroupOption}, and converts between their values. */
 @Internal
 public final class OptionSettings {
+    private static final String FOREVER = "forever";
     private static final Caveat BY_KEY = Caveat.needs("strategy: key_shared");
     private static final Caveat SLOWS =
             Caveat.needs("sharing.backlog.overflow: auto", "sharing.backlog.overflow: slow");
@@ -161,7 +166,8 @@ public final class OptionSettings {
     private static Caveat[] caveats(GroupOption<?> option) {
         Stream<Caveat> ofType =
                 switch (option.type().withoutAuto()) {
-                    case OptionType.Millis _ -> Stream.of(Caveat.BARE_SECONDS);
+                    case OptionType.Millis _, OptionType.MillisOrForever _ ->
+                            Stream.of(Caveat.BARE_SECONDS);
                     case OptionType.Bytes _ -> Stream.of(Caveat.BARE_BYTES);
                     default -> Stream.empty();
                 };
@@ -179,6 +185,9 @@ public final class OptionSettings {
                     case OptionType.Bytes(long min, long max) -> NumericTypes.size(min, max);
                     case OptionType.Millis(long max) ->
                             millis(NumericTypes.duration(Duration.ZERO, Duration.ofMillis(max)));
+                    case OptionType.MillisOrForever(long max) ->
+                            orForever(syntax(new OptionType.Millis(max)));
+                    case OptionType.Rate() -> rate();
                     case OptionType.OneOf<?> choice -> ValueTypes.choice(choice.constants());
                     case OptionType.Topic() ->
                             ValueType.optional(
@@ -198,6 +207,41 @@ public final class OptionSettings {
                 duration.allowed(),
                 (text, base) -> duration.parse(text, base).toMillis(),
                 value -> duration.show(Duration.ofMillis(value)));
+    }
+
+    private static ValueType<Long> orForever(ValueType<Long> millis) {
+        return ValueType.of(
+                millis.allowed() + ", or " + FOREVER,
+                (text, base) ->
+                        Tokens.fold(text).equals(FOREVER)
+                                ? Long.valueOf(OptionType.FOREVER)
+                                : millis.parse(text, base),
+                value -> value == OptionType.FOREVER ? FOREVER : millis.show(value));
+    }
+
+    private static ValueType<DeliveryRate> rate() {
+        RateType type = new RateType(false);
+        return ValueType.of(
+                "a rate such as 100/s or 5/10s, or 0 for no limit",
+                (text, base) ->
+                        Tokens.fold(text).equals("0")
+                                ? DeliveryRate.UNLIMITED
+                                : type.parse(text, base)
+                                        .map(
+                                                rate ->
+                                                        new DeliveryRate(
+                                                                (int) rate.amount(),
+                                                                rate.periodMillis()))
+                                        .orElse(DeliveryRate.UNLIMITED),
+                value ->
+                        value.isLimited()
+                                ? type.show(
+                                                Optional.of(
+                                                        new Rate(
+                                                                value.count(),
+                                                                value.periodMillis())))
+                                        .replaceFirst("/1(?=[smhd]$)", "/")
+                                : "0");
     }
 
     private static Optional<TopicName> parseTopic(String text) throws InvalidValue {

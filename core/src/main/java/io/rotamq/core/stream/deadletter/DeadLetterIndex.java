@@ -1,8 +1,9 @@
-package io.rotamq.core.stream.dispatch;
+package io.rotamq.core.stream.deadletter;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.port.Log;
+import io.rotamq.core.stream.log.OffsetSet;
 import io.rotamq.mqtt.Internal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

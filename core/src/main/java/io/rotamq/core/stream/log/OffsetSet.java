@@ -1,12 +1,14 @@
-package io.rotamq.core.stream.dispatch;
+package io.rotamq.core.stream.log;
 
+import io.rotamq.mqtt.Internal;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A sparse bit set of offsets, whose size does not depend on the distance between them. */
-final class OffsetSet {
+@Internal
+public final class OffsetSet {
     private static final int CACHED_WORDS = 128;
 
     private final TreeMap<Long, Word> words = new TreeMap<>();
@@ -25,12 +27,12 @@ final class OffsetSet {
         }
     }
 
-    long size() {
+    public long size() {
         return size;
     }
 
     /** The offset must not be in the set. */
-    void add(long offset) {
+    public void add(long offset) {
         Word word = find(offset);
         if (word == null) {
             word = new Word(offset & -Long.SIZE);
@@ -40,7 +42,7 @@ final class OffsetSet {
         size++;
     }
 
-    void remove(long offset) {
+    public void remove(long offset) {
         Word word = find(offset);
         if (word == null || (word.bits & 1L << offset) == 0) {
             return;
@@ -54,7 +56,7 @@ final class OffsetSet {
     }
 
     /** The least offset at or after {@code from}, or {@code none}. */
-    long ceiling(long from, long none) {
+    public long ceiling(long from, long none) {
         Word word = find(from);
         if (word != null && word.bits >>> from != 0) {
             return from + Long.numberOfTrailingZeros(word.bits >>> from);
@@ -65,13 +67,13 @@ final class OffsetSet {
                 : next.getKey() + Long.numberOfTrailingZeros(next.getValue().bits);
     }
 
-    boolean contains(long offset) {
+    public boolean contains(long offset) {
         Word word = size == 0 ? null : find(offset);
         return word != null && (word.bits & 1L << offset) != 0;
     }
 
     /** The least offset that the other set lacks, or {@code none}. */
-    long firstNotIn(OffsetSet other, long none) {
+    public long firstNotIn(OffsetSet other, long none) {
         for (Word word : words.values()) {
             Word excluded = other.words.get(word.base);
             long bits = excluded == null ? word.bits : word.bits & ~excluded.bits;
@@ -82,16 +84,16 @@ final class OffsetSet {
         return none;
     }
 
-    int encodedSize() {
+    public int encodedSize() {
         return Integer.BYTES + 2 * Long.BYTES * words.size();
     }
 
-    void writeTo(ByteBuffer out) {
+    public void writeTo(ByteBuffer out) {
         out.putInt(words.size());
         words.values().forEach(word -> out.putLong(word.base).putLong(word.bits));
     }
 
-    void readFrom(ByteBuffer in) {
+    public void readFrom(ByteBuffer in) {
         for (int n = in.getInt(); n > 0; n--) {
             Word word = new Word(in.getLong());
             word.bits = in.getLong();

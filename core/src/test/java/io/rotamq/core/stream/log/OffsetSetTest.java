@@ -1,4 +1,4 @@
-package io.rotamq.core.stream.dispatch;
+package io.rotamq.core.stream.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
