@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,6 +47,9 @@ final class GroupBootstrap {
 
     /** The restored copies of groups that are not running yet. */
     private final Map<GroupName, Path> seeds;
+
+    /** The slots that start empty although they may have had records. */
+    private final Set<GroupName> emptied = new HashSet<>();
 
     /** Lets the founder of a restored cluster register. */
     private final Interval founderWait = new Interval(Duration.ofSeconds(15));
@@ -217,6 +221,11 @@ final class GroupBootstrap {
         if (lost != null && lost.isEstablished() && !lost.isDropped()) {
             LOG.error("All replicas of {} were wiped or removed: it starts again empty", name);
         }
+        if (name instanceof GroupName.Slot
+                && ((lost != null && lost.isEstablished())
+                        || local.records().identity().isRestored())) {
+            emptied.add(name);
+        }
         return GroupRecord.proposed(name, local.id());
     }
 
@@ -225,8 +234,8 @@ final class GroupBootstrap {
         if (!group.equals(proposals.get(group.name()))) {
             return false;
         }
-        Path seed = seeds.get(group.name());
-        if (seed == null || !hasSeed(group.name())) {
+        Path seed = hasSeed(group.name()) ? seeds.get(group.name()) : null;
+        if (seed == null && !emptied.contains(group.name())) {
             return true;
         }
         CompletableFuture<?> seeding =
@@ -244,10 +253,14 @@ final class GroupBootstrap {
         return seeding.isDone();
     }
 
-    private void seed(Path seed, Replica replica) {
+    private void seed(@Nullable Path seed, Replica replica) {
         try (GroupWriter writer =
                 replica.openWriter(StorePhase.SEEDING, GroupWriter.Lifetime.UNTIL_FENCED)) {
-            Seeding.run(local.files().secondaryStorage(seed), writer);
+            if (seed == null) {
+                Seeding.replaceLost(writer);
+            } else {
+                Seeding.run(local.files().secondaryStorage(seed), writer);
+            }
         }
     }
 

@@ -7,6 +7,9 @@ import io.rotamq.replication.raft.GroupWriter;
 import io.rotamq.replication.raft.StorePhase;
 import io.rotamq.storage.RocksDbStore;
 import io.rotamq.storage.StorageSettings;
+import io.rotamq.storage.cold.Blocking;
+import io.rotamq.storage.layout.RestoreMark;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
@@ -64,6 +67,16 @@ final class Seeding {
                 seeding.copy(source);
             }
             LOG.info("Copied {} into its Raft group: {} bytes", seed.directory(), seeding.bytes);
+        }
+        writer.setPhase(StorePhase.ACTIVE);
+    }
+
+    /** Starts a store empty in place of one whose content is lost, and marks it active. */
+    static void replaceLost(GroupWriter writer) {
+        try {
+            Blocking.write(writer.store(), RestoreMark.renew());
+        } catch (IOException e) {
+            throw new StoreException("cannot write to its Raft group: " + e.getMessage(), e);
         }
         writer.setPhase(StorePhase.ACTIVE);
     }

@@ -44,8 +44,8 @@ class StoppedReplicaTest {
         StoppedReplica.Position cut = StoppedReplica.copy(behind, raft, directory.resolve("cut"));
 
         assertThat(Backup.isFreshlyRestored(directory.resolve("all"))).isTrue();
-        assertThat(keys("all")).containsExactly("applied", "chunked", "last");
-        assertThat(keys("cut")).containsExactly("applied");
+        assertThat(keys("all")).containsExactly("applied", "chunked", "last", "restored");
+        assertThat(keys("cut")).containsExactly("applied", "restored");
         assertThat(whole.term()).isPositive();
         assertThat(cut.index()).isLessThan(whole.index());
         assertThat(keys("behind")).containsExactly("applied");

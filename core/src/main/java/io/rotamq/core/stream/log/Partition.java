@@ -38,6 +38,7 @@ public final class Partition implements PartitionWriter {
     private final EventLoop loop;
     private final RecordCache cache;
     private final Listener listener;
+    private final StreamIds streamIds = new StreamIds();
 
     private List<byte[]> batch = new ArrayList<>();
     private AppendListeners waiting = new AppendListeners();
@@ -103,7 +104,13 @@ public final class Partition implements PartitionWriter {
                 opened.after(
                         logEnd -> {
                             end = logEnd;
-                            trim(0, opened.after(_ -> readLast(opened)));
+                            trim(
+                                    0,
+                                    opened.after(
+                                            _ ->
+                                                    streamIds.load(
+                                                            log,
+                                                            opened.after(_ -> readLast(opened)))));
                         }));
     }
 
@@ -138,6 +145,15 @@ public final class Partition implements PartitionWriter {
 
     public OwnedLog log() {
         return log;
+    }
+
+    /**
+     * The {@code stream-id} of the record at an offset: the stream's own, or another if the record
+     * was stored after a restore. Any thread.
+     */
+    @Internal
+    public long streamId(long offset, long declared) {
+        return streamIds.at(offset, declared);
     }
 
     /** The first retained offset. */

@@ -11,6 +11,8 @@ public enum RowTable {
     MOVE('m'),
     /** How many delayed publishes there are. */
     DELAYED_TOTALS('t'),
+    /** From which offsets on the records were stored after a restore. */
+    RESTORE(Log.Restore.TABLE),
     /** The state of {@code deduplicate} and {@code sequence}. */
     GATE('g'),
     /** When jobs may be delivered again, by subscription and offset. */
