@@ -39,9 +39,16 @@ components:
         more-subscribers: {type: integer, description: Such clients that are not listed.}
         stored:
           type: object
-          description: Where a stream would store the message.
+          description: The first of `streams`.
           required: [stream, partition, key]
           properties: {stream: {type: string}, partition: {type: integer}, key: {type: string}}
+        streams:
+          type: array
+          description: Where each stream that captures the topic would store the message.
+          items:
+            type: object
+            required: [stream, partition, key]
+            properties: {stream: {type: string}, partition: {type: integer}, key: {type: string}}
         more-groups: {type: integer, description: Matching groups that are not listed.}
         excluded:
           type: array

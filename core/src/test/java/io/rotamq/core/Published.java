@@ -112,6 +112,8 @@ final class Published {
     String key(RoutingKey by) {
         String found =
                 switch (by) {
+                    case RoutingKey.Json _ ->
+                            throw new IllegalArgumentException("the payloads are no JSON");
                     case RoutingKey.ClientId() -> "";
                     case RoutingKey.Topic() -> topic.toString();
                     case RoutingKey.TopicLevel(int level) -> level(level);

@@ -12,9 +12,6 @@ import org.jspecify.annotations.Nullable;
  * wins over their choice, which wins over the default.
  */
 public record OperatorRules(GroupRules rules, String shareName, String filter) {
-    /** By which producers give a key to a group that its consumers have made {@code key_shared}. */
-    private static final RoutingKey PRODUCERS_KEY = new RoutingKey.UserProperty("key");
-
     public GroupSettings settings(@Nullable ClientChoice choice) {
         GroupSettings base = rules.settingsOf(shareName, filter);
         if (choice == null) {
@@ -46,7 +43,7 @@ public record OperatorRules(GroupRules rules, String shareName, String filter) {
                 && !names(GroupOption.STRATEGY)
                 && !names(GroupOption.KEY)
                 && settings(null).options().isDefault(GroupOption.KEY)) {
-            key = PRODUCERS_KEY;
+            key = RoutingKey.BY_KEY_PROPERTY;
         }
         return new ClientChoice(asked.type(), key, time, clientId);
     }

@@ -1,5 +1,6 @@
 package io.rotamq.core.choice;
 
+import io.rotamq.core.json.JsonPath;
 import io.rotamq.core.port.RoutingKey;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -8,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** The text of a routing key, in settings, in SUBSCRIBE and in records. */
 public final class RoutingKeyText {
     public static final String ALLOWED =
-            "topic, topic-level:N with N from 1, client-id, user-property:NAME";
+            "topic, topic-level:N with N from 1, client-id, user-property:NAME, json:FIELD";
 
     /** A topic has at most 65,535 bytes, and so at most that many separators. */
     private static final int MAXIMUM_LEVEL = 65_536;
@@ -28,6 +29,10 @@ public final class RoutingKeyText {
             case "topiclevel:" -> level(argument.strip());
             case "userproperty:" ->
                     argument.isEmpty() ? null : new RoutingKey.UserProperty(argument);
+            case "json:" ->
+                    JsonPath.isValid(argument.strip())
+                            ? new RoutingKey.Json(argument.strip())
+                            : null;
             default -> null;
         };
     }
@@ -43,6 +48,7 @@ public final class RoutingKeyText {
             case RoutingKey.ClientId() -> "client-id";
             case RoutingKey.TopicLevel(int level) -> "topic-level:" + level;
             case RoutingKey.UserProperty(String name) -> "user-property:" + name;
+            case RoutingKey.Json(String field) -> "json:" + field;
         };
     }
 }

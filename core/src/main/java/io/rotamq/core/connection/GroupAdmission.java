@@ -10,6 +10,7 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
@@ -159,7 +160,7 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
             @Nullable ClientChoice carried,
             Applicant applicant) {
         if ((carried != null && asked.isMetBy(rules.settings(carried)))
-                || !olderNodes().isEmpty()) {
+                || !olderNodes(asked).isEmpty()) {
             return carried;
         }
         long time =
@@ -184,7 +185,7 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
         boolean named = rules.names(ofType ? GroupOption.STRATEGY : GroupOption.KEY);
         if (chooses && !named) {
             return "choosing a type or key needs a newer RotaMQ on every node; upgrade "
-                    + String.join(", ", olderNodes());
+                    + String.join(", ", olderNodes(asked));
         }
         String inForce =
                 ofType
@@ -200,8 +201,12 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
         return inForce + ": " + (named ? "an operator's rule says so" : why);
     }
 
-    private List<String> olderNodes() {
-        return cluster == null ? List.of() : cluster.nodesBelow(FEATURE_LEVEL);
+    private List<String> olderNodes(ChoiceRequest.Asked asked) {
+        int level =
+                asked.key() instanceof RoutingKey.Json
+                        ? RoutingKey.Json.FEATURE_LEVEL
+                        : FEATURE_LEVEL;
+        return cluster == null ? List.of() : cluster.nodesBelow(level);
     }
 
     private static boolean isExclusive(Kind kind, GroupSettings settings) {

@@ -1,5 +1,7 @@
 package io.rotamq.core.port;
 
+import io.rotamq.mqtt.Internal;
+
 /**
  * What {@code key_shared} keeps order and affinity by. A message that has none is routed by its
  * publisher's client identifier.
@@ -7,6 +9,11 @@ package io.rotamq.core.port;
 public sealed interface RoutingKey {
     RoutingKey BY_CLIENT_ID = new ClientId();
     RoutingKey BY_TOPIC = new Topic();
+
+    /**
+     * By which producers give a key to a {@code key_shared} group for which nobody has chosen one.
+     */
+    RoutingKey BY_KEY_PROPERTY = new UserProperty("key");
 
     /** The publisher's client identifier. */
     record ClientId() implements RoutingKey {}
@@ -23,4 +30,15 @@ public sealed interface RoutingKey {
 
     /** The value of the first user property of this name. */
     record UserProperty(String name) implements RoutingKey {}
+
+    /**
+     * A string or number in a JSON payload.
+     *
+     * @param field with dots for nesting
+     */
+    @Internal
+    record Json(String field) implements RoutingKey {
+        /** The feature level from which a node can read this rule. */
+        public static final int FEATURE_LEVEL = 3;
+    }
 }

@@ -4,10 +4,12 @@ import io.rotamq.core.publish.PublishResult.Accepted;
 import io.rotamq.core.publish.PublishResult.Refused;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
+import io.rotamq.core.stream.delay.DelayedId;
 import io.rotamq.core.stream.delay.DelayedMessage;
 import io.rotamq.core.stream.delay.DelayedSink;
 import io.rotamq.mqtt.Internal;
 import java.util.LinkedHashMap;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -16,12 +18,16 @@ import java.util.function.Consumer;
 @Internal
 public final class DelayedPublisher implements DelayedSink {
     private static final int MAX_PUBLISHERS = 1_024;
+    private static final int MAX_PARTLY_STORED = 16_384;
 
     private final PublishPipeline pipeline;
     private final BooleanSupplier knowsAllRoutes;
 
     /** They hold the strategies' cursors. Least recently used first. */
     private final SequencedMap<String, Publisher> publishers = new LinkedHashMap<>();
+
+    /** The messages that some of their streams have, and another has refused. Oldest first. */
+    private final SequencedMap<DelayedId, StoredCopies> partlyStored = new LinkedHashMap<>();
 
     public DelayedPublisher(PublishPipeline pipeline, BooleanSupplier knowsAllRoutes) {
         this.pipeline = pipeline;
@@ -37,14 +43,26 @@ public final class DelayedPublisher implements DelayedSink {
 
     @Override
     public void publish(DelayedMessage delayed, boolean streamOnly, Consumer<Outcome> settled) {
-        PublishResult result =
-                streamOnly
-                        ? pipeline.publishToStream(delayed.toPublish(), publisherOf(delayed))
-                        : pipeline.publish(delayed.toPublish(), publisherOf(delayed));
-        switch (result) {
-            case Refused _ -> settled.accept(Outcome.FAILED);
-            case Accepted accepted ->
-                    accepted.whenSettled(() -> settled.accept(outcomeOf(accepted)));
+        StoredCopies copies =
+                Objects.requireNonNullElseGet(partlyStored.remove(delayed.id()), StoredCopies::new);
+        Consumer<Outcome> ended =
+                outcome -> {
+                    if (outcome != Outcome.COMMITTED && !copies.isEmpty()) {
+                        remember(delayed.id(), copies);
+                    }
+                    settled.accept(outcome);
+                };
+        switch (pipeline.release(delayed.toPublish(), publisherOf(delayed), streamOnly, copies)) {
+            case Refused _ -> ended.accept(Outcome.FAILED);
+            case Accepted accepted -> accepted.whenSettled(() -> ended.accept(outcomeOf(accepted)));
+        }
+    }
+
+    /** What is forgotten may be stored twice, as after a change of leader. */
+    private void remember(DelayedId id, StoredCopies copies) {
+        partlyStored.putLast(id, copies);
+        if (partlyStored.size() > MAX_PARTLY_STORED) {
+            partlyStored.pollFirstEntry();
         }
     }
 

@@ -14,6 +14,7 @@ import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.stream.Stream;
 import io.rotamq.core.stream.StreamMatcher;
 import io.rotamq.core.stream.delay.DelayedTopic;
+import io.rotamq.core.stream.log.AppendListener;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** The steps that every published message takes, whoever publishes it. Owned by one shard. */
 public final class PublishPipeline {
     private static final Routes.Match NO_ROUTES = new Routes.Match(0, 0, new Group[0]);
+    private static final Stream[] NO_STREAMS = {};
 
     private final EventLoop loop;
     private final MessageSequence sequence;
@@ -124,25 +126,25 @@ public final class PublishPipeline {
     }
 
     /**
-     * Repeats a publish that has failed only in its stream, without delivering or retaining it
-     * again. If no stream captures it now, its groups are plain, and it is published as usual.
+     * Publishes a delayed message that is due, to those of its streams that lack it.
+     *
+     * @param streamsOnly it has failed only in a stream, and is not delivered or retained again. If
+     *     no stream captures it now, its groups are plain, and it is published as usual.
      */
-    PublishResult publishToStream(Publish publish, Publisher publisher) {
-        Stream stream = streams.match(publish.topic());
-        if (stream == null) {
-            return publish(publish, publisher);
+    PublishResult release(
+            Publish publish, Publisher publisher, boolean streamsOnly, StoredCopies copies) {
+        Routes.Match match = matches.match(publish.topic());
+        Stream[] all = streams.matchAll(publish.topic());
+        if (!streamsOnly || all.length == 0) {
+            return publish(liveRoutes(match, all), all, copies, publish, publisher, Source.BROKER);
         }
         Message message = sequence.next(publish, publisher, loop.now());
-        Refused refused = admit(NO_ROUTES, message, stream, true);
+        Refused refused = admit(NO_ROUTES, message, all, true);
         if (refused != null) {
             return refused;
         }
         PendingCommit commit = persistence.begin(message, 0);
-        stream.append(
-                message,
-                NO_ROUTES,
-                loop.index(),
-                commit == null ? null : commit.awaitAppend(Refused.STREAM_FULL));
+        append(message, NO_ROUTES, all, copies, commit);
         return Accepted.of(true, List.of(), commit, null);
     }
 
@@ -163,6 +165,7 @@ public final class PublishPipeline {
                 return group.hasRoomFor(new Message(publish, publisher, 0, 0))
                         ? publish(
                                 new Routes.Match(0, 0, new Group[] {group}),
+                                NO_STREAMS,
                                 null,
                                 publish,
                                 publisher,
@@ -175,41 +178,45 @@ public final class PublishPipeline {
 
     private PublishResult publish(
             Routes.Match match, Publish publish, Publisher publisher, Source source) {
-        Stream stream = streams.match(publish.topic());
-        return publish(
-                stream == null ? match : stream.liveRoutes(match),
-                stream,
-                publish,
-                publisher,
-                source);
+        Stream[] captures = streams.matchAll(publish.topic());
+        return publish(liveRoutes(match, captures), captures, null, publish, publisher, source);
+    }
+
+    private static Routes.Match liveRoutes(Routes.Match match, Stream[] captures) {
+        Routes.Match live = match;
+        for (Stream stream : captures) {
+            live = stream.liveRoutes(live);
+        }
+        return live;
     }
 
     private PublishResult publish(
             Routes.Match match,
-            @Nullable Stream stream,
+            Stream[] captures,
+            @Nullable StoredCopies copies,
             Publish publish,
             Publisher publisher,
             Source source) {
-
+        boolean captured = captures.length > 0;
         Message message = sequence.next(publish, publisher, loop.now());
         long storedCopies = fanOut.storedCopies(match, message);
         boolean mustStore =
                 source == Source.CLIENT_WITH_STORED_PACKET_ID
                         || source == Source.DELAYED
-                        || stream != null
+                        || captured
                         || storedCopies != 0;
 
         // Admit: a refused message has no effect.
         Refused refused =
                 fanOut.isFull(storedCopies)
                         ? Refused.PEER_QUEUE_FULL
-                        : admit(match, message, stream, mustStore);
+                        : admit(match, message, captures, mustStore);
         if (loop.meter().tracer().watches(message, null)) {
             PublishTrace.published(
                     loop.meter().tracer(),
                     message,
                     matches.all(publish.topic()),
-                    stream != null,
+                    captured,
                     refused);
         }
         if (refused != null) {
@@ -219,16 +226,10 @@ public final class PublishPipeline {
         // Persist: every write that the acknowledgement waits for begins here.
         long posted = fanOut.postedShards(match);
         PendingCommit commit = persistence.begin(match, message, posted, mustStore);
-        if (stream != null) {
-            stream.append(
-                    message,
-                    match,
-                    loop.index(),
-                    commit == null ? null : commit.awaitAppend(Refused.STREAM_FULL));
-        }
+        append(message, match, captures, copies, commit);
 
         // Deliver: one copy per shard and node with plain subscribers, and one per group.
-        if (match.isEmpty() && stream == null) {
+        if (match.isEmpty() && !captured) {
             if (!publisher.equals(Publisher.BROKER)) {
                 loop.meter().count(Counter.NOT_MATCHED);
             }
@@ -244,11 +245,39 @@ public final class PublishPipeline {
     }
 
     private @Nullable Refused admit(
-            Routes.Match match, Message message, @Nullable Stream stream, boolean mustStore) {
-        if (stream != null && stream.refuses(message)) {
-            return Refused.STREAM_UNAVAILABLE;
+            Routes.Match match, Message message, Stream[] captures, boolean mustStore) {
+        return isRefusedByAny(captures, message)
+                ? Refused.STREAM_UNAVAILABLE
+                : admission.check(match, message, mustStore);
+    }
+
+    private static boolean isRefusedByAny(Stream[] captures, Message message) {
+        for (Stream stream : captures) {
+            if (stream.refuses(message)) {
+                return true;
+            }
         }
-        return admission.check(match, message, mustStore);
+        return false;
+    }
+
+    /** The commit waits for every stream. */
+    private void append(
+            Message message,
+            Routes.Match live,
+            Stream[] captures,
+            @Nullable StoredCopies copies,
+            @Nullable PendingCommit commit) {
+        for (Stream stream : captures) {
+            if (copies == null || copies.isMissingIn(stream)) {
+                AppendListener then =
+                        commit == null ? null : commit.awaitAppend(Refused.STREAM_FULL);
+                stream.append(
+                        message,
+                        live,
+                        loop.index(),
+                        copies == null || then == null ? then : copies.watch(stream, then));
+            }
+        }
     }
 
     /** Publishes a message that needs no acknowledgement, such as a will. */
@@ -264,7 +293,7 @@ public final class PublishPipeline {
     public PublishResult salvageWill(Publish will, Publisher publisher) {
         Routes.Match all = matches.match(will.topic());
         Routes.Match plain = new Routes.Match(all.shards(), all.peers(), NO_ROUTES.groups());
-        PublishResult result = publish(plain, null, will, publisher, Source.BROKER);
+        PublishResult result = publish(plain, NO_STREAMS, null, will, publisher, Source.BROKER);
         if (result instanceof Refused) {
             Publish unstored =
                     new Publish(
@@ -276,7 +305,7 @@ public final class PublishPipeline {
                             0,
                             will.messageExpiry(),
                             will.properties());
-            result = publish(plain, null, unstored, publisher, Source.BROKER);
+            result = publish(plain, NO_STREAMS, null, unstored, publisher, Source.BROKER);
         }
         return submitted(result);
     }
@@ -338,14 +367,13 @@ public final class PublishPipeline {
         return admission.decide(
                 matches.match(message.topic()),
                 message,
-                streams.match(message.topic()) != null,
+                streams.matchAll(message.topic()).length > 0,
                 false);
     }
 
     /** Whether the message would be admitted now, and its publisher not slowed. */
     boolean wouldFlow(Message message) {
-        Stream stream = streams.match(message.topic());
-        return (stream == null || !stream.refuses(message))
+        return !isRefusedByAny(streams.matchAll(message.topic()), message)
                 && wouldRefuse(message) == null
                 && !admission.slows(matches.match(message.topic()), message);
     }
@@ -353,6 +381,6 @@ public final class PublishPipeline {
     /** Whether a subscription or a stream would get a message. */
     @Internal
     public boolean isMatched(TopicName topic) {
-        return !matches.match(topic).isEmpty() || streams.match(topic) != null;
+        return !matches.match(topic).isEmpty() || streams.matchAll(topic).length > 0;
     }
 }

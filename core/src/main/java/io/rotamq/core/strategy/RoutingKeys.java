@@ -2,8 +2,11 @@ package io.rotamq.core.strategy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rotamq.core.json.JsonPath;
+import io.rotamq.core.json.JsonScanner;
 import io.rotamq.core.port.RoutingKey;
 import java.util.Arrays;
+import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /** Extracts the routing keys of messages by one rule. Immutable, and shared by all shards. */
@@ -17,12 +20,15 @@ public final class RoutingKeys {
     /** The name of the user property, if the rule uses one. */
     private final byte[] name;
 
+    private final JsonPath path;
+
     public RoutingKeys(RoutingKey rule) {
         this.rule = rule;
         this.name =
                 rule instanceof RoutingKey.UserProperty property
                         ? property.name().getBytes(UTF_8)
                         : new byte[0];
+        this.path = new JsonPath(rule instanceof RoutingKey.Json(String field) ? field : "");
     }
 
     /** The message's key, or its publisher's client identifier if the rule finds none. */
@@ -51,11 +57,44 @@ public final class RoutingKeys {
                             level(message.topic().toString(), level);
                     case RoutingKey.UserProperty(var ignored) ->
                             userProperty(message.publish().properties());
+                    case RoutingKey.Json _ -> jsonField(message.publish().payload());
                 };
         Publisher publisher = message.publisher();
         return text == null
                 ? MessageKey.of(rule, publisher.clientId(), publisher.hash())
                 : MessageKey.of(rule, text, Rendezvous.hash(text));
+    }
+
+    private @Nullable String jsonField(byte[] payload) {
+        JsonScanner json = new JsonScanner(path);
+        return json.find(payload, 0) && json.end() > json.start() ? sendable(json.text()) : null;
+    }
+
+    /**
+     * A job's key is sent as a user property. So what an MQTT string must not or should not contain
+     * [MQTT-1.5.4-1, MQTT-1.5.4-2] is written as its code point, lest it end a worker's connection.
+     */
+    private static String sendable(String key) {
+        StringBuilder out = null;
+        for (int at = 0; at < key.length(); ) {
+            int each = key.codePointAt(at);
+            if (isForbidden(each)) {
+                out = out == null ? new StringBuilder().append(key, 0, at) : out;
+                out.append("\\u")
+                        .append(HexFormat.of().toHexDigits(each), each > 0xFFFF ? 2 : 4, 8);
+            } else if (out != null) {
+                out.appendCodePoint(each);
+            }
+            at += Character.charCount(each);
+        }
+        return out == null ? key : out.toString();
+    }
+
+    private static boolean isForbidden(int codePoint) {
+        return Character.isISOControl(codePoint)
+                || (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE)
+                || (codePoint >= 0xFDD0 && codePoint <= 0xFDEF)
+                || (codePoint & 0xFFFE) == 0xFFFE;
     }
 
     private static @Nullable String level(String topic, int level) {

@@ -43,6 +43,9 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
     /** With a slot map, which an earlier release would skip, and then look in the wrong slots. */
     private static final int MAPPED_VERSION = 2;
 
+    /** With a JSON key, so that an earlier release calls it newer, and not damaged. */
+    private static final int JSON_KEY_VERSION = 3;
+
     private static final String BACKLOG = "plain-backlog";
 
     /** The options that have their own places in the format. */
@@ -65,7 +68,7 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
         out.put(Store.Kind.META)
                 .utf8(PREFIX + stream.id())
                 .value()
-                .u8(stream.slots().places().isEmpty() ? VERSION : MAPPED_VERSION)
+                .u8(version())
                 .u8(deleted ? 1 : 0)
                 .u64(stream.id());
         text(out, stream.name()).u32(stream.topics().size());
@@ -76,6 +79,7 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
             case RoutingKey.Topic() -> out.u8('t');
             case RoutingKey.TopicLevel(int level) -> out.u8('l').u32(level);
             case RoutingKey.UserProperty(String name) -> text(out.u8('p'), name);
+            case RoutingKey.Json(String field) -> text(out.u8('j'), field);
         }
         Retention retention = stream.retention();
         out.u64(retention.maxAge()).u64(retention.maxBytes()).u64(retention.maxMessages());
@@ -89,6 +93,13 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
             fields.forEach((name, value) -> text(text(out.u64(stream.id()), name), value));
         }
         out.end();
+    }
+
+    private int version() {
+        if (stream.key() instanceof RoutingKey.Json) {
+            return JSON_KEY_VERSION;
+        }
+        return stream.slots().places().isEmpty() ? VERSION : MAPPED_VERSION;
     }
 
     private static void put(Batch out, SubscriptionDefinition subscription) {
@@ -234,7 +245,7 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
         ByteBuffer in = ByteBuffer.wrap(value);
         try {
             byte version = in.get();
-            if (version != VERSION && version != MAPPED_VERSION) {
+            if (version < VERSION || version > JSON_KEY_VERSION) {
                 throw new StoreException(
                         "the entry "
                                 + name
@@ -289,6 +300,7 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
             case 't' -> RoutingKey.BY_TOPIC;
             case 'l' -> new RoutingKey.TopicLevel(in.getInt());
             case 'p' -> new RoutingKey.UserProperty(text(in));
+            case 'j' -> new RoutingKey.Json(text(in));
             default -> throw new IllegalArgumentException("unknown key rule");
         };
     }

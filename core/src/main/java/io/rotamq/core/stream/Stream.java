@@ -11,7 +11,9 @@ import io.rotamq.core.stream.log.AppendListener;
 import io.rotamq.core.stream.log.PartitionWriter;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -43,6 +45,11 @@ public final class Stream {
 
     private volatile @Nullable Stream view;
 
+    /** Spares the publishes that one stream captures an allocation. */
+    private final Stream[] alone = {this};
+
+    private volatile StreamDefinition definition;
+
     /** Guarded by the monitor. */
     private int cutovers;
 
@@ -50,6 +57,7 @@ public final class Stream {
             StreamDefinition definition,
             StreamShard home,
             List<? extends PartitionWriter> partitions) {
+        this.definition = definition;
         this.host = home.host();
         this.postedBytes = home.postedBytes();
         this.loop = home.loop();
@@ -61,6 +69,7 @@ public final class Stream {
     }
 
     private Stream(Stream base, List<PartitionWriter> partitions, Set<String> bypassed) {
+        this.definition = base.definition;
         this.host = base.host;
         this.postedBytes = base.postedBytes;
         this.loop = base.loop;
@@ -69,6 +78,27 @@ public final class Stream {
         this.partitions = partitions;
         this.base = base;
         this.bypassed = bypassed;
+    }
+
+    void declare(StreamDefinition next) {
+        definition = next;
+    }
+
+    /** The identifier of its definition. */
+    @Internal
+    public long id() {
+        return definition.id();
+    }
+
+    Stream[] alone() {
+        return alone;
+    }
+
+    /** A copy with this stream at its end. */
+    Stream[] addTo(Stream[] others) {
+        Stream[] all = Arrays.copyOf(others, others.length + 1);
+        all[others.length] = this;
+        return all;
     }
 
     /** What a publish must use for all its steps: one read decides where its message goes. */
@@ -136,9 +166,16 @@ public final class Stream {
         long target = 0;
         for (Group group : live.groups()) {
             BacklogSink sink = group.sink();
-            target = sink == null ? target : -sink.subscription();
+            if (sink != null && has(sink.subscription())) {
+                target = -sink.subscription();
+            }
         }
         append(message, message.publish(), target, from, listener);
+    }
+
+    /** Another stream of the same topic may be importing too. */
+    private boolean has(long subscription) {
+        return (base == null ? definition : base.definition).subscription(subscription).isPresent();
     }
 
     /** Stores a queued message for one subscription, with what is left of its expiry. */

@@ -9,6 +9,7 @@ import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings.Settle;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -18,6 +19,7 @@ import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -127,11 +129,7 @@ public final class StreamSubscribe {
 
     private Admission admitConsumer(SubscriptionFilter group, int qos) {
         SubscriptionType asked = askedType();
-        // The broker's own stream for dead letters takes no declarations.
-        Optional<StreamDefinition> stream =
-                DefaultDeadLetters.isAllOf(streams.catalog())
-                        ? streams.catalog().serving(group)
-                        : streams.catalog().covering(group.filter());
+        Optional<StreamDefinition> stream = likeliestStream(group);
         SubscriptionDefinition existing =
                 stream.flatMap(each -> each.subscription(group)).orElse(null);
         if (existing == null && !declares(stream.orElse(null))) {
@@ -148,10 +146,7 @@ public final class StreamSubscribe {
                 SubscriptionType type = asked == null ? SubscriptionType.SHARED : asked;
                 checkQos(type, qos);
                 declare(group, type);
-                if (streams.catalog()
-                        .covering(group.filter())
-                        .flatMap(each -> each.subscription(group))
-                        .isEmpty()) {
+                if (streams.catalog().serving(group).isEmpty()) {
                     // A cluster adopts it with the commit.
                     return new Admission.Durable(type == SubscriptionType.EXCLUSIVE);
                 }
@@ -220,23 +215,9 @@ public final class StreamSubscribe {
         EventLoop loop = streams.host().loop(shard);
         streams.change(
                 catalog -> {
-                    StreamDefinition stream =
-                            catalog.covering(group.filter())
-                                    .orElseThrow(
-                                            () ->
-                                                    StreamException.notFound(
-                                                            "no stream captures all topics of this"
-                                                                    + " filter"));
-                    if (!stream.clientSubscriptions()) {
-                        throw StreamException.conflict(
-                                "stream "
-                                        + stream.name()
-                                        + " does not let clients declare subscriptions"
-                                        + " (client-subscriptions)");
-                    }
-                    return stream.subscription(group).isPresent()
+                    return catalog.serving(group).isPresent()
                             ? catalog
-                            : catalog.with(stream.with(declared));
+                            : catalog.with(streamToDeclareIn(catalog, group).with(declared));
                 },
                 Callback.of(
                         _ -> loop.execute(this::committed),
@@ -247,6 +228,53 @@ public final class StreamSubscribe {
                                             committed();
                                         })));
         uncommitted++;
+    }
+
+    /** The group's own stream, or else the one that comes nearest to the request. */
+    private Optional<StreamDefinition> likeliestStream(SubscriptionFilter group) {
+        Catalog catalog = streams.catalog();
+        Optional<StreamDefinition> serving = catalog.serving(group);
+        // The broker's own stream for dead letters takes no declarations.
+        return serving.isPresent() || DefaultDeadLetters.isAllOf(catalog)
+                ? serving
+                : catalog.allCovering(group.filter()).stream()
+                        .max(
+                                Comparator.comparing(StreamDefinition::clientSubscriptions)
+                                        .thenComparing(this::hasAskedKey));
+    }
+
+    private StreamDefinition streamToDeclareIn(Catalog catalog, SubscriptionFilter group)
+            throws StreamException {
+        List<StreamDefinition> covering = catalog.allCovering(group.filter());
+        if (covering.isEmpty()) {
+            throw StreamException.notFound("no stream captures all topics of this filter");
+        }
+        List<StreamDefinition> fitting =
+                covering.stream()
+                        .filter(each -> each.clientSubscriptions() && hasAskedKey(each))
+                        .toList();
+        if (fitting.isEmpty()) {
+            throw StreamException.conflict(
+                    "stream %s does not let clients declare subscriptions (client-subscriptions)"
+                            .formatted(covering.getFirst().name()));
+        }
+        if (fitting.size() > 1) {
+            throw StreamException.conflict(
+                    "the streams %s fit this request; give a subscription-key that only one has, or create the group with rotamq groups create --stream NAME"
+                            .formatted(
+                                    String.join(
+                                            " and ",
+                                            fitting.stream()
+                                                    .map(StreamDefinition::name)
+                                                    .toList())));
+        }
+        return fitting.getFirst();
+    }
+
+    private boolean hasAskedKey(StreamDefinition stream) {
+        return !(request instanceof ChoiceRequest.Asked(var _, var key))
+                || key == null
+                || key.equals(stream.key());
     }
 
     private void committed() {
@@ -294,9 +322,7 @@ public final class StreamSubscribe {
     }
 
     private void checkKey(StreamDefinition stream) throws StreamException {
-        if (request instanceof ChoiceRequest.Asked(var _, var key)
-                && key != null
-                && !key.equals(stream.key())) {
+        if (!hasAskedKey(stream)) {
             throw StreamException.conflict(
                     "the key of stream %s is %s"
                             .formatted(stream.name(), RoutingKeyText.of(stream.key())));

@@ -22,9 +22,12 @@ import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -49,7 +52,9 @@ public final class Streams {
 
     private volatile @Nullable StreamBackend backend;
     private volatile Catalog catalog = new Catalog(List.of());
-    private volatile @Nullable TopicTrie<Stream> index;
+    private volatile @Nullable TopicTrie<Stream[]> index;
+
+    private volatile Map<Long, Stream> running = Map.of();
 
     private @Nullable GateBudget gateBudget;
     private int nextShard;
@@ -289,23 +294,31 @@ public final class Streams {
         return host;
     }
 
+    /** Where one stream's records go, past any others on the same topics; null if it is deleted. */
+    @Nullable Stream capture(StreamDefinition definition) {
+        Stream stream = running.get(definition.id());
+        return stream == null ? null : stream.current();
+    }
+
     /** Null without streams. */
-    @Nullable TopicTrie<Stream> index() {
+    @Nullable TopicTrie<Stream[]> index() {
         return index;
     }
 
     /** Makes a catalog the current one; its streams capture from now on. */
     public synchronized void install(Catalog next, Function<StreamDefinition, Stream> captures) {
-        TopicTrie<Stream> topics = new TopicTrie<>(seed);
-        next.streams()
-                .forEach(
-                        each ->
-                                each.topics()
-                                        .forEach(
-                                                filter ->
-                                                        topics.update(
-                                                                filter,
-                                                                _ -> captures.apply(each))));
+        TopicTrie<Stream[]> topics = new TopicTrie<>(seed);
+        Map<Long, Stream> byId = new HashMap<>();
+        for (StreamDefinition definition : next.streams()) {
+            Stream stream = captures.apply(definition);
+            stream.declare(definition);
+            byId.put(definition.id(), stream);
+            for (TopicFilter filter : definition.topics()) {
+                topics.update(
+                        filter, others -> others == null ? stream.alone() : stream.addTo(others));
+            }
+        }
+        running = byId;
         index = topics.size() == 0 ? null : topics;
         catalog = next;
     }

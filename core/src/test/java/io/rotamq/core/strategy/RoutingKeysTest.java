@@ -8,6 +8,8 @@ import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import java.io.ByteArrayOutputStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RoutingKeysTest {
     private final ByteArrayOutputStream properties = new ByteArrayOutputStream();
@@ -91,6 +93,42 @@ class RoutingKeysTest {
         assertThat(byTopic.of(message)).isSameAs(key);
         assertThat(byLevel.of(message).text()).isEqualTo("b");
         assertThat(byTopic.of(message)).isEqualTo(key);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    {"m":{"id":"a"}}              | a
+                    {"x":[{"m":1}],"m":{"id":17}} | 17
+                    {"m":{"id":"\\u00fc\\/"}}       | ü/
+                    {"m":{"id":"\\ud83d\\ude00"}}   | 😀
+                    {"m":{"id":"a\\n\\u0000"}}      | a\\u000a\\u0000
+                    {"m":{"id":"\\ud83d\\uffff"}}   | \\ud83d\\uffff
+                    {"m":{"id":""}}               | publisher
+                    {"m":{"id":null}}             | publisher
+                    {"m":{"id":{"a":1}}}          | publisher
+                    {"m":{"id":"a                 | publisher
+                    {"id":"a"}                    | publisher
+                    no JSON                       | publisher
+                    """)
+    void takesAJsonStringOrNumberInAFormThatMqttCanCarry(String payload, String key) {
+        Publish publish =
+                new Publish(
+                        TopicName.of("t"),
+                        payload.getBytes(UTF_8),
+                        1,
+                        false,
+                        false,
+                        1,
+                        -1,
+                        new byte[0]);
+
+        assertThat(
+                        new RoutingKeys(new RoutingKey.Json("m.id"))
+                                .keyOf(new Message(publish, new Publisher("publisher"), 1, 0)))
+                .isEqualTo(key);
     }
 
     private String level(int level, String topic) {

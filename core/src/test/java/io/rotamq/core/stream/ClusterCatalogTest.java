@@ -3,6 +3,7 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.catalog.CatalogVersion;
 import io.rotamq.core.stream.model.Callback;
@@ -11,6 +12,7 @@ import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.ArrayList;
@@ -57,15 +59,17 @@ class ClusterCatalogTest {
     }
 
     @Test
-    void oneOfTwoOverlappingDeclarationsWins() throws StreamException {
-        List<Object> first = declareAt("n1", stream("a", "orders/#"));
-        List<Object> second = declareAt("n2", stream("b", "orders/eu"));
+    void oneOfTwoDeclarationsOfAGroupInDifferentStreamsWins() throws StreamException {
+        SubscriptionDefinition group =
+                StreamWorld.subscription("billing", SubscriptionType.SHARED, GroupOptions.DEFAULTS);
+        List<Object> first = declareAt("n1", stream("a", "orders/#").with(group));
+        List<Object> second = declareAt("n2", stream("b", "#").with(group));
         world.pass(500);
         assertThat(List.of(first.getFirst(), second.getFirst()))
                 .filteredOn(StreamException.class::isInstance)
                 .singleElement()
                 .asString()
-                .contains("overlaps");
+                .contains("a group reads one stream");
     }
 
     @Test

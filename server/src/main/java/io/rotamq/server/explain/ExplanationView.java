@@ -75,6 +75,7 @@ final class ExplanationView {
             json.put("more-subscribers", subscriberCount() - listed.size());
         }
         json.put("stored", refusal != null ? null : atIngress.stream());
+        json.put("streams", refusal != null ? List.of() : atIngress.placements());
         json.put("groups", groups);
         json.put("more-groups", refusal != null ? 0 : atIngress.moreGroups());
         json.put("excluded", refusal != null ? List.of(refusal) : excluded());
@@ -118,7 +119,7 @@ final class ExplanationView {
                 .sum();
     }
 
-    private String matches(long groups, GroupExplanation.@Nullable Placement stream) {
+    private String matches(long groups, List<GroupExplanation.Placement> streams) {
         List<String> parts = new ArrayList<>();
         if (subscriberCount() > 0) {
             parts.add(Views.count(subscriberCount(), "subscriber", "subscribers"));
@@ -126,9 +127,7 @@ final class ExplanationView {
         if (groups > 0) {
             parts.add(Views.count(groups, "group", "groups"));
         }
-        if (stream != null) {
-            parts.add("stream " + stream.stream());
-        }
+        streams.forEach(each -> parts.add("stream " + each.stream()));
         String last = parts.isEmpty() ? "no subscriber, group or stream" : parts.removeLast();
         return "The topic matches "
                 + (parts.isEmpty() ? "" : String.join(", ", parts) + " and ")
@@ -140,7 +139,7 @@ final class ExplanationView {
         String client = query.client();
         int unlisted = atIngress.moreGroups();
         if (client == null) {
-            return matches(groups.size() + (long) unlisted, atIngress.stream());
+            return matches(groups.size() + (long) unlisted, atIngress.placements());
         }
         if (session.deliveries().isEmpty() && groups.isEmpty() && excluded().isEmpty()) {
             return client + " would get nothing: none of its subscriptions matches.";

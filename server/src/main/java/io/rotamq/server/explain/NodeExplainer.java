@@ -61,7 +61,11 @@ final class NodeExplainer {
                                 .orElse(null);
 
         GroupExplainer explainer = new GroupExplainer(message, client);
-        List<GroupExplanation> groups = new ArrayList<>(durable(message, explainer));
+        List<StreamDefinition> captures = node.streams().catalog().allCapturing(message.topic());
+        List<GroupExplanation> groups = new ArrayList<>();
+        for (StreamDefinition stream : captures) {
+            groups.addAll(durable(stream, message, explainer));
+        }
         Set<String> durable =
                 groups.stream().map(GroupExplanation::group).collect(Collectors.toSet());
         List<Group> matching =
@@ -80,6 +84,8 @@ final class NodeExplainer {
                         .toList()) {
             groups.add(Futures.await(answer));
         }
+        List<GroupExplanation.Placement> stored =
+                captures.stream().map(stream -> placement(stream, message)).toList();
         return new NodeExplanation(
                 source.isPresent(),
                 refusal.orElse(null),
@@ -87,11 +93,8 @@ final class NodeExplainer {
                 groups,
                 Math.max(0, matching.size() - MAX_GROUPS),
                 client == null ? subscribers(message) : null,
-                node.streams()
-                        .catalog()
-                        .capturing(message.topic())
-                        .map(stream -> placement(stream, message))
-                        .orElse(null));
+                stored.isEmpty() ? null : stored.getFirst(),
+                stored.size() > 1 ? stored : null);
     }
 
     private NodeExplanation.Subscribers subscribers(Message message) throws ApiException {
@@ -111,12 +114,9 @@ final class NodeExplainer {
     }
 
     /** All that match, since only the client's node knows which of them it consumes. */
-    private List<GroupExplanation> durable(Message message, GroupExplainer explainer)
+    private List<GroupExplanation> durable(
+            StreamDefinition stream, Message message, GroupExplainer explainer)
             throws ApiException {
-        StreamDefinition stream = node.streams().catalog().capturing(message.topic()).orElse(null);
-        if (stream == null) {
-            return List.of();
-        }
         String key = new RoutingKeys(stream.key()).keyOf(message);
         List<DispatchPreview> previews =
                 Futures.call(then -> node.streams().preview(stream, key, then));

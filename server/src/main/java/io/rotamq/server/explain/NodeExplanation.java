@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param moreGroups matching groups beyond those listed
  * @param subscribers null if a client is of interest, and from a node of an earlier release
  * @param stream where a stream would store the message
+ * @param streams the same for each, if there are several; no node of an earlier release asks then
  */
 record NodeExplanation(
         boolean hasPublisher,
@@ -23,9 +24,17 @@ record NodeExplanation(
         List<GroupExplanation> groups,
         int moreGroups,
         @Nullable Subscribers subscribers,
-        GroupExplanation.@Nullable Placement stream) {
+        GroupExplanation.@Nullable Placement stream,
+        @Nullable List<GroupExplanation.Placement> streams) {
     static final int MAX_SUBSCRIBERS = 50;
 
     /** The clients with a matching plain subscription, and the first few of them by name. */
     record Subscribers(int count, List<String> clients) {}
+
+    List<GroupExplanation.Placement> placements() {
+        if (streams != null) {
+            return streams;
+        }
+        return stream == null ? List.of() : List.of(stream);
+    }
 }

@@ -1,9 +1,11 @@
 package io.rotamq.server.sharing;
 
+import io.rotamq.core.choice.RoutingKeyText;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.OptionType;
 import io.rotamq.core.port.OrAuto;
+import io.rotamq.core.port.RoutingKey;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.sharing.OptionSettings;
 import io.rotamq.server.config.sharing.SharingRule;
@@ -65,6 +67,11 @@ final class RuleRecord {
 
     /** The feature level that a node needs to read this option of the rule. */
     static int featureLevel(SharingRule rule, GroupOption<?> option) {
+        if (option.equals(GroupOption.KEY)
+                && RoutingKeyText.parse(rule.texts().getOrDefault(option.key(), ""))
+                        instanceof RoutingKey.Json) {
+            return RoutingKey.Json.FEATURE_LEVEL;
+        }
         String auto = AUTO.get(option.key());
         return auto != null && auto.equals(rule.texts().get(option.key()))
                 ? MARK_LEVEL

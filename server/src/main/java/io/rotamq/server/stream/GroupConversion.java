@@ -34,7 +34,12 @@ public final class GroupConversion {
     private boolean dryRun;
 
     /**
-     * What was done, or would be.
+     * Whether a new stream is a pool's own, rather than one that a plain group's operator shapes.
+     */
+    private boolean forPool;
+
+    /**
+     * * What was done, or would be.
      *
      * @param warnings how the group will behave differently, each with its fix
      */
@@ -76,6 +81,15 @@ public final class GroupConversion {
         }
     }
 
+    /** The conversion for {@code groups create}. */
+    static GroupConversion ofPool(
+            SubscriptionFilter group, GroupSettings settings, Map<?, ?> request)
+            throws StreamException {
+        GroupConversion conversion = new GroupConversion(group, settings, request);
+        conversion.forPool = true;
+        return conversion;
+    }
+
     boolean isDryRun() {
         return dryRun;
     }
@@ -86,15 +100,14 @@ public final class GroupConversion {
         if (serving.isPresent()) {
             return repeat(serving.get());
         }
-        Optional<StreamDefinition> covering = catalog.covering(group.filter());
+        Optional<StreamDefinition> covering = existingStream(catalog);
         Optional<SubscriptionDefinition> moving = covering.flatMap(StreamDefinition::importing);
         if (moving.isPresent()) {
             throw StreamException.conflict(
                     "the backlog of %s is still moving into this stream; try again after that"
                             .formatted(moving.get().group()));
         }
-        StreamDefinition stream =
-                covering.isPresent() ? checkExisting(covering.get()) : newStream(catalog);
+        StreamDefinition stream = covering.isPresent() ? covering.get() : newStream(catalog);
         Map<String, Object> options =
                 new LinkedHashMap<>(StreamOptions.describe(settings.options()));
         options.put("share", String.valueOf(group.shareName()));
@@ -107,19 +120,78 @@ public final class GroupConversion {
                                 options, SubscriptionPatch.normalize(subscriptionOptions, stream))
                         .withPaused(settings.get(GroupOption.PAUSED));
         String disorder = Equivalence.lostOrder(settings.choice(), stream);
-        boolean typed =
-                subscriptionOptions.containsKey("type")
-                        || subscriptionOptions.containsKey("strategy");
         // A new stream differs from the group only where the request says so.
-        if (disorder != null && covering.isPresent() && !typed) {
+        if (disorder != null && covering.isPresent() && type() == null) {
             throw StreamException.conflict(disorder + "; give a type to accept that");
         }
+        List<String> warnings = warnings(stream, subscription, disorder);
         return new Outcome(
-                stream.with(subscription),
-                subscription,
-                covering.isEmpty(),
-                dryRun,
-                warnings(stream, subscription, disorder));
+                stream.with(subscription), subscription, covering.isEmpty(), dryRun, warnings);
+    }
+
+    /** The stream that the request names, or else the only one that fits it. */
+    private Optional<StreamDefinition> existingStream(Catalog catalog) throws StreamException {
+        if (streamName != null) {
+            Optional<StreamDefinition> named =
+                    catalog.find(streamName).filter(each -> each.covers(group.filter()));
+            return named.isPresent() ? Optional.of(checkExisting(named.get())) : named;
+        }
+        List<StreamDefinition> fitting = new ArrayList<>();
+        for (StreamDefinition each : catalog.allCovering(group.filter())) {
+            if (hasStatedOptions(each) && hasWantedKey(each)) {
+                fitting.add(each);
+            }
+        }
+        if (fitting.size() > 1) {
+            throw StreamException.conflict(
+                    "stream: the streams %s fit this group; name one of them, or a new one, with --stream NAME"
+                            .formatted(
+                                    String.join(
+                                            " and ",
+                                            fitting.stream()
+                                                    .map(StreamDefinition::name)
+                                                    .toList())));
+        }
+        return fitting.stream().findFirst();
+    }
+
+    private boolean hasStatedOptions(StreamDefinition stream) throws StreamException {
+        Map<String, Object> inForce = StreamOptions.describe(stream);
+        return StreamOptions.describe(StreamOptions.stream(inForce, streamOptions)).equals(inForce);
+    }
+
+    /** A key that the request states is among its options. */
+    private boolean hasWantedKey(StreamDefinition stream) {
+        if (streamOptions.containsKey("key")) {
+            return true;
+        }
+        if (type() == null) {
+            return Equivalence.lostOrder(settings.choice(), stream) == null;
+        }
+        return !isKeySharedPool() || stream.key().equals(defaultKey()) || isKeyedByOperator(stream);
+    }
+
+    /** Its operator has declared it with a key or a gate, for the pools that would come. */
+    private static boolean isKeyedByOperator(StreamDefinition stream) {
+        boolean ofPool =
+                stream.retention().untilAcknowledged() && !stream.subscriptions().isEmpty();
+        return !ofPool && (stream.gate().isOn() || !stream.key().equals(RoutingKey.BY_CLIENT_ID));
+    }
+
+    private RoutingKey defaultKey() {
+        return Equivalence.keyOf(settings.choice())
+                .orElse(isKeySharedPool() ? RoutingKey.BY_KEY_PROPERTY : RoutingKey.BY_CLIENT_ID);
+    }
+
+    private boolean isKeySharedPool() {
+        return forPool
+                && Tokens.fold(String.valueOf(type()).strip())
+                        .equals(Tokens.fold(SubscriptionType.KEY_SHARED.label()));
+    }
+
+    /** As the request states it. */
+    private @Nullable Object type() {
+        return subscriptionOptions.getOrDefault("type", subscriptionOptions.get("strategy"));
     }
 
     /** A request that asks for what is in force changes nothing. */
@@ -143,14 +215,11 @@ public final class GroupConversion {
     private StreamDefinition checkExisting(StreamDefinition stream) throws StreamException {
         if (streamName != null && !streamName.equals(stream.name())) {
             throw StreamException.conflict(
-                    "stream: %s captures these topics already, and a topic belongs to one stream"
-                            .formatted(stream.name()));
+                    "stream: %s is durable already, in stream %s".formatted(group, stream.name()));
         }
-        StreamDefinition asked =
-                StreamOptions.stream(StreamOptions.describe(stream), streamOptions);
-        if (!StreamOptions.describe(asked).equals(StreamOptions.describe(stream))) {
+        if (!hasStatedOptions(stream)) {
             throw StreamException.conflict(
-                    "%s: stream %s captures these topics already, with other options; leave them out, or change them with rotamq streams update"
+                    "%s: stream %s exists already, with other options; leave them out, change them with rotamq streams update, or name a new stream"
                             .formatted(String.join(", ", streamOptions.keySet()), stream.name()));
         }
         return stream;
@@ -169,10 +238,8 @@ public final class GroupConversion {
         Map<String, Object> options = new LinkedHashMap<>();
         options.put("name", name);
         options.put("topics", List.of(group.filter().toString()));
-        options.put(
-                "key",
-                StreamOptions.describe(
-                        Equivalence.keyOf(settings.choice()).orElse(RoutingKey.BY_CLIENT_ID)));
+        options.put("key", StreamOptions.describe(defaultKey()));
+        options.put("retention.until-acknowledged", forPool);
         return StreamOptions.stream(options, streamOptions);
     }
 

@@ -9,7 +9,6 @@ import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.TopicFilters;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.config.settings.StreamOptions;
@@ -19,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,34 +70,42 @@ public record Pools(Streams streams, StreamService service) {
 
     private Creation add(SubscriptionFilter group, Map<String, String> stated)
             throws StreamException {
-        Catalog catalog = streams.catalog();
-        StreamDefinition covering = catalog.covering(group.filter()).orElse(null);
-        refuseConflicts(catalog, group, covering, stated.get(KEY));
         boolean plain =
                 streams.host().routes().group(String.valueOf(group.shareName()), group.filter())
                         != null;
         GroupOptions inherited =
                 plain ? streams.host().routes().settingsOf(group).options() : GroupOptions.DEFAULTS;
+        // A rule that writes a default, such as max-attempts: 0, means it too.
+        Predicate<GroupOption<?>> given =
+                option ->
+                        !inherited.isDefault(option)
+                                || (plain && streams.host().routes().rulesOf(group).names(option));
         Map<String, Object> request = new LinkedHashMap<>();
         for (GroupOption<?> option : GroupOption.OF_SUBSCRIPTIONS) {
-            if (inherited.isDefault(option)) {
+            if (!given.test(option)) {
                 request.put(option.key(), OptionSettings.json(GroupOptions.POOL, option));
             }
         }
         // An explicit max-attempts keeps its meaning.
         if (stated.containsKey(GroupOption.MAX_ATTEMPTS.key())
-                || !inherited.isDefault(GroupOption.MAX_ATTEMPTS)
+                || given.test(GroupOption.MAX_ATTEMPTS)
                 || !streams.allNodesHave(GroupOption.RETRY_FOR.featureLevel())) {
             request.remove(GroupOption.RETRY_FOR.key());
         }
-        if (covering == null) {
-            request.put("retention.until-acknowledged", true);
-        }
+
         request.putAll(stated);
         GroupConversion.Outcome made =
-                plain ? service.makeDurable(group, request) : subscribe(group, request);
+                plain
+                        ? service.makeDurable(
+                                group,
+                                GroupConversion.ofPool(
+                                        group, streams.host().routes().settingsOf(group), request))
+                        : subscribe(group, request);
         List<String> warnings = new ArrayList<>(made.warnings());
         warnings.addAll(warnings(made.stream(), group));
+        if (made.streamCreated()) {
+            warnings.addAll(overlaps(made.stream()));
+        }
         return new Creation(
                 made.stream(), made.subscription(), true, made.streamCreated(), warnings);
     }
@@ -105,7 +113,7 @@ public record Pools(Streams streams, StreamService service) {
     private GroupConversion.Outcome subscribe(SubscriptionFilter group, Map<String, Object> request)
             throws StreamException {
         Object start = request.remove(START);
-        GroupConversion conversion = new GroupConversion(group, GroupSettings.DEFAULTS, request);
+        GroupConversion conversion = GroupConversion.ofPool(group, GroupSettings.DEFAULTS, request);
         GroupConversion.Outcome plan = conversion.plan(streams.catalog());
         Streams.Change change =
                 current -> current.with(startingAt(start, conversion.plan(current)));
@@ -142,32 +150,6 @@ public record Pools(Streams streams, StreamService service) {
                                 StreamOptions.describe(plan.subscription()), Map.of(START, start)));
     }
 
-    private static void refuseConflicts(
-            Catalog catalog,
-            SubscriptionFilter group,
-            @Nullable StreamDefinition covering,
-            @Nullable String key)
-            throws StreamException {
-        if (covering != null
-                && key != null
-                && !StreamOptions.stream(StreamOptions.describe(covering), Map.of(KEY, key))
-                        .key()
-                        .equals(covering.key())) {
-            throw StreamException.conflict(
-                    "key: stream %s captures these topics and keeps their order by %s, which cannot be changed; give that key, or none"
-                            .formatted(covering.name(), StreamOptions.describe(covering.key())));
-        }
-        for (StreamDefinition other : catalog.streams()) {
-            if (covering == null
-                    && other.topics().stream()
-                            .anyMatch(each -> TopicFilters.overlap(each, group.filter()))) {
-                throw StreamException.conflict(
-                        "filter: stream %1$s captures %2$s, which has only some of the topics of %3$s, and a topic belongs to one stream; choose a filter within that or apart from it, or widen the stream first with rotamq streams update %1$s --topic FILTER"
-                                .formatted(other.name(), other.topics(), group.filter()));
-            }
-        }
-    }
-
     private List<String> warnings(StreamDefinition stream, SubscriptionFilter group) {
         List<String> warnings = new ArrayList<>();
         Retention retention = stream.retention();
@@ -186,6 +168,22 @@ public record Pools(Streams streams, StreamService service) {
                                         "%s reads stream %s too: a job that matches both groups is done once by each"
                                                 .formatted(other, stream.name())));
         return warnings;
+    }
+
+    private List<String> overlaps(StreamDefinition created) {
+        List<String> others =
+                streams.catalog().streams().stream()
+                        .filter(
+                                each ->
+                                        !each.name().equals(created.name())
+                                                && each.overlaps(created))
+                        .map(StreamDefinition::name)
+                        .toList();
+        return others.isEmpty()
+                ? List.of()
+                : List.of(
+                        "stream %s shares topics with %s: a message on those is stored in each, and done by the groups of each"
+                                .formatted(created.name(), String.join(", ", others)));
     }
 
     /** Options that the request does not name may have been changed since. */

@@ -76,14 +76,19 @@ public final class StreamService {
     }
 
     /**
-     * Makes a plain group a durable subscription with equivalent options, in the stream that covers
-     * its filter or in a new one. Its members stay connected. Waits a few seconds for its backlog
-     * to move; see {@link #importProgress}.
+     * Makes a plain group a durable subscription with equivalent options, in the stream that fits
+     * it or in a new one. Its members stay connected. Waits a few seconds for its backlog to move;
+     * see {@link #importProgress}.
      */
     public GroupConversion.Outcome makeDurable(SubscriptionFilter group, Map<?, ?> request)
             throws StreamException {
-        GroupConversion conversion =
-                new GroupConversion(group, streams.host().routes().settingsOf(group), request);
+        return makeDurable(
+                group,
+                new GroupConversion(group, streams.host().routes().settingsOf(group), request));
+    }
+
+    GroupConversion.Outcome makeDurable(SubscriptionFilter group, GroupConversion conversion)
+            throws StreamException {
         Catalog before = streams.catalog();
         GroupConversion.Outcome plan = conversion.plan(before);
         checkMembers(plan.subscription());

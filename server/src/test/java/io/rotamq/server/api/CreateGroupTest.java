@@ -143,14 +143,72 @@ class CreateGroupTest {
     }
 
     @Test
-    void refusesAnotherKeyAndAFilterThatOnlyOverlapsAndSaysWhatToDo() {
+    void anotherKeyOrAWiderFilterGetsAStreamOfItsOwnAndEveryPoolGetsTheJob() {
         succeed("create @ @/a/# --key topic");
 
-        assertThat(refusal("create other @/a/b --key client-id"))
-                .contains(named("stream @ captures"), "give that key, or none");
-        assertThat(refusal("create other @/#")).contains(named("rotamq streams update @ --topic"));
-        Cli.output("streams", "update", name, "--topic", name + "/#", "--admin", api.url());
-        succeed("create @-wide @/#");
+        Cli otherKey = succeed("create @-other @/a/b --key client-id");
+        Cli wider = succeed("create @-wide @/#");
+        api.client(name + "-sender").publish(name + "/a/b", "job", 1);
+
+        assertThat(otherKey.out()).contains(named("new stream @-other."));
+        assertThat(wider.out()).contains(named("new stream @-wide."));
+        assertThat(wider.err()).contains(named("shares topics with @, @-other"));
+        finish(api.worker(name, named("$share/@/@/a/#")), "job");
+        finish(api.worker(name + "-other", named("$share/@-other/@/a/b")), "job");
+        finish(api.worker(name + "-wide", named("$share/@-wide/@/#")), "job");
+        assertThat(Cli.output("explain", "--topic", name + "/a/b", "--admin", api.url()))
+                .contains(
+                        named("stored in stream @,"),
+                        named("stored in stream @-other,"),
+                        named("stored in stream @-wide,"),
+                        named("$share/@-wide/@/#"));
+    }
+
+    @Test
+    void aRequestThatFitsTwoStreamsIsRefusedUntilItNamesOneOrGivesItsKey() {
+        succeed("create @ @/# --key topic");
+        succeed("create @-b @/# --key client-id");
+
+        assertThat(refusal("create @-c @/a"))
+                .contains(named("the streams @ and @-b fit"), "--stream NAME");
+        assertThat(succeed("create @-c @/a --stream @-b").out())
+                .contains(named("existing stream @-b."));
+        assertThat(succeed("create @-d @/a --key topic").out())
+                .contains(named("existing stream @."));
+        assertThat(succeed("create @-e @/a --stream @-own").out())
+                .contains(named("new stream @-own."));
+    }
+
+    @Test
+    void aKeySharedPoolWithoutAKeyIsOrderedByTheUserPropertyAlsoBesideAnotherPool() {
+        succeed("create @-archive @/# --key topic");
+
+        assertThat(succeed("create @ @/# --type key_shared").out())
+                .contains(named("new stream @."), "key=user-property:key");
+        assertThat(succeed("create @ @/# --type key_shared").out()).contains("exists already");
+    }
+
+    @Test
+    void aKeySharedPoolWithoutAKeyReadsAStreamThatWasDeclaredWithOne() {
+        api.call("POST", "/streams", named("{'name':'@','topics':['@/#'],'key':'topic-level:2'}"));
+
+        assertThat(succeed("create @ @/# --type key_shared").out())
+                .contains(named("existing stream @."), "key=topic-level:2");
+    }
+
+    @Test
+    void aKeyMayBeAFieldOfTheJsonPayload() {
+        succeed("create @ @/# --key json:meter.id");
+        RawClient sender = api.client(name + "-sender");
+        sender.publish(name + "/a", "{\"meter\":{\"id\":\"m7\"}}", 1);
+        sender.publish(name + "/a", "no JSON", 1);
+
+        assertThat(
+                        api.get("/streams/" + name + "/messages")
+                                .path("messages")
+                                .findValuesAsString("key"))
+                .containsExactly("m7", name + "-sender");
+        assertThat(refusal("create @-b @/# --key json:$.id")).contains("json:FIELD");
     }
 
     @Test
@@ -192,6 +250,16 @@ class CreateGroupTest {
         assertThat(settings("strategy", "key", "max-attempts", "on-reject"))
                 .containsExactly("key_shared", "topic", "3", "redeliver");
         finish(api.worker(name + "-new", named("$share/@/@/#")), "first", "second", "third");
+    }
+
+    @Test
+    void aPlainGroupThatWasToldToRetryForGoodKeepsThat() {
+        api.worker(name, named("$share/@/@/#")).leave();
+        succeed("set @ --max-attempts 0");
+
+        succeed("create @ @/#");
+
+        assertThat(settings("max-attempts", "retry-for")).containsExactly("0", "0s");
     }
 
     @Test

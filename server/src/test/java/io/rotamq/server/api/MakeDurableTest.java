@@ -116,9 +116,13 @@ class MakeDurableTest {
         api.call("POST", "/streams", "{'name':'%s','topics':['%<s/#']}".formatted(name));
         plain("'strategy':'hash_topic'");
 
-        assertThat(refusal("{}")).contains("keeps order by topic", "by client-id");
-        assertThat(refusal("{'key':'topic'}")).contains("captures these topics already");
-        assertThat(refusal("{'stream':'other'}")).contains("a topic belongs to one stream");
+        JsonNode plan = api.call("POST", path, "{'dry-run':true}");
+        assertThat(plan.path("stream-created").asBoolean()).isTrue();
+        assertThat(plan.at("/stream/key").asString()).isEqualTo("topic");
+        assertThat(refusal("{'stream':'%s'}".formatted(name)))
+                .contains("keeps order by topic", "by client-id");
+        assertThat(refusal("{'stream':'%s','key':'topic'}".formatted(name)))
+                .contains("with other options");
         assertThat(api.call("POST", path, "{'type':'shared'}").path("stream-created").asBoolean())
                 .isFalse();
     }
@@ -132,11 +136,11 @@ class MakeDurableTest {
     }
 
     @Test
-    void refusesAnOverlappingStreamAndBadOptions() {
+    void refusesAStreamThatLacksTopicsAndBadOptions() {
         api.call("POST", "/streams", "{'name':'%s','topics':['%<s/a']}".formatted(name));
         plain("'max-attempts':1");
 
-        assertThat(refusal("{}")).contains("overlaps");
+        assertThat(refusal("{'stream':'%s'}".formatted(name))).contains("does not capture all of");
         assertThat(refusal("{'start':'latest'}")).contains("goes on where it is");
         assertThat(refusal("{'max-atempts':1}")).contains("max-attempts");
     }

@@ -181,7 +181,6 @@ class StreamsCommandTest {
                     create x --topic a/#/b | 2 | not a topic filter
                     create x --topic $SYS/# | 2 | reserved
                     create x --topic x --partitions 0 | 2 | from 1 to 256
-                    create x --topic fixed/a | 1 | overlaps
                     create fixed --topic x | 1 | exists already
                     show nothing | 1 | no stream
                     update fixed --topic fixed/a | 2 | would miss messages

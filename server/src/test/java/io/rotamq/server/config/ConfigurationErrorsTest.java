@@ -49,7 +49,8 @@ class ConfigurationErrorsTest {
                 "sharing.initial-pick|any|\"any\" is not one of the allowed values; allowed:"
                         + " random, local, hash_clientid, hash_topic",
                 "sharing.key|topic-level:0|\"topic-level:0\" is not a valid topic level; allowed:"
-                        + " topic, topic-level:N with N from 1, client-id, user-property:NAME",
+                        + " topic, topic-level:N with N from 1, client-id, user-property:NAME,"
+                        + " json:FIELD",
                 "tls.versions|TLSv1.1|\"TLSv1.1\" is not one of the allowed values; allowed: a list"
                         + " of TLSv1.2, TLSv1.3",
                 "tls.versions|``|\"\" is not one of the allowed values; allowed: a list of TLSv1.2,"

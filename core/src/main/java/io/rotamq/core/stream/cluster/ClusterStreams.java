@@ -8,7 +8,7 @@ import io.rotamq.core.stream.Redrive;
 import io.rotamq.core.stream.StreamBackend;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.catalog.ClusterCatalog;
-import io.rotamq.core.stream.catalog.NewerOptions;
+import io.rotamq.core.stream.catalog.MixedCluster;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.delay.DelayedReply;
@@ -17,7 +17,6 @@ import io.rotamq.core.stream.gate.GapRequest;
 import io.rotamq.core.stream.gate.WaitingKey;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
-import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.SlotStatus;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -125,9 +124,9 @@ public final class ClusterStreams implements StreamBackend {
         Catalog before = streams.catalog();
         // A trial, to refuse at once what is invalid.
         List<Consumer<Callback<Boolean>>> checks = new ArrayList<>();
-        for (StreamDefinition next : change.apply(before).resolve(before, () -> 0).streams()) {
-            refuseGateIfMixed(next, before);
-            NewerOptions.refuse(next, before, cluster::nodesBelow);
+        Catalog trial = change.apply(before).resolve(before, () -> 0);
+        new MixedCluster(cluster::nodesBelow).check(trial, before);
+        for (StreamDefinition next : trial.streams()) {
             for (SubscriptionDefinition added : before.missing(next)) {
                 checks.add(startCheck(next, added.start()));
             }
@@ -138,19 +137,6 @@ public final class ClusterStreams implements StreamBackend {
                 checks,
                 Consumer::accept,
                 then.<List<Boolean>>after(_ -> node.update(update, committed)));
-    }
-
-    private void refuseGateIfMixed(StreamDefinition next, Catalog before) throws StreamException {
-        List<String> older = cluster.nodesBelow(GateOptions.FEATURE_LEVEL);
-        if (next.gate().isOn()
-                && !older.isEmpty()
-                && before.find(next.name())
-                        .filter(old -> old.gate().equals(next.gate()))
-                        .isEmpty()) {
-            throw StreamException.conflict(
-                    "stream %s: deduplicate and sequence need a newer RotaMQ on every node; upgrade %s"
-                            .formatted(next.name(), String.join(", ", older)));
-        }
     }
 
     private Consumer<Callback<Boolean>> startCheck(StreamDefinition definition, Position start)

@@ -2,11 +2,12 @@ package io.rotamq.core.stream.gate;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rotamq.core.json.JsonPath;
+import io.rotamq.core.json.JsonScanner;
 import io.rotamq.core.stream.model.FieldSource;
 import io.rotamq.core.stream.model.GateOptions.Sequence;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.mqtt.UserProperties;
-import java.util.List;
 
 /** Finds a source's value within the bytes of a record, without copying it. Used on one shard. */
 final class FieldReader {
@@ -23,7 +24,7 @@ final class FieldReader {
         kind = source.kind();
         name = source.argument().getBytes(UTF_8);
         level = kind == FieldSource.Kind.TOPIC_LEVEL ? Integer.parseInt(source.argument()) : 0;
-        json = new JsonScanner(kind == FieldSource.Kind.JSON ? source.path() : List.of());
+        json = new JsonScanner(new JsonPath(source.argument()));
     }
 
     /** Whether the record has a value that is not empty. */

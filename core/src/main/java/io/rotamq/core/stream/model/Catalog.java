@@ -7,6 +7,7 @@ import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,8 @@ public final class Catalog {
 
     /** Leaves room for a suffix within the 100 characters of a name. */
     private static final int MAX_STEM = 90;
+
+    private static final TopicFilter EVERYTHING = Objects.requireNonNull(TopicFilter.parse("#"));
 
     private final Map<String, StreamDefinition> streams = new TreeMap<>();
 
@@ -45,12 +48,68 @@ public final class Catalog {
                 .orElseThrow(() -> StreamException.notFound("there is no stream \"" + name + "\""));
     }
 
+    /**
+     * The one stream that keeps the dead letters or rejected messages on a topic: the oldest that
+     * captures it. A stream that merely takes them along with other messages is the last choice.
+     */
     public Optional<StreamDefinition> capturing(TopicName topic) {
-        return streams.values().stream().filter(stream -> stream.captures(topic)).findFirst();
+        return allCapturing(topic).stream()
+                .min(
+                        Comparator.<StreamDefinition, Boolean>comparing(
+                                        each -> isArchive(each, topic))
+                                .thenComparingLong(
+                                        each -> each.id() == 0 ? Long.MAX_VALUE : each.id()));
     }
 
+    /** The streams that store a message on this topic. */
+    @Internal
+    public List<StreamDefinition> allCapturing(TopicName topic) {
+        return streams.values().stream().filter(stream -> stream.captures(topic)).toList();
+    }
+
+    /** The first of {@link #allCovering}. */
     public Optional<StreamDefinition> covering(TopicFilter filter) {
-        return streams.values().stream().filter(stream -> stream.covers(filter)).findFirst();
+        return allCovering(filter).stream().findFirst();
+    }
+
+    /** The streams that a group with this filter can read. */
+    @Internal
+    public List<StreamDefinition> allCovering(TopicFilter filter) {
+        return streams.values().stream().filter(stream -> stream.covers(filter)).toList();
+    }
+
+    /**
+     * Whether the dead letters of a plain group on this topic lack a stream that is meant for them.
+     */
+    @Internal
+    public boolean needsStoreFor(TopicName topic) {
+        return allCapturing(topic).stream().allMatch(each -> isArchive(each, topic));
+    }
+
+    private boolean isArchive(StreamDefinition stream, TopicName topic) {
+        return stream.covers(EVERYTHING) || sharesTopicsWithSender(stream, topic);
+    }
+
+    private boolean lacksStoreFor(TopicName topic) {
+        return allCapturing(topic).stream().allMatch(each -> sharesTopicsWithSender(each, topic));
+    }
+
+    /** Whether it also captures jobs of a stream that sends its failed ones to this topic. */
+    private boolean sharesTopicsWithSender(StreamDefinition stream, TopicName topic) {
+        return streams.values().stream()
+                .anyMatch(
+                        sender ->
+                                (deadLetterTopics(sender).contains(topic)
+                                                || sender.gate().rejects(topic))
+                                        && sender.overlaps(stream));
+    }
+
+    private boolean keepsAny(StreamDefinition stream, List<TopicName> topics) {
+        return topics.stream()
+                .anyMatch(
+                        topic ->
+                                stream.captures(topic)
+                                        && capturing(topic).equals(Optional.of(stream)));
     }
 
     /** The stream that a group is a durable subscription of. */
@@ -136,12 +195,12 @@ public final class Catalog {
     public Catalog without(String name) throws StreamException {
         StreamDefinition removed = get(name);
         for (StreamDefinition stream : streams.values()) {
-            if (deadLetterTopics(stream).stream().anyMatch(removed::captures)) {
+            if (keepsAny(removed, deadLetterTopics(stream))) {
                 throw StreamException.conflict(
                         "stream %s holds the dead letters of stream %s; change that dead-letter-topic first"
                                 .formatted(name, stream.name()));
             }
-            if (stream.gate().rejectedTopics().stream().anyMatch(removed::captures)) {
+            if (keepsAny(removed, stream.gate().rejectedTopics())) {
                 throw StreamException.conflict(
                         "stream %s holds the rejected messages of stream %s; change that rejected-topic first"
                                 .formatted(name, stream.name()));
@@ -154,17 +213,17 @@ public final class Catalog {
 
     /**
      * Makes this catalog the successor of another: adds a stream for each dead-letter or rejected
-     * topic that none captures, checks the result, and gives what is new an identifier.
+     * topic that has none, checks the result, and gives what is new an identifier.
      */
     public Catalog resolve(Catalog previous, LongSupplier ids) throws StreamException {
         Catalog next = new Catalog(streams.values());
         for (StreamDefinition stream : streams.values()) {
             CatalogRules.checkStream(stream, previous.streams.get(stream.name()));
-            deadLetterTopics(stream)
-                    .forEach(
-                            topic ->
-                                    next.captureDeadLetters(
-                                            stream.name(), topic, stream.clientSubscriptions()));
+            for (TopicName topic : deadLetterTopics(stream)) {
+                if (next.lacksStoreFor(topic)) {
+                    next.captureDeadLetters(stream.name(), topic, stream.clientSubscriptions());
+                }
+            }
             next.captureRejected(stream);
         }
         CatalogRules.checkTogether(next, previous);
@@ -184,10 +243,12 @@ public final class Catalog {
         return topics;
     }
 
-    /** Adds a stream for a dead-letter topic, named after its origin, unless one captures it. */
+    /** Adds a stream for a dead-letter topic, named after its origin, unless it has one. */
     public Catalog withDeadLetters(String origin, TopicName topic) {
         Catalog next = new Catalog(streams.values());
-        next.captureDeadLetters(origin, topic, false);
+        if (needsStoreFor(topic)) {
+            next.captureDeadLetters(origin, topic, false);
+        }
         return next;
     }
 
@@ -205,9 +266,7 @@ public final class Catalog {
     }
 
     private void captureDeadLetters(String origin, TopicName topic, boolean clientSubscriptions) {
-        if (capturing(topic).isPresent()) {
-            return;
-        }
+
         addStore(
                 freeName(origin, "-dead"),
                 Objects.requireNonNull(TopicFilter.parse(topic.toString())),
@@ -217,8 +276,7 @@ public final class Catalog {
     private void captureRejected(StreamDefinition origin) {
         GateOptions.Sequence sequence = origin.gate().sequence();
         if (sequence != null
-                && origin.gate().rejectedTopics().stream()
-                        .anyMatch(each -> capturing(each).isEmpty())) {
+                && origin.gate().rejectedTopics().stream().anyMatch(this::lacksStoreFor)) {
             addStore(
                     freeName(origin.name(), "-rejected"),
                     sequence.rejectedFilter(),

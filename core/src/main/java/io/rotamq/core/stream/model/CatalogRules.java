@@ -131,20 +131,28 @@ final class CatalogRules {
             }
             for (StreamDefinition other : catalog.streams()) {
                 if (!other.name().equals(stream.name())) {
-                    checkDisjoint(stream, other);
+                    checkPair(stream, other);
                 }
             }
             checkNoLoop(catalog, stream, new ArrayList<>(), loopFree);
         }
     }
 
-    private static void checkDisjoint(StreamDefinition stream, StreamDefinition other)
+    private static void checkPair(StreamDefinition stream, StreamDefinition other)
             throws StreamException {
-        for (TopicFilter filter : stream.topics()) {
-            if (other.topics().stream().anyMatch(each -> TopicFilters.overlap(filter, each))) {
+        for (SubscriptionDefinition each : stream.subscriptions()) {
+            if (other.subscription(each.group()).isPresent()) {
                 throw StreamException.conflict(
-                        "stream %s: %s overlaps the topics %s of stream %s; a topic belongs to one stream"
-                                .formatted(stream.name(), filter, other.topics(), other.name()));
+                        "stream %s: %s reads stream %s already, and a group reads one stream; choose another share name"
+                                .formatted(stream.name(), each.group(), other.name()));
+            }
+        }
+        // The broker writes these to its own stream without routing them.
+        for (TopicFilter own : List.of(DefaultDeadLetters.FILTER, DelayedStream.FILTER)) {
+            if (stream.topics().contains(own) && other.topics().contains(own)) {
+                throw StreamException.conflict(
+                        "stream %s: only stream %s can capture %s"
+                                .formatted(stream.name(), other.name(), own));
             }
         }
     }
@@ -159,14 +167,18 @@ final class CatalogRules {
                             + String.join(" -> ", path)
                             + " -> "
                             + stream.name()
-                            + "; choose a dead-letter-topic that these streams do not capture");
+                            + "; choose a dead-letter-topic that these streams do not capture, such"
+                            + " as $dead/"
+                            + stream.name());
         }
         if (loopFree.contains(stream.name())) {
             return;
         }
         path.add(stream.name());
         for (TopicName topic : Catalog.deadLetterTopics(stream)) {
-            checkNoLoop(catalog, catalog.capturing(topic).orElseThrow(), path, loopFree);
+            for (StreamDefinition next : catalog.allCapturing(topic)) {
+                checkNoLoop(catalog, next, path, loopFree);
+            }
         }
         loopFree.add(path.removeLast());
     }

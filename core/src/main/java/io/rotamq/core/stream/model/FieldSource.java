@@ -1,7 +1,7 @@
 package io.rotamq.core.stream.model;
 
+import io.rotamq.core.json.JsonPath;
 import io.rotamq.mqtt.Internal;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -10,9 +10,6 @@ import java.util.Optional;
 public record FieldSource(Kind kind, String argument) {
     public static final String ALLOWED =
             "user-property:NAME, topic-level:N with N from 1, or json:FIELD with dots for nesting";
-
-    /** Of objects and arrays in a payload, and so of a JSON path. */
-    public static final int MAX_JSON_DEPTH = 32;
 
     private static final int MAX_LENGTH = 1_000;
 
@@ -48,17 +45,8 @@ public record FieldSource(Kind kind, String argument) {
         return switch (kind) {
             case USER_PROPERTY -> !argument.isEmpty();
             case TOPIC_LEVEL -> argument.matches("[1-9][0-9]{0,4}");
-            // A JSONPath would name a field that no message has.
-            case JSON ->
-                    path().size() <= MAX_JSON_DEPTH
-                            && !path().contains("")
-                            && !argument.startsWith("$.");
+            case JSON -> JsonPath.isValid(argument);
         };
-    }
-
-    /** The member names of a JSON source, from the outermost. */
-    public List<String> path() {
-        return List.of(argument.split("\\.", -1));
     }
 
     @Override

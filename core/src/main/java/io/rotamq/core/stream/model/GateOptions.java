@@ -109,6 +109,10 @@ public record GateOptions(@Nullable Deduplicate deduplicate, @Nullable Sequence 
                 : Arrays.stream(Reason.values()).map(sequence::rejectedTopic).distinct().toList();
     }
 
+    boolean rejects(TopicName topic) {
+        return sequence != null && sequence.rejectedFilter().matches(topic);
+    }
+
     /** The stored form, by name. */
     public Map<String, String> encode() {
         Map<String, String> stored = new LinkedHashMap<>();

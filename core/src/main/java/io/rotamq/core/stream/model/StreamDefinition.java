@@ -123,6 +123,16 @@ public record StreamDefinition(
         return topics.stream().anyMatch(captured -> TopicFilters.covers(captured, filter));
     }
 
+    /** Whether some topic is captured by both. */
+    @Internal
+    public boolean overlaps(StreamDefinition other) {
+        return topics.stream()
+                .anyMatch(
+                        own ->
+                                other.topics.stream()
+                                        .anyMatch(each -> TopicFilters.overlap(own, each)));
+    }
+
     public Optional<SubscriptionDefinition> subscription(long subscriptionId) {
         return subscriptions.stream().filter(each -> each.id() == subscriptionId).findFirst();
     }

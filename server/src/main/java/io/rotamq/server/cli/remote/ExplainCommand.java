@@ -107,8 +107,12 @@ final class ExplainCommand extends GroupsCommand.JsonApiCommand {
         if (answer.path("more-subscribers").asLong(0) > 0) {
             printLine("  and " + answer.path("more-subscribers") + " more subscribers");
         }
-        JsonNode stored = answer.path("stored");
-        if (stored.isObject()) {
+        // A broker of an earlier release names only its one stream.
+        for (JsonNode stored :
+                answer.has("streams")
+                        ? answer.path("streams")
+                        : answer.path("stored").asOptional().filter(JsonNode::isObject).stream()
+                                .toList()) {
             printLine(
                     "  stored in stream %s, partition %s, with key %s"
                             .formatted(

@@ -96,6 +96,7 @@ public final class Lint {
                     case String text -> text;
                     case Glob glob -> glob.pattern();
                     case RoutingKey.UserProperty(String name) -> name;
+                    case RoutingKey.Json(String field) -> field;
                     case Path _ -> Tokens.strip(scope.text(setting));
                     default -> "";
                 };

@@ -87,8 +87,8 @@ public final class StreamOptions {
                             "topics",
                             new FilterList(),
                             "",
-                            "Required. The topic filters that the stream captures; streams must not"
-                                    + " overlap.")
+                            "Required. The topic filters that the stream captures. Other streams"
+                                    + " may capture them too.")
                     .with(Caveat.NOT_A_LIST);
     private static final Setting<Integer> PARTITIONS =
             Setting.of(

@@ -131,7 +131,7 @@ class SharingRulesTest {
                 .startsWith(file() + ":2: sharing.key: \"" + plain + "\" ")
                 .endsWith(
                         "; allowed: topic, topic-level:N with N from 1, client-id,"
-                                + " user-property:NAME");
+                                + " user-property:NAME, json:FIELD");
     }
 
     @Test

@@ -1,21 +1,24 @@
-package io.rotamq.core.stream.gate;
+package io.rotamq.core.json;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.core.stream.model.FieldSource;
+import io.rotamq.mqtt.Internal;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.List;
 
 /**
  * Finds one member of a JSON object in a single pass, without recursion. It reads no further than
  * that member, and does not validate the values that it skips. Of equal names, the first counts.
  */
-final class JsonScanner {
+@Internal
+public final class JsonScanner {
     /** The member must end within so many bytes of the payload's start. */
-    static final int MAX_BYTES = 256 << 10;
+    public static final int MAX_BYTES = 256 << 10;
 
     private static final byte[] BYTE_ORDER_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
+
+    private static final String ESCAPES = "\"\\/bfnrt";
+    private static final String ESCAPED = "\"\\/\b\f\n\r\t";
 
     private final byte[][] path;
     private byte[] in = new byte[0];
@@ -24,12 +27,12 @@ final class JsonScanner {
     private int valueStart;
     private int valueEnd;
 
-    JsonScanner(List<String> path) {
-        this.path = path.stream().map(name -> name.getBytes(UTF_8)).toArray(byte[][]::new);
+    public JsonScanner(JsonPath path) {
+        this.path = path.names;
     }
 
     /** Whether the payload, which ends with the array, has the member as a string or a number. */
-    boolean find(byte[] bytes, int from) {
+    public boolean find(byte[] bytes, int from) {
         in = bytes;
         limit = (int) Math.min(bytes.length, (long) from + MAX_BYTES);
         int mark = Math.min(limit, from + BYTE_ORDER_MARK.length);
@@ -54,11 +57,11 @@ final class JsonScanner {
     }
 
     /** Of the value as it is written; of a string, between its quotes. */
-    int start() {
+    public int start() {
         return valueStart;
     }
 
-    int end() {
+    public int end() {
         return valueEnd;
     }
 
@@ -86,30 +89,41 @@ final class JsonScanner {
         int length = valueEnd - valueStart;
         for (int i = 0; length > name.length && length <= 6 * name.length && i < length; i++) {
             if (in[valueStart + i] == '\\') {
-                return Arrays.equals(unescaped(new String(in, valueStart, length, UTF_8)), name);
+                return Arrays.equals(text().getBytes(UTF_8), name);
             }
         }
         return false;
     }
 
-    /** A name has no control characters, so their escapes need not be told apart. */
-    private static byte[] unescaped(String text) {
+    /** The value that was found, with a string's escapes resolved. */
+    public String text() {
+        String text = new String(in, valueStart, valueEnd - valueStart, UTF_8);
+        return text.indexOf('\\') < 0 ? text : unescaped(text);
+    }
+
+    /** An invalid escape becomes U+0000, which no name has. */
+    private static String unescaped(String text) {
         StringBuilder out = new StringBuilder();
         for (int i = 0; i < text.length(); i++) {
             char next = text.charAt(i);
-            if (next != '\\') {
+            if (next != '\\' || i + 1 == text.length()) {
                 out.append(next);
-            } else if ("\"\\/".indexOf(text.charAt(++i)) >= 0) {
-                out.append(text.charAt(i));
-            } else if (text.substring(i, Math.min(text.length(), i + 5))
-                    .matches("u\\p{XDigit}{4}")) {
+            } else if (ESCAPES.indexOf(text.charAt(++i)) >= 0) {
+                out.append(ESCAPED.charAt(ESCAPES.indexOf(text.charAt(i))));
+            } else if (isUnicodeEscape(text, i)) {
                 out.append((char) HexFormat.fromHexDigits(text, i + 1, i + 5));
                 i += 4;
             } else {
                 out.append('\0');
             }
         }
-        return out.toString().getBytes(UTF_8);
+        return out.toString();
+    }
+
+    private static boolean isUnicodeEscape(String text, int at) {
+        return text.charAt(at) == 'u'
+                && at + 5 <= text.length()
+                && text.substring(at + 1, at + 5).chars().allMatch(HexFormat::isHexDigit);
     }
 
     private boolean skipValue(int outerDepth) {
@@ -125,7 +139,7 @@ final class JsonScanner {
                 case ',', ':' -> at++;
                 default -> skipLiteral();
             }
-        } while (depth > outerDepth && depth <= FieldSource.MAX_JSON_DEPTH && at < limit);
+        } while (depth > outerDepth && depth <= JsonPath.MAX_DEPTH && at < limit);
         return depth == outerDepth;
     }
 

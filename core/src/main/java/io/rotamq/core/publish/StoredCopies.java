@@ -1,0 +1,39 @@
+package io.rotamq.core.publish;
+
+import io.rotamq.core.stream.Stream;
+import io.rotamq.core.stream.log.AppendListener;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * The streams that have a message which the broker itself repeats, so that one stream's refusals do
+ * not fill the others with copies. Owned by the publishing shard.
+ */
+final class StoredCopies {
+    private final Set<Long> streams = new HashSet<>();
+
+    boolean isEmpty() {
+        return streams.isEmpty();
+    }
+
+    boolean isMissingIn(Stream stream) {
+        return !streams.contains(stream.id());
+    }
+
+    AppendListener watch(Stream stream, AppendListener then) {
+        return new AppendListener() {
+            @Override
+            public void appended(boolean stored) {
+                if (stored) {
+                    streams.add(stream.id());
+                }
+                then.appended(stored);
+            }
+
+            @Override
+            public void refused() {
+                then.refused();
+            }
+        };
+    }
+}

@@ -1,0 +1,63 @@
+package io.rotamq.core.stream.catalog;
+
+import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GateOptions;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.mqtt.Internal;
+import java.util.List;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refuses the streams that a node of an earlier release would misread, while there is one.
+ *
+ * @param nodesBelow names the nodes below a feature level
+ */
+@Internal
+public record MixedCluster(IntFunction<List<String>> nodesBelow) {
+    /** An older node stores a message in only one of the streams that capture it. */
+    private static final int OVERLAP_LEVEL = 3;
+
+    public void check(Catalog after, Catalog before) throws StreamException {
+        for (StreamDefinition next : after.streams()) {
+            StreamDefinition old = before.find(next.name()).orElse(null);
+            checkOptions(next, old);
+            NewerOptions.refuse(next, before, nodesBelow);
+            if (old == null || !old.topics().equals(next.topics())) {
+                checkOverlap(next, after);
+            }
+        }
+    }
+
+    private void checkOptions(StreamDefinition next, @Nullable StreamDefinition old)
+            throws StreamException {
+        if (old == null && next.key() instanceof RoutingKey.Json) {
+            require(RoutingKey.Json.FEATURE_LEVEL, next, "a key of the form json:FIELD needs");
+        }
+        if (next.gate().isOn() && (old == null || !old.gate().equals(next.gate()))) {
+            require(GateOptions.FEATURE_LEVEL, next, "deduplicate and sequence need");
+        }
+    }
+
+    private void checkOverlap(StreamDefinition next, Catalog after) throws StreamException {
+        for (StreamDefinition other : after.streams()) {
+            if (!other.name().equals(next.name()) && next.overlaps(other)) {
+                require(
+                        OVERLAP_LEVEL,
+                        next,
+                        "sharing topics with stream " + other.name() + " needs");
+            }
+        }
+    }
+
+    private void require(int level, StreamDefinition stream, String what) throws StreamException {
+        List<String> older = nodesBelow.apply(level);
+        if (!older.isEmpty()) {
+            throw StreamException.conflict(
+                    "stream %s: %s a newer RotaMQ on every node; upgrade %s"
+                            .formatted(stream.name(), what, String.join(", ", older)));
+        }
+    }
+}
