@@ -1,6 +1,7 @@
 package io.rotamq.core.connection;
 
 import io.rotamq.core.choice.RoutingKeyText;
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.route.Routes;
@@ -23,22 +24,33 @@ final class GroupDescription {
         return subscribe.userProperties().contains(REQUEST);
     }
 
-    static List<UserProperty> of(SubscriptionFilter group, Routes routes, Catalog catalog) {
+    static List<UserProperty> of(
+            SubscriptionFilter group, Routes routes, Catalog catalog, int sessionWindow) {
         return catalog.serving(group)
                 .flatMap(
                         stream ->
-                                stream.subscription(group).map(each -> durable(each, stream.key())))
+                                stream.subscription(group)
+                                        .map(each -> durable(each, stream.key(), sessionWindow)))
                 .orElseGet(() -> plain(routes.settingsOf(group)));
     }
 
-    private static List<UserProperty> durable(SubscriptionDefinition group, RoutingKey key) {
+    private static List<UserProperty> durable(
+            SubscriptionDefinition group, RoutingKey key, int sessionWindow) {
         String order =
                 switch (group.type()) {
                     case SHARED -> "none";
                     case KEY_SHARED -> "key";
                     case FAILOVER, EXCLUSIVE -> "partition";
                 };
-        return common("durable", group.type(), order, key, group.retry().maximumAttempts());
+        // With retry-for, no number of attempts tells a worker that it has the last.
+        int attempts = group.get(GroupOption.RETRY_FOR) > 0 ? 0 : group.retry().maximumAttempts();
+        List<UserProperty> all = common("durable", group.type(), order, key, attempts);
+        int window = group.get(GroupOption.MAX_INFLIGHT);
+        all.add(
+                new UserProperty(
+                        "group-max-inflight",
+                        Integer.toString(window == 0 ? sessionWindow : window)));
+        return all;
     }
 
     private static List<UserProperty> plain(GroupSettings group) {

@@ -30,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +49,10 @@ public final class SubscribeHandler {
     private final @Nullable Cluster cluster;
     private final GroupAdmission admission;
 
-    /** The SUBSCRIBE and UNSUBSCRIBE packets of clients whose declaration is pending, in order. */
+    /**
+     * The SUBSCRIBE and UNSUBSCRIBE packets of clients whose declaration or lookup is pending, in
+     * order.
+     */
     private final Map<ClientConnection, List<Runnable>> postponed = new HashMap<>();
 
     public SubscribeHandler(
@@ -69,6 +73,11 @@ public final class SubscribeHandler {
     void subscribe(Subscribe subscribe, ConnectionState peer, ClientConnection client) {
         if (postpones(client, () -> subscribe(subscribe, peer, client))
                 || (peer.isV5() && isViolation(subscribe, client))) {
+            return;
+        }
+        GroupLookup lookup = GroupLookup.of(subscribe, streams);
+        if (lookup != null) {
+            lookUp(lookup, peer, client);
             return;
         }
         subscribe(
@@ -176,6 +185,20 @@ public final class SubscribeHandler {
         return true;
     }
 
+    /** A lookup may ask other nodes, so a client gets one at a time. */
+    private void lookUp(GroupLookup lookup, ConnectionState peer, ClientConnection client) {
+        postponed.put(client, new ArrayList<>(0));
+        Consumer<Suback> reply =
+                suback -> {
+                    if (!client.isClosed()) {
+                        client.send(suback);
+                    }
+                    // Outside the mailbox, which subscribe() drains.
+                    loop.schedule(loop.now(), () -> resume(client));
+                };
+        lookup.answer(peer, suback -> loop.execute(() -> reply.accept(suback)));
+    }
+
     private boolean postpones(ClientConnection client, Runnable packet) {
         List<Runnable> queue = postponed.get(client);
         if (queue != null && queue.add(packet) && queue.size() > MAX_POSTPONED) {
@@ -198,7 +221,12 @@ public final class SubscribeHandler {
         if (group == null) {
             return suback;
         }
-        List<UserProperty> description = GroupDescription.of(group, routes, streams.catalog());
+        List<UserProperty> description =
+                GroupDescription.of(
+                        group,
+                        routes,
+                        streams.catalog(),
+                        loop.settings().sessions().maximumInflight());
         Details details = new Details(suback.details().reasonString(), description);
         return new Suback(suback.packetId(), suback.reasonCodes(), details);
     }

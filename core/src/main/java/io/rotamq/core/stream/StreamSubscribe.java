@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -100,13 +101,19 @@ public final class StreamSubscribe {
         return reason != null && reason.startsWith(NEEDS_DURABLE);
     }
 
-    /** Beside a durable group with the same filter, the share name is probably mistyped. */
+    /**
+     * Beside a durable group with the same filter or share name, the other is probably mistyped.
+     */
     private String advice(SubscriptionFilter group) {
         List<String> durable =
                 streams.catalog().streams().stream()
                         .flatMap(stream -> stream.subscriptions().stream())
                         .map(SubscriptionDefinition::group)
-                        .filter(each -> each.filter().equals(group.filter()))
+                        .filter(
+                                each ->
+                                        each.filter().equals(group.filter())
+                                                || Objects.equals(
+                                                        each.shareName(), group.shareName()))
                         .map(each -> "'" + each + "'")
                         .sorted()
                         .toList();

@@ -68,6 +68,8 @@ public final class Logging {
         }
         // At debug it would print the requests to hooks, with their passwords.
         context.getLogger("org.apache.hc").setLevel(Level.ERROR);
+        // Kafka's client warns of every failed connection; the runner reports the outage once.
+        context.getLogger("org.apache.kafka").setLevel(Level.OFF);
         // Ratis warns of each failed call to a node that is down; health reports that once.
         context.getLogger("org.apache.ratis")
                 .setLevel(level.isGreaterOrEqual(Level.INFO) ? Level.ERROR : Level.INFO);

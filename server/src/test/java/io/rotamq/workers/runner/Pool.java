@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** A group of its own at a broker, plain or durable, with the commands that an operator uses. */
-final class Pool {
-    enum Kind {
+public final class Pool {
+    public enum Kind {
         PLAIN,
         DURABLE
     }
 
-    final String name = Fresh.topic();
-    final String filter = "$share/" + name + "/" + name + "/#";
+    public final String name = Fresh.topic();
+    public final String filter = "$share/" + name + "/" + name + "/#";
 
     private final TestBroker broker;
     private final String admin;
@@ -28,7 +28,7 @@ final class Pool {
     /**
      * @param options of {@code rotamq groups set}
      */
-    Pool(TestBroker broker, Kind kind, String... options) {
+    public Pool(TestBroker broker, Kind kind, String... options) {
         this.broker = broker;
         try (var client = broker.admin()) {
             admin = client.url();
@@ -42,32 +42,32 @@ final class Pool {
         }
     }
 
-    void set(String... options) {
+    public void set(String... options) {
         rotamq("groups", "set", "--share", name, List.of(options));
     }
 
-    String rotamq(Object... arguments) {
+    public String rotamq(Object... arguments) {
         return Cli.output(
                 Commands.of(Commands.of(arguments), "--admin", admin).toArray(String[]::new));
     }
 
     /** The numbers from {@code from} up to {@code to}, as jobs. */
-    static List<String> jobs(int from, int to) {
+    public static List<String> jobs(int from, int to) {
         return IntStream.range(from, to).mapToObj(String::valueOf).toList();
     }
 
     /** All by one publisher, to one topic. */
-    void publish(List<String> jobs) {
+    public void publish(List<String> jobs) {
         try (RawClient publisher = broker.client(ConnectPacket.v5(name))) {
             jobs.forEach(job -> publisher.publish(name + "/a", job, 1));
         }
     }
 
-    RunningWork work(Object... arguments) {
+    public RunningWork work(Object... arguments) {
         return new RunningWork(broker.port(), filter, arguments).awaitSubscribed();
     }
 
-    void awaitDeadLetter(String text) {
+    public void awaitDeadLetter(String text) {
         eventually(
                 () ->
                         assertThat(

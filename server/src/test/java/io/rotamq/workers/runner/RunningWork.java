@@ -15,16 +15,16 @@ import org.awaitility.core.ThrowingRunnable;
 import picocli.CommandLine;
 
 /** {@code rotamq work} on a thread of this process. */
-final class RunningWork implements AutoCloseable {
+public final class RunningWork implements AutoCloseable {
     private final StringWriter log = new StringWriter();
     private final CompletableFuture<Runnable> stop = new CompletableFuture<>();
     private final CompletableFuture<Integer> status;
 
-    RunningWork(int port, String filter, Object... arguments) {
+    public RunningWork(int port, String filter, Object... arguments) {
         this(Commands.of(filter, "--broker=localhost:" + port, Commands.of(arguments)));
     }
 
-    RunningWork(List<String> arguments) {
+    public RunningWork(List<String> arguments) {
         CommandLine command =
                 new CommandLine(new WorkCommand((_, action) -> stop.complete(action)))
                         .setCaseInsensitiveEnumValuesAllowed(true)
@@ -35,37 +35,37 @@ final class RunningWork implements AutoCloseable {
                         () -> command.execute(all), Thread::startVirtualThread);
     }
 
-    static void eventually(ThrowingRunnable assertion) {
+    public static void eventually(ThrowingRunnable assertion) {
         await().atMost(Duration.ofSeconds(90))
                 .pollInterval(Duration.ofMillis(20))
                 .untilAsserted(assertion);
     }
 
-    String log() {
+    public String log() {
         return log.toString();
     }
 
     /** Once it has subscribed. */
-    String clientId() {
+    public String clientId() {
         return log().replaceFirst("(?s).*? as ([^\\s,]+).*", "$1");
     }
 
-    RunningWork awaitLog(String text) {
+    public RunningWork awaitLog(String text) {
         eventually(() -> assertThat(log()).contains(text));
         return this;
     }
 
-    RunningWork awaitSubscribed() {
+    public RunningWork awaitSubscribed() {
         return awaitLog("working on");
     }
 
     /** What SIGTERM does. */
-    RunningWork requestStop() {
+    public RunningWork requestStop() {
         stop.thenAccept(Runnable::run);
         return this;
     }
 
-    int exitStatus() {
+    public int exitStatus() {
         return status.copy().orTimeout(90, TimeUnit.SECONDS).join();
     }
 

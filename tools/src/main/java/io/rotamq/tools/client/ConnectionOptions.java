@@ -80,6 +80,11 @@ public final class ConnectionOptions {
                 passwordBytes());
     }
 
+    /** Whether {@code --key} is given without its certificate. */
+    public boolean hasKeyAlone() {
+        return key != null && certificate == null;
+    }
+
     /** Whether the address asks for TLS, as {@code mqtts://host} does. */
     public static boolean hasTlsScheme(String address) {
         Matcher scheme = SCHEME.matcher(address.strip());

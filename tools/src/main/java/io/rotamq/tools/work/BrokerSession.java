@@ -6,23 +6,20 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
 import io.netty.handler.codec.mqtt.MqttProperties;
-import io.netty.handler.codec.mqtt.MqttProperties.BinaryProperty;
-import io.netty.handler.codec.mqtt.MqttProperties.StringProperty;
 import io.netty.handler.codec.mqtt.MqttProperties.UserProperty;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.rotamq.tools.client.Connection;
 import io.rotamq.tools.client.Endpoint;
 import io.rotamq.tools.client.Packets;
+import io.rotamq.tools.work.SessionEnd.Kind;
 import io.rotamq.tools.work.handler.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,40 +30,17 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
     /** In CONNECT, asks RotaMQ for a session that keeps a plain group until a successor joins. */
     private static final String KEEP_GROUP = "rotamq-keep-group";
 
-    /**
-     * The method of an AUTH that renews the login, and the property of CONNECT and CONNACK that
-     * agrees on it.
-     */
-    private static final String RENEW_LOGIN = "rotamq-renew-login";
-
     private static final int HANDSHAKE_SECONDS = 20;
     private static final int CLOSE_SECONDS = 1;
-    private static final int REAUTHENTICATE = 0x19;
-    private static final int SESSION_TAKEN_OVER = 0x8E;
+    private static final int EMPTY_POLL_MILLIS = 250;
 
-    /** Reason codes of CONNACK and SUBACK with which the broker says "not now". */
-    private static final Set<Integer> TEMPORARY = Set.of(0x80, 0x88, 0x89, 0x97, 0x9C, 0x9D, 0x9F);
-
-    /** How a connection ended. */
-    enum Kind {
-        DRAINED,
-        /** The runner has left, to give its jobs back while it is paused. */
-        PAUSED,
-        LOST,
-        /** Retrying will not help, unless someone changes the broker or the options. */
-        REFUSED,
-        TAKEN_OVER
-    }
-
-    record End(Kind kind, String cause, boolean wasSubscribed) {}
-
-    final CompletableFuture<End> ended = new CompletableFuture<>();
+    final CompletableFuture<SessionEnd> ended = new CompletableFuture<>();
 
     private final EventLoop loop;
     private final WorkSettings settings;
     private final Dispatcher dispatcher;
     private final WorkStatus status;
-    private final Consumer<Subscription> onSubscribed;
+    private final Listener listener;
     private final KeepAlive keepAlive = new KeepAlive();
 
     /** Deliveries that wait for SUBACK to say how to settle them. */
@@ -99,20 +73,26 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
             Replies replies,
             boolean renewsLogins) {}
 
-    /**
-     * @param onSubscribed called at the first SUBACK, and when the group has become durable
-     */
+    /** What the runner learns of its group. */
+    interface Listener {
+        /** At the first SUBACK, and when the group has become durable or changed its type. */
+        void subscribed(Subscription subscription);
+
+        /** With {@code --until-empty}: the group has no unfinished job. */
+        void empty();
+    }
+
     BrokerSession(
             EventLoop loop,
             WorkSettings settings,
             Dispatcher dispatcher,
             WorkStatus status,
-            Consumer<Subscription> onSubscribed) {
+            Listener listener) {
         this.loop = loop;
         this.settings = settings;
         this.dispatcher = dispatcher;
         this.status = status;
-        this.onSubscribed = onSubscribed;
+        this.listener = listener;
     }
 
     /**
@@ -121,6 +101,7 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
     void start(Connection opened, Endpoint endpoint, boolean resume) {
         connection = opened;
         WorkSettings.Client client = settings.client();
+        WorkSettings.Source source = settings.source();
         MqttMessage connect =
                 Packets.connect(
                         endpoint,
@@ -129,11 +110,11 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
                         client.sessionExpirySeconds(),
                         settings.jobs().window(),
                         client.keepAliveSeconds());
-        if (client.ownId() && settings.isShared()) {
-            Packets.properties(connect).add(new UserProperty(KEEP_GROUP, settings.filter()));
+        if (client.ownId() && source.isShared() && !source.needsDurableGroup()) {
+            Packets.properties(connect).add(new UserProperty(KEEP_GROUP, source.text()));
         }
         if (endpoint.password() != null) {
-            Packets.properties(connect).add(new UserProperty(RENEW_LOGIN, "password"));
+            LoginRenewal.offer(connect);
         }
         send(connect);
         awaitSubAck(0);
@@ -171,18 +152,19 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
         keepAlive.received(packet);
         switch (packet.fixedHeader().messageType()) {
             case CONNACK -> connected(packet);
-            case SUBACK -> subscriptionAnswered(packet);
+            case SUBACK -> {
+                if (Packets.packetId(packet) == GroupLookup.PACKET_ID) {
+                    lookedUp(packet);
+                } else {
+                    subscriptionAnswered(packet);
+                }
+            }
             case PUBLISH -> deliver((MqttPublishMessage) packet);
             case PUBACK -> accepted().publishes().answered(packet);
-            case AUTH -> loginAnswered(packet);
+            case AUTH -> LoginRenewal.answered(packet, status);
             case UNSUBACK -> unsubscribing = false;
             case PINGRESP -> {}
-            case DISCONNECT ->
-                    end(
-                            Packets.reasonCode(packet) == SESSION_TAKEN_OVER
-                                    ? Kind.TAKEN_OVER
-                                    : Kind.LOST,
-                            Packets.reason(packet));
+            case DISCONNECT -> end(Kind.ofDisconnect(packet), Packets.reason(packet));
             default -> end(Kind.LOST, "unexpected " + packet.fixedHeader().messageType());
         }
         continueLeaving();
@@ -190,24 +172,13 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
 
     @Override
     public void closed(String cause) {
-        boolean wrongPeer =
-                terms == null
-                        && (cause.startsWith("TLS failed") && !cause.contains("timed out")
-                                || cause.contains("not valid MQTT"));
-        end(wrongPeer ? Kind.REFUSED : Kind.LOST, cause);
+        end(terms == null ? Kind.ofEarlyClose(cause) : Kind.LOST, cause);
     }
 
     /** Replaces the token before it expires, so that running jobs keep their connection. */
     void renewLogin(byte[] password) {
         if (accepted != null && accepted.renewsLogins() && !ended.isDone()) {
-            MqttProperties properties = new MqttProperties();
-            properties.add(new StringProperty(MqttProperties.AUTHENTICATION_METHOD, RENEW_LOGIN));
-            properties.add(new BinaryProperty(MqttProperties.AUTHENTICATION_DATA, password));
-            send(
-                    MqttMessageBuilders.auth()
-                            .reasonCode((byte) REAUTHENTICATE)
-                            .properties(properties)
-                            .build());
+            send(LoginRenewal.auth(password));
         }
     }
 
@@ -230,6 +201,7 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
         if (terms == null || disconnected || ended.isDone()) {
             return;
         }
+        limitReading();
         if (leaving == null && dispatcher.pause.isOn() && status.running == 0 && takesJobsBack()) {
             leaving = Kind.PAUSED;
             dispatcher.leaving(true);
@@ -240,7 +212,7 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
         if (!unsubscribed && !keepsSubscription()) {
             unsubscribed = true;
             unsubscribing = true;
-            send(Packets.unsubscribe(Subscription.PACKET_ID, settings.filter()));
+            send(Packets.unsubscribe(Subscription.PACKET_ID, accepted().subscription().filter()));
         }
         if (unsubscribing
                 || leaving == Kind.DRAINED && !dispatcher.isDrained()
@@ -335,25 +307,23 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
                 new Accepted(
                         new Subscription(settings, connAck, sessionSeconds > 0, this::send),
                         publishes,
-                        new Settlements(loop, this::send, publishes, dispatcher, status),
+                        new Settlements(
+                                loop,
+                                this::send,
+                                publishes,
+                                dispatcher,
+                                status,
+                                connAck,
+                                cause -> end(Kind.LOST, cause)),
                         new Replies(publishes, status, settings.jobs().reply().maxBytes(), connAck),
-                        Packets.userProperties(connAck).containsKey(RENEW_LOGIN));
-    }
-
-    private void loginAnswered(MqttMessage auth) {
-        String refusal = Packets.text(auth, MqttProperties.REASON_STRING);
-        if (refusal != null) {
-            status.log("the broker did not take the new password: " + refusal);
-        }
+                        LoginRenewal.isAgreed(connAck));
     }
 
     private void subscriptionAnswered(MqttMessage subAck) {
         Subscription subscription = accepted().subscription();
         if (!subscription.answered(subAck)) {
-            if (Packets.reasonCode(subAck) == 0) {
-                end(Kind.REFUSED, "the broker grants only QoS 0, at which a failure loses jobs");
-            } else if (Packets.reasonCode(subAck) < Packets.FAILURE) {
-                end(Kind.REFUSED, "the broker ignores --type and --routing-key; leave them out");
+            if (Packets.reasonCode(subAck) < Packets.FAILURE) {
+                end(Kind.REFUSED, Subscription.shortcoming(subAck));
             } else {
                 refused(subAck);
             }
@@ -364,19 +334,46 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
         if (terms == null) {
             return;
         }
-        if (before == null || before.explicit() != terms.explicit()) {
+        if (before == null
+                || before.explicit() != terms.explicit()
+                || !before.type().equals(terms.type())) {
             status.subscribed = true;
             status.explicit = terms.explicit();
-            onSubscribed.accept(subscription);
+            listener.subscribed(subscription);
+        }
+        if (before == null && settings.source().untilEmpty()) {
+            askIfEmpty();
         }
         early.forEach(this::submit);
         early.clear();
     }
 
+    private void lookedUp(MqttMessage subAck) {
+        if (terms == null) {
+            String problem = accepted().subscription().found(subAck);
+            if (problem != null) {
+                end(Kind.REFUSED, problem);
+            }
+        } else if (GroupLookup.isEmpty(subAck)) {
+            listener.empty();
+        } else {
+            loop.schedule(this::askIfEmpty, EMPTY_POLL_MILLIS, MILLISECONDS);
+        }
+    }
+
+    private void askIfEmpty() {
+        if (leaving != null || ended.isDone()) {
+            return;
+        }
+        if (dispatcher.held() == 0) {
+            send(GroupLookup.request(accepted().subscription().filter()));
+        } else {
+            loop.schedule(this::askIfEmpty, EMPTY_POLL_MILLIS, MILLISECONDS);
+        }
+    }
+
     private void refused(MqttMessage packet) {
-        end(
-                TEMPORARY.contains(Packets.reasonCode(packet)) ? Kind.LOST : Kind.REFUSED,
-                Packets.reason(packet));
+        end(Kind.ofRefusal(packet), Packets.reason(packet));
     }
 
     private void deliver(MqttPublishMessage publish) {
@@ -412,7 +409,6 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
             status.log("cannot reply to " + delivery + ": --reply does not allow " + refused);
         }
         accepted().settlements().received(delivery);
-        dispatcher.submit(delivery);
         limitReading();
     }
 
@@ -421,12 +417,14 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
         limitReading();
     }
 
-    /** Receive Maximum does not limit messages that were published at QoS 0. */
+    /** Receive Maximum limits neither bytes, nor messages that were published at QoS 0. */
     private void limitReading() {
         boolean room =
-                terms().explicit()
-                        || !accepted().publishes().isConfirmed()
-                        || accepted().settlements().unsettled() <= settings.jobs().window();
+                !dispatcher.isFull()
+                        && (terms().explicit()
+                                || !accepted().publishes().isConfirmed()
+                                || accepted().settlements().unsettled()
+                                        <= settings.jobs().window());
         if (room != reading && connection != null) {
             reading = room;
             connection.setReading(room);
@@ -488,7 +486,7 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
             connection.close();
         }
         ended.complete(
-                new End(
+                new SessionEnd(
                         disconnected ? Objects.requireNonNullElse(leaving, Kind.DRAINED) : kind,
                         cause,
                         terms != null));

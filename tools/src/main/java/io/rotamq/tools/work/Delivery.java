@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttProperties.BinaryProperty;
+import io.netty.handler.codec.mqtt.MqttProperties.StringPair;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.rotamq.tools.client.Packets;
 import io.rotamq.tools.work.handler.Job;
@@ -13,9 +14,11 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -25,6 +28,20 @@ final class Delivery {
 
     private static final List<String> STREAM_PROPERTIES =
             List.of("stream", "partition", "offset", "key", "attempt");
+
+    /** What a durable group may add to a job, by the names of its metadata. */
+    private static final Map<String, String> DETAILS =
+            Map.of(
+                    "job-id",
+                    "id",
+                    "time",
+                    "time",
+                    "publisher",
+                    "publisher",
+                    "redriven",
+                    "redriven",
+                    "after-dead-letter",
+                    "after-dead-letter");
 
     /** 0 at QoS 0. */
     final int packetId;
@@ -51,6 +68,18 @@ final class Delivery {
 
     /** Set when the dispatcher has finished with the job, or the broker has taken it back. */
     boolean released;
+
+    /** Null unless it is running. */
+    @Nullable Run run;
+
+    /** Equal for the deliveries in one half of a batch that has failed; otherwise null. */
+    @Nullable Object half;
+
+    /** The end of what its last failed run has written to standard error. */
+    String errorOutput = "";
+
+    /** Whether the broker sends its partition's next jobs before this one has ended. */
+    final boolean partitionOrdered;
 
     private final byte[] payload;
     private final Map<String, String> metadata = new HashMap<>();
@@ -82,7 +111,7 @@ final class Delivery {
         packetId = Packets.packetId(publish);
         payload = ByteBufUtil.getBytes(publish.payload());
         String topic = publish.variableHeader().topicName();
-        Map<String, String> properties = Packets.userProperties(publish);
+        Map<String, String> properties = readDetails(publish);
         // Without explicit settlement, a settlement topic is the publisher's invention.
         String settle = terms.explicit() ? properties.remove(SETTLE_PROPERTY) : null;
         settleTopic = settle != null && settle.startsWith("$SYS/settle/") ? settle : null;
@@ -95,9 +124,16 @@ final class Delivery {
         replyTo = readMessageProperties(publish, properties);
         trace = TraceContext.of(properties);
         WorkSettings.Order order = order();
+        partitionOrdered =
+                settleTopic != null
+                        && terms.order() == Terms.Order.DELIVERIES
+                        && order != WorkSettings.Order.NONE
+                        && metadata.containsKey("offset");
+        boolean byPartition = partitionOrdered && settings.batches() && settings.order() == null;
         key =
                 switch (order) {
-                    case KEY -> metadata.getOrDefault("key", topic);
+                    case KEY ->
+                            byPartition ? new Id(partition()) : metadata.getOrDefault("key", topic);
                     case TOPIC -> topic;
                     // By its id, a job at least does not overlap its own redelivery.
                     case NONE -> metadata.containsKey("id") ? new Id(fingerprint()) : new Object();
@@ -123,6 +159,26 @@ final class Delivery {
             metadata.put("attempt", String.valueOf(firstAttempt + failures));
         }
         return new Job(payload, metadata, trace, replyTo == null ? 0 : settings.reply().maxBytes());
+    }
+
+    int size() {
+        return payload.length;
+    }
+
+    int partition() {
+        return (int) number(metadata.get("partition"));
+    }
+
+    long offset() {
+        return number(metadata.get("offset"));
+    }
+
+    /** Whether it came on the same connection, and is later in the same partition. */
+    boolean follows(Delivery other) {
+        return owner.equals(other.owner)
+                && partitionOrdered
+                && partition() == other.partition()
+                && offset() > other.offset();
     }
 
     /** The Response Topic that {@code --reply} does not allow; null if there is none. */
@@ -194,6 +250,29 @@ final class Delivery {
                 : WorkSettings.Order.NONE;
     }
 
+    /**
+     * Returns the other user properties. The broker's begin at the last {@code stream}; before it,
+     * a publisher may use the same names.
+     */
+    private Map<String, String> readDetails(MqttMessage publish) {
+        var all = Packets.properties(publish).getProperties(MqttProperties.USER_PROPERTY);
+        int brokers = all.size();
+        for (int i = 0; i < all.size() && terms.explicit(); i++) {
+            brokers = ((StringPair) all.get(i).value()).key.equals("stream") ? i : brokers;
+        }
+        SequencedMap<String, String> others = new LinkedHashMap<>();
+        for (int i = 0; i < all.size(); i++) {
+            StringPair pair = (StringPair) all.get(i).value();
+            String detail = i < brokers ? null : DETAILS.get(pair.key);
+            if (detail == null) {
+                others.putLast(pair.key, pair.value);
+            } else {
+                metadata.put(detail, pair.value);
+            }
+        }
+        return others;
+    }
+
     private void readStreamPosition(Map<String, String> properties) {
         if (!properties.keySet().containsAll(STREAM_PROPERTIES)) {
             return;
@@ -202,7 +281,9 @@ final class Delivery {
         String streamId = settleTopic == null ? null : properties.remove("stream-id");
         if (streamId != null) {
             put("stream-id", streamId);
-            put("id", streamId + "-" + metadata.get("partition") + "-" + metadata.get("offset"));
+            metadata.putIfAbsent(
+                    "id",
+                    streamId + "-" + metadata.get("partition") + "-" + metadata.get("offset"));
         }
     }
 

@@ -3,27 +3,27 @@ package io.rotamq.tools.work;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.netty.channel.EventLoop;
-import io.rotamq.tools.work.handler.Execution;
+import io.rotamq.tools.work.handler.Job;
 import io.rotamq.tools.work.handler.JobHandler;
 import io.rotamq.tools.work.handler.Outcome;
 import java.time.Duration;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Deque;
-import java.util.HashMap;
-import java.util.Iterator;
-import java.util.LinkedHashSet;
-import java.util.Map;
-import java.util.Objects;
-import java.util.SequencedSet;
-import java.util.concurrent.Future;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs deliveries concurrently and in order per key, stops those that take too long, and pauses
  * while the handler is unavailable. It outlives connections, so that a job that is still running
  * keeps its key from its own redelivery. Used on the event loop only.
+ *
+ * <p>A batch holds what is ready, and never waits to fill. One that fails is halved, so only a job
+ * that fails alone loses an attempt.
  */
 final class Dispatcher {
     private static final long MAX_BACK_OFF_SECONDS = 60;
@@ -40,6 +40,8 @@ final class Dispatcher {
      */
     private static final long SIGNAL_GRACE_MILLIS = 1_000;
 
+    private static final long MAX_HELD_BYTES = Runtime.getRuntime().maxMemory() / 8;
+
     private final EventLoop loop;
     private final JobHandler handler;
     private final WorkSettings.Jobs settings;
@@ -47,35 +49,30 @@ final class Dispatcher {
     private final Suspects suspects = new Suspects(System::nanoTime);
     final Pause pause;
 
-    /** The first delivery of each key is ready, running or waiting for a retry. */
-    private final Map<Object, Deque<Delivery>> byKey = new HashMap<>();
-
-    private final SequencedSet<Delivery> ready = new LinkedHashSet<>();
-    private final Map<Delivery, Run> running = new HashMap<>();
-    private int held;
+    private final KeyQueues held = new KeyQueues();
+    private final Set<Run> running = new HashSet<>();
+    private final Consumer<String> onMisconfigured;
+    private int runningJobs;
+    private boolean startScheduled;
     private boolean stopped;
     private boolean leaving;
     private Runnable onProgress = () -> {};
 
-    private final class Run {
-        final long started = System.nanoTime();
-        final long number = suspects.nextRun();
-        final boolean afterPause = status.pauseCause != null;
-        final Execution execution;
-        @Nullable Future<?> deadline;
-        boolean timedOut;
-
-        Run(Delivery delivery) {
-            execution = handler.start(delivery.job(), loop);
-        }
-    }
-
-    Dispatcher(EventLoop loop, JobHandler handler, WorkSettings.Jobs settings, WorkStatus status) {
+    /**
+     * @param onMisconfigured learns why the handler will never work
+     */
+    Dispatcher(
+            EventLoop loop,
+            JobHandler handler,
+            WorkSettings.Jobs settings,
+            WorkStatus status,
+            Consumer<String> onMisconfigured) {
+        this.onMisconfigured = onMisconfigured;
         this.loop = loop;
         this.handler = handler;
         this.settings = settings;
         this.status = status;
-        pause = new Pause(loop, handler, status, this::pauseEnded);
+        pause = new Pause(loop, handler, status, this::pauseEnded, onMisconfigured);
     }
 
     /** Sets what to call after each run, and when a pause begins. */
@@ -84,13 +81,18 @@ final class Dispatcher {
     }
 
     void submit(Delivery delivery) {
-        Deque<Delivery> queue = byKey.computeIfAbsent(delivery.key, _ -> new ArrayDeque<>(2));
-        queue.add(delivery);
-        held++;
-        if (queue.size() == 1) {
-            ready.add(delivery);
+        held.add(delivery);
+        if (!settings.batches()) {
+            startJobs();
+        } else if (!startScheduled) {
+            // After the other jobs that have come with the same read.
+            startScheduled = true;
+            loop.execute(
+                    () -> {
+                        startScheduled = false;
+                        startJobs();
+                    });
         }
-        startJobs();
     }
 
     /**
@@ -104,21 +106,32 @@ final class Dispatcher {
             }
             delivery.released = true;
             (leaving ? status.returned : status.abandoned).incrementAndGet();
-            Run run = running.get(delivery);
+            Run run = delivery.run;
             if (run == null) {
-                release(delivery);
-            } else if (handler.canStopJobs()) {
-                run.execution.stop().run();
+                held.remove(delivery);
+            } else if (--run.wanted == 0 && handler.canStopJobs()) {
+                run.stop();
             }
         }
         startJobs();
     }
 
+    /** Gives up the deliveries that wait behind one in its partition, and returns them. */
+    List<Delivery> withdrawSuccessors(Delivery first) {
+        List<Delivery> successors =
+                held.all()
+                        .filter(each -> each.run == null && each.follows(first))
+                        .sorted(Comparator.comparingLong(Delivery::offset))
+                        .toList();
+        successors.forEach(held::remove);
+        return successors;
+    }
+
     /** Gives up all deliveries, and stops waiting for any. */
     void abandonAll() {
         stopped = true;
-        abandon(byKey.values().stream().flatMap(Deque::stream).toList());
-        running.values().forEach(run -> run.execution.stop().run());
+        abandon(held.all().toList());
+        running.forEach(Run::stop);
     }
 
     /** Set while a paused runner leaves the broker, so that it starts no job that goes back. */
@@ -128,7 +141,12 @@ final class Dispatcher {
 
     /** Deliveries that are running or waiting. */
     int held() {
-        return held;
+        return held.size();
+    }
+
+    /** Whether it holds so much that it should finish a batch before more is read. */
+    boolean isFull() {
+        return settings.batches() && !running.isEmpty() && held.bytes() > MAX_HELD_BYTES;
     }
 
     private void pauseEnded() {
@@ -137,41 +155,55 @@ final class Dispatcher {
     }
 
     private void startJobs() {
-        for (Iterator<Delivery> next = ready.iterator();
-                !pause.isOn()
-                        && !stopped
-                        && running.size() < settings.concurrency()
-                        && next.hasNext(); ) {
-            Delivery delivery = next.next();
-            if (!(status.draining || leaving) || !delivery.goesBackAtStop()) {
-                next.remove();
-                start(delivery);
+        while (!pause.isOn() && !stopped && running.size() < settings.concurrency()) {
+            List<Delivery> next = held.take(Math.max(1, settings.batch()), this::mayStart);
+            if (next.isEmpty()) {
+                break;
             }
+            start(next);
         }
-        status.running = running.size();
-        status.waiting = held - running.size();
+        status.running = runningJobs;
+        status.waiting = held.size() - runningJobs;
+    }
+
+    private boolean mayStart(Delivery delivery) {
+        return !(status.draining || leaving) || !delivery.goesBackAtStop();
     }
 
     /** Whether a drain is over: what is left goes back to the broker. */
     boolean isDrained() {
-        return running.isEmpty()
-                && (stopped
-                        || byKey.values().stream().allMatch(queue -> goesBack(queue.element())));
+        return running.isEmpty() && (stopped || held.heads().allMatch(this::goesBack));
     }
 
     private boolean goesBack(Delivery delivery) {
         return delivery.goesBackAtStop() || pause.isOn() && delivery.isKeptByBroker();
     }
 
-    private void start(Delivery delivery) {
-        Run run = new Run(delivery);
-        running.put(delivery, run);
+    private void start(List<Delivery> deliveries) {
+        List<Job> jobs = new ArrayList<>(deliveries.size());
+        deliveries.forEach(each -> jobs.add(each.job()));
+        Run run =
+                new Run(
+                        deliveries,
+                        handler.start(jobs, loop),
+                        suspects.nextRun(),
+                        status.pauseCause != null);
+        for (Delivery each : deliveries) {
+            each.run = run;
+            each.half = null;
+        }
+        running.add(run);
+        runningJobs += deliveries.size();
+        if (settings.batches()) {
+            status.batches.incrementAndGet();
+            status.batchJobs.addAndGet(deliveries.size());
+        }
         if (settings.timeout().isPositive()) {
             run.deadline =
                     loop.schedule(
                             () -> {
                                 run.timedOut = true;
-                                run.execution.stop().run();
+                                run.stop();
                             },
                             settings.timeout().toNanos(),
                             TimeUnit.NANOSECONDS);
@@ -182,7 +214,6 @@ final class Dispatcher {
                         // A failure of the handler must not leave the job holding its key for ever.
                         (outcome, failure) ->
                                 returned(
-                                        delivery,
                                         run,
                                         failure == null
                                                 ? outcome
@@ -190,15 +221,14 @@ final class Dispatcher {
                         loop);
     }
 
-    private void returned(Delivery delivery, Run run, Outcome outcome) {
+    private void returned(Run run, Outcome outcome) {
         if (run.deadline != null) {
             run.deadline.cancel(false);
         }
         if (isSignalled(run, outcome) && !status.draining) {
-            loop.schedule(
-                    () -> finished(delivery, run, outcome), SIGNAL_GRACE_MILLIS, MILLISECONDS);
+            loop.schedule(() -> finished(run, outcome), SIGNAL_GRACE_MILLIS, MILLISECONDS);
         } else {
-            finished(delivery, run, outcome);
+            finished(run, outcome);
         }
     }
 
@@ -206,12 +236,70 @@ final class Dispatcher {
         return !run.timedOut && outcome instanceof Outcome.Retry retry && retry.signalled();
     }
 
+    private void finished(Run run, Outcome outcome) {
+        running.remove(run);
+        runningJobs -= run.deliveries.size();
+        run.deliveries.forEach(each -> each.run = null);
+        if (run.deliveries.size() > 1 && isRefusal(run, outcome)) {
+            halve(run, outcome);
+        } else {
+            for (int i = 0; i < run.deliveries.size(); i++) {
+                finished(
+                        run.deliveries.get(i),
+                        run,
+                        outcome instanceof Outcome.Each(List<Outcome> each)
+                                ? each.get(i)
+                                : outcome);
+            }
+        }
+        if (outcome instanceof Outcome.Misconfigured(String cause)) {
+            onMisconfigured.accept(cause);
+        }
+        startJobs();
+        onProgress.run();
+    }
+
+    /** Whether one of the run's jobs may be at fault. */
+    private boolean isRefusal(Run run, Outcome outcome) {
+        return outcome instanceof Outcome.Dead
+                || outcome instanceof Outcome.Ambiguous
+                || outcome instanceof Outcome.Retry
+                        && run.wanted > 0
+                        && !(status.draining && isSignalled(run, outcome));
+    }
+
+    private void halve(Run run, Outcome outcome) {
+        status.splits.incrementAndGet();
+        List<Delivery> left = run.deliveries.stream().filter(each -> !each.released).toList();
+        Object[] halves = {new Object(), new Object()};
+        for (int i = 0; i < left.size(); i++) {
+            left.get(i).half = halves[2 * i / left.size()];
+        }
+        run.deliveries.stream().filter(each -> each.released).forEach(held::remove);
+        long delay = Math.min(requestedMillis(outcome), MAX_REQUESTED_PAUSE_MILLIS);
+        if (delay == 0) {
+            left.reversed().forEach(held::makeReady);
+        } else {
+            later(left.reversed(), delay);
+        }
+    }
+
+    /** What an endpoint has asked for with Retry-After; 0 for nothing. */
+    private static long requestedMillis(Outcome outcome) {
+        return switch (outcome) {
+            case Outcome.Ambiguous failure -> requestedMillis(failure.ifJobsFault());
+            case Outcome.Retry(_, Duration asked, _) when asked != null -> asked.toMillis();
+            default -> 0;
+        };
+    }
+
     private void finished(Delivery delivery, Run run, Outcome outcome) {
-        running.remove(delivery);
         if (delivery.released) {
-            release(delivery);
+            held.remove(delivery);
+        } else if (outcome instanceof Outcome.Misconfigured) {
+            held.makeReady(delivery);
         } else if (outcome instanceof Outcome.Unavailable(String cause)) {
-            ready.add(delivery);
+            held.makeReady(delivery);
             pause.beginUnreachable(cause);
         } else if (outcome instanceof Outcome.Ambiguous failure) {
             if (suspects.failed(delivery.fingerprint(), run.number, failure)) {
@@ -229,8 +317,6 @@ final class Dispatcher {
                     run,
                     run.timedOut && outcome instanceof Outcome.Retry ? timedOut() : outcome);
         }
-        startJobs();
-        onProgress.run();
     }
 
     /** The outcome is the job's own. */
@@ -245,6 +331,8 @@ final class Dispatcher {
             if (!suspects.isEmpty()) {
                 suspects.clear(delivery.fingerprint());
             }
+        } else {
+            delivery.errorOutput = run.execution.errorOutput().get();
         }
         end(delivery, outcome);
     }
@@ -273,37 +361,37 @@ final class Dispatcher {
         } else {
             status.done.incrementAndGet();
         }
-        release(delivery);
+        held.remove(delivery);
         delivery.owner.ended(delivery, outcome);
     }
 
     private void retryLater(Delivery delivery, @Nullable Duration delay) {
         long backOff =
                 1000 * Math.min(MAX_BACK_OFF_SECONDS, 1L << Math.min(delivery.failures - 1, 30));
+        later(
+                List.of(delivery),
+                delay == null ? backOff : Math.max(delay.toMillis(), Pause.FIRST_MILLIS));
+    }
+
+    private void later(List<Delivery> deliveries, long millis) {
         loop.schedule(
                 () -> {
-                    if (!delivery.released) {
-                        ready.add(delivery);
-                        startJobs();
-                    }
+                    deliveries.forEach(held::makeReady);
+                    startJobs();
                 },
-                delay == null ? backOff : Math.max(delay.toMillis(), Pause.FIRST_MILLIS),
+                millis,
                 MILLISECONDS);
     }
 
     /** Lets other jobs show who is at fault, and pauses if they fail too or none comes. */
     private void setAside(Delivery delivery, Outcome.Ambiguous failure) {
-        long requested =
-                failure.ifJobsFault() instanceof Outcome.Retry(_, Duration asked, _)
-                                && asked != null
-                        ? asked.toMillis()
-                        : 0;
+        long requested = requestedMillis(failure);
         int doublings = Math.min(suspects.failures(delivery.fingerprint()) - 1, 10);
         long backOff = Math.min(Pause.FIRST_MILLIS << doublings, Pause.MAX_MILLIS);
         Duration delay = Duration.ofMillis(Math.max(requested, backOff));
         if (delivery.canGoBack()) {
             status.returned.incrementAndGet();
-            release(delivery);
+            held.remove(delivery);
             delivery.owner.handBack(delivery, delay);
         } else {
             retryLater(delivery, delay);
@@ -323,19 +411,5 @@ final class Dispatcher {
                 },
                 COMPARISON_MILLIS,
                 MILLISECONDS);
-    }
-
-    private void release(Delivery delivery) {
-        delivery.released = true;
-        Deque<Delivery> queue = Objects.requireNonNull(byKey.get(delivery.key));
-        boolean wasFirst = delivery.equals(queue.element());
-        queue.remove(delivery);
-        ready.remove(delivery);
-        held--;
-        if (queue.isEmpty()) {
-            byKey.remove(delivery.key);
-        } else if (wasFirst) {
-            ready.add(queue.element());
-        }
     }
 }

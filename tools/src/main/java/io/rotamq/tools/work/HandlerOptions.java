@@ -3,18 +3,37 @@ package io.rotamq.tools.work;
 import io.rotamq.tools.client.OptionValues;
 import io.rotamq.tools.work.handler.CommandHandler;
 import io.rotamq.tools.work.handler.HttpHandler;
+import io.rotamq.tools.work.handler.Job;
 import io.rotamq.tools.work.handler.JobHandler;
+import io.rotamq.tools.work.handler.JsonLines;
 import io.rotamq.tools.work.handler.RequestHeaders;
+import io.rotamq.tools.work.kafka.KafkaOptions;
+import io.rotamq.tools.work.output.Output;
+import io.rotamq.tools.work.output.OutputHandler;
+import io.rotamq.tools.work.output.OutputOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options of {@code rotamq work} for its HTTP mode; a picocli mixin. */
+/** The options of {@code rotamq work} that say where jobs go; a picocli mixin. */
 final class HandlerOptions {
+    private static final int MAX_BATCH = 10_000;
+    private static final int OUTPUT_BATCH = 500;
+
+    @Option(
+            names = "--batch",
+            paramLabel = "N",
+            description =
+                    "Take up to N jobs at once; a command or endpoint gets them as JSON lines"
+                            + " (default for --database and --kafka: 500).")
+    private @Nullable Integer batch;
+
     @Option(names = "--http", paramLabel = "URL", description = "POST each job to this URL.")
     private @Nullable String url;
 
@@ -44,19 +63,43 @@ final class HandlerOptions {
             description = "The limit on the values of a job's headers (default: 6KiB).")
     private @Nullable String maxHeaderSize;
 
+    @Mixin private KafkaOptions kafka = new KafkaOptions();
+
+    private List<OutputOptions> outputs() {
+        return List.of(kafka);
+    }
+
+    /** The most jobs in one run of that handler; 0 if it takes single jobs. */
+    int batch(JobHandler handler) {
+        if (batch != null) {
+            return OptionValues.within("--batch", batch, 1, MAX_BATCH);
+        }
+        return handler instanceof OutputHandler ? OUTPUT_BATCH : 0;
+    }
+
     /** Throws IllegalArgumentException with a message for the user. */
     JobHandler handler(List<String> command, Consumer<String> log) {
+        List<Output> outputs =
+                outputs().stream().map(each -> each.output(log)).filter(Objects::nonNull).toList();
+        int given = outputs.size() + (url == null ? 0 : 1) + (command.isEmpty() ? 0 : 1);
+        OptionValues.require(given > 0, "give --http URL or -- COMMAND, or --database or --kafka");
+        OptionValues.require(
+                given == 1,
+                outputs.isEmpty()
+                        ? "give either --http or a command"
+                        : "give only one of --database, --kafka, --http and a command");
+        Function<List<Job>, Job> input = batch == null ? List::getFirst : JsonLines::of;
         if (url == null) {
-            OptionValues.require(!command.isEmpty(), "give --http URL or -- COMMAND");
             OptionValues.require(
                     headers.isEmpty()
                             && headerFile == null
                             && caFile == null
                             && maxHeaderSize == null,
                     "--header, --header-file, --http-ca-file and --max-header-size need --http");
-            return new CommandHandler(command);
+            return outputs.isEmpty()
+                    ? new CommandHandler(command, input)
+                    : new OutputHandler(outputs.getFirst());
         }
-        OptionValues.require(command.isEmpty(), "give either --http or a command");
         String size = Objects.requireNonNullElse(maxHeaderSize, "6KiB");
         int maxHeaderBytes =
                 OptionValues.within(
@@ -65,6 +108,6 @@ final class HandlerOptions {
                         512,
                         Integer.MAX_VALUE);
         return new HttpHandler(
-                url, new RequestHeaders(headers, headerFile), caFile, maxHeaderBytes, log);
+                url, new RequestHeaders(headers, headerFile), caFile, maxHeaderBytes, input, log);
     }
 }

@@ -74,6 +74,10 @@ final class MetricsServer implements AutoCloseable {
                                 status.returned,
                                 status.runs,
                                 status.runNanos.get() / 1e9)
+                + metric("batches_total", "Batches that were started.", status.batches)
+                + metric("batch_jobs_total", "Jobs in those batches.", status.batchJobs)
+                + metric(
+                        "batch_splits_total", "Batches that failed and were halved.", status.splits)
                 + metric("job_timeouts_total", "Jobs stopped by --timeout.", status.timeouts)
                 + metric(
                         "settlements_refused_total",
@@ -96,7 +100,7 @@ final class MetricsServer implements AutoCloseable {
                         status.explicit ? 1 : 0)
                 + metric(
                         "paused",
-                        "1 while the endpoint or command is unavailable.",
+                        "1 while the output, endpoint or command is unavailable.",
                         status.pauseCause == null ? 0 : 1);
     }
 

@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import io.netty.channel.EventLoop;
 import io.rotamq.tools.work.handler.JobHandler;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,7 @@ final class Pause {
     private final JobHandler handler;
     private final WorkStatus status;
     private final Runnable onEnd;
+    private final Consumer<String> onMisconfigured;
 
     private volatile CompletableFuture<Boolean> ended = CompletableFuture.completedFuture(true);
     private long millis;
@@ -26,7 +28,16 @@ final class Pause {
     /** Whether a probe can show that the cause is gone; otherwise only a job can. */
     private boolean probeDecides;
 
-    Pause(EventLoop loop, JobHandler handler, WorkStatus status, Runnable onEnd) {
+    /** What jobs have run into since one last had a result; null for nothing. */
+    private @Nullable String unreachable;
+
+    Pause(
+            EventLoop loop,
+            JobHandler handler,
+            WorkStatus status,
+            Runnable onEnd,
+            Consumer<String> onMisconfigured) {
+        this.onMisconfigured = onMisconfigured;
         this.loop = loop;
         this.handler = handler;
         this.status = status;
@@ -42,10 +53,20 @@ final class Pause {
         return ended;
     }
 
+    /** Keeps the first jobs from starting until a probe has succeeded. */
+    void beginWithProbe() {
+        ended = new CompletableFuture<>();
+        probeDecides = true;
+        startProbe();
+    }
+
     /** For a handler that no job has reached. */
     void beginUnreachable(String cause) {
+        // A probe that has missed the cause, as that of a missing right to write, will do so again.
+        boolean decides = isOn() ? probeDecides : !cause.equals(unreachable);
+        unreachable = cause;
         begin(cause, 0);
-        probeDecides = true;
+        probeDecides = decides;
     }
 
     void begin(String cause, long minimumMillis) {
@@ -65,6 +86,7 @@ final class Pause {
     void handlerWorks(boolean afterPause) {
         if (!isOn() && (afterPause || status.pauseCause == null)) {
             millis = 0;
+            unreachable = null;
             resume();
         }
     }
@@ -87,13 +109,23 @@ final class Pause {
 
     private void scheduleProbe(long minimumMillis) {
         millis = Math.clamp(2 * millis, FIRST_MILLIS, MAX_MILLIS);
-        loop.schedule(
-                () ->
-                        CompletableFuture.supplyAsync(this::probe, Thread::startVirtualThread)
-                                .exceptionally(Throwable::toString)
-                                .thenAcceptAsync(this::probed, loop),
-                Math.max(millis, minimumMillis),
-                MILLISECONDS);
+        loop.schedule(this::startProbe, Math.max(millis, minimumMillis), MILLISECONDS);
+    }
+
+    private void startProbe() {
+        CompletableFuture.supplyAsync(this::probe, Thread::startVirtualThread)
+                .whenCompleteAsync(
+                        (problem, failure) -> {
+                            if (failure == null) {
+                                probed(problem);
+                            } else if (failure.getCause()
+                                    instanceof IllegalArgumentException wrong) {
+                                onMisconfigured.accept(String.valueOf(wrong.getMessage()));
+                            } else {
+                                probed(failure.toString());
+                            }
+                        },
+                        loop);
     }
 
     private @Nullable String probe() {
@@ -107,6 +139,10 @@ final class Pause {
 
     private void probed(@Nullable String problem) {
         if (problem != null) {
+            if (unreachable != null) {
+                unreachable = null;
+                probeDecides = true; // this probe sees the cause
+            }
             if (!problem.equals(status.pauseCause)) {
                 status.pauseCause = problem;
                 status.log("paused: " + problem);

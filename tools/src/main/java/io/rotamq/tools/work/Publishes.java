@@ -20,13 +20,13 @@ final class Publishes {
     private final int receiveMaximum;
     private final Queue<Request> unsent = new ArrayDeque<>();
     private final Map<Integer, Request> inFlight = new HashMap<>();
-    private int lastPacketId = Subscription.PACKET_ID;
+    private int lastPacketId = GroupLookup.PACKET_ID;
 
     private record Request(IntFunction<MqttMessage> packet, Consumer<MqttMessage> onPubAck) {}
 
     Publishes(Consumer<MqttMessage> out, int brokerReceiveMaximum) {
         this.out = out;
-        receiveMaximum = Math.min(brokerReceiveMaximum, MAX_PACKET_ID - Subscription.PACKET_ID);
+        receiveMaximum = Math.min(brokerReceiveMaximum, MAX_PACKET_ID - GroupLookup.PACKET_ID);
     }
 
     /**
@@ -60,7 +60,7 @@ final class Publishes {
             do {
                 lastPacketId =
                         lastPacketId == MAX_PACKET_ID
-                                ? Subscription.PACKET_ID + 1
+                                ? GroupLookup.PACKET_ID + 1
                                 : lastPacketId + 1;
             } while (inFlight.putIfAbsent(lastPacketId, request) != null);
             out.accept(request.packet().apply(lastPacketId));

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -27,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps a connection to one of the brokers until it is stopped or refused, and then drains. */
 final class Runner implements AutoCloseable {
+    static final int MISCONFIGURED = 2;
+
+    private static final int FAILED = 1;
     private static final int MAX_PACKET_BYTES = 268_435_455;
     private static final long FIRST_RECONNECT_MILLIS = 100;
     private static final long MAX_RECONNECT_MILLIS = 5_000;
@@ -43,37 +45,46 @@ final class Runner implements AutoCloseable {
     private final WorkSettings settings;
     private final WorkStatus status;
     private final Dispatcher dispatcher;
+    private final JobHandler handler;
+    private final Announcements announcements;
     private volatile boolean gaveUpJobs;
+    private volatile boolean misconfigured;
 
     /** Of the latest connection that a broker accepted. Owned by the thread that connects. */
     private long sessionSeconds;
 
     // Owned by the event loop.
     private @Nullable BrokerSession session;
-    private @Nullable String announcedFallback;
-    private @Nullable String announced;
     private boolean expired;
 
     Runner(WorkSettings settings, JobHandler handler, WorkStatus status) {
         this.settings = settings;
         this.status = status;
-        dispatcher = new Dispatcher(loop, handler, settings.jobs(), status);
+        dispatcher = new Dispatcher(loop, handler, settings.jobs(), status, this::misconfigured);
+        this.handler = handler;
+        announcements = new Announcements(settings, status);
         dispatcher.onProgress(this::continueDrain);
     }
 
-    /** Returns when it has stopped: true if that was asked for and every started job ended. */
-    boolean run(Duration statusInterval) throws InterruptedException {
+    /** Returns the exit status: 0 if its stop was asked for and every started job ended. */
+    int run(Duration statusInterval) throws InterruptedException {
         if (statusInterval.isPositive()) {
             long period = statusInterval.toNanos();
             loop.scheduleAtFixedRate(
                     () -> report(statusInterval), period, period, TimeUnit.NANOSECONDS);
         }
+        if (handler.probesAtStart()) {
+            loop.submit(dispatcher.pause::beginWithProbe).sync();
+            awaitEndOfPause();
+        }
         boolean accepted = stayConnected();
         stop();
         loop.execute(this::continueDrain);
         drained.await();
-        status.log("stopped: " + status.totals());
-        return accepted && !gaveUpJobs;
+        if (!misconfigured || status.runs.get() > 0) {
+            status.log("stopped: " + status.totals());
+        }
+        return misconfigured ? MISCONFIGURED : accepted && !gaveUpJobs ? 0 : FAILED;
     }
 
     /** Starts to drain; from any thread. */
@@ -105,24 +116,24 @@ final class Runner implements AutoCloseable {
                 !await(stopRequested, reconnectMillis(failures, brokers));
                 next = (next + 1) % brokers) {
             long started = System.nanoTime();
-            BrokerSession.End end = connect(settings.client().brokers().get(next));
+            SessionEnd end = connect(settings.client().brokers().get(next));
             everSubscribed |= end.wasSubscribed();
-            if (end.kind() == BrokerSession.Kind.DRAINED) {
+            if (end.kind() == SessionEnd.Kind.DRAINED) {
                 return true;
             }
-            if (end.kind() == BrokerSession.Kind.PAUSED) {
+            if (end.kind() == SessionEnd.Kind.PAUSED) {
                 awaitEndOfPause();
                 failures = 0;
                 next += brokers - 1; // the same broker again
                 continue;
             }
-            if (end.kind() == BrokerSession.Kind.TAKEN_OVER) {
+            if (end.kind() == SessionEnd.Kind.TAKEN_OVER) {
                 status.log(end.cause() + "; give each runner its own --client-id");
                 return false;
             }
             // At the start a refusal is a mistake in the options; later the broker is being
             // changed.
-            if (end.kind() == BrokerSession.Kind.REFUSED && !everSubscribed) {
+            if (end.kind() == SessionEnd.Kind.REFUSED && !everSubscribed) {
                 status.log(end.cause());
                 return false;
             }
@@ -176,16 +187,12 @@ final class Runner implements AutoCloseable {
         return ThreadLocalRandom.current().nextLong(limit / 2, limit);
     }
 
-    private BrokerSession.End connect(Supplier<Endpoint> broker) throws InterruptedException {
+    private SessionEnd connect(Supplier<Endpoint> broker) throws InterruptedException {
         try {
             Endpoint endpoint = broker.get();
             BrokerSession next =
                     new BrokerSession(
-                            loop,
-                            settings,
-                            dispatcher,
-                            status,
-                            subscription -> announce(endpoint, subscription));
+                            loop, settings, dispatcher, status, new GroupListener(endpoint));
             Connection connection = Connection.open(group, endpoint, MAX_PACKET_BYTES, next);
             boolean resume = sessionSeconds > 0;
             loop.execute(
@@ -197,13 +204,12 @@ final class Runner implements AutoCloseable {
                         }
                     });
             renewLoginUntilEnd(next, endpoint.password());
-            BrokerSession.End end = next.ended.join();
+            SessionEnd end = next.ended.join();
             sessionSeconds = end.wasSubscribed() ? next.sessionSeconds : sessionSeconds;
-            return new BrokerSession.End(
+            return new SessionEnd(
                     end.kind(), endpoint.address() + ": " + end.cause(), end.wasSubscribed());
         } catch (IOException | IllegalArgumentException e) {
-            return new BrokerSession.End(
-                    BrokerSession.Kind.LOST, String.valueOf(e.getMessage()), false);
+            return new SessionEnd(SessionEnd.Kind.LOST, String.valueOf(e.getMessage()), false);
         }
     }
 
@@ -228,46 +234,37 @@ final class Runner implements AutoCloseable {
         }
     }
 
-    private void announce(Endpoint endpoint, Subscription subscription) {
-        Terms terms = Objects.requireNonNull(subscription.terms());
-        String fallback = subscription.fallback();
-        if (fallback != null && !fallback.equals(announcedFallback)) {
-            explain(fallback, terms);
+    private final class GroupListener implements BrokerSession.Listener {
+        private final Endpoint endpoint;
+
+        GroupListener(Endpoint endpoint) {
+            this.endpoint = endpoint;
         }
-        announcedFallback = fallback;
-        String line =
-                "working on %s at %s as %s%s"
-                        .formatted(
-                                settings.filter(),
-                                endpoint.address(),
-                                settings.client().id(),
-                                fallback == null ? ", with explicit settlement" : "");
-        // While only a job can end a pause, the runner joins the group for each try.
-        if (status.pauseCause == null || !line.equals(announced)) {
-            status.log(line);
+
+        @Override
+        public void subscribed(Subscription subscription) {
+            announcements.subscribed(endpoint.address(), subscription);
+            try {
+                handler.joined(subscription.group());
+            } catch (IllegalArgumentException e) {
+                misconfigured(String.valueOf(e.getMessage()));
+            }
         }
-        announced = line;
+
+        @Override
+        public void empty() {
+            status.log("the group has no unfinished job");
+            stop();
+        }
     }
 
-    /** Says what the runner cannot promise. On a plain group of RotaMQ that is usually nothing. */
-    private void explain(String fallback, Terms terms) {
-        int suggestion = fallback.indexOf("did you mean");
-        if (!terms.results()) {
-            status.log("no explicit settlement: " + fallback);
-            status.log(
-                    "jobs are acknowledged when they end, in order of arrival, so a slow one delays"
-                        + " others and cannot be extended; retries happen in this process; a dead"
-                        + " job gets a negative PUBACK, which the broker may simply discard");
-        } else if (suggestion >= 0) {
-            status.log("this is a plain group; " + fallback.substring(suggestion));
-        }
-        if (!terms.persistent()) {
-            status.log(
-                    (settings.client().ownId()
-                                    ? "without --client-id"
-                                    : "without a lasting session")
-                            + ", the broker may drop this runner's jobs when it is killed or"
-                            + " offline");
+    /** No further job starts, and those that the runner holds go back. */
+    private void misconfigured(String cause) {
+        if (!misconfigured) {
+            misconfigured = true;
+            status.log(cause);
+            dispatcher.abandonAll();
+            stop();
         }
     }
 

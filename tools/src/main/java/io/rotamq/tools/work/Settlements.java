@@ -1,12 +1,15 @@
 package io.rotamq.tools.work;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttQoS;
 import io.rotamq.tools.client.Packets;
 import io.rotamq.tools.work.handler.Outcome;
 import java.time.Duration;
@@ -34,12 +37,18 @@ import org.jspecify.annotations.Nullable;
 final class Settlements {
     static final String RETURN = "return";
 
-    private static final String DONE = "done";
-    private static final String EXTEND = "extend";
+    private static final Result DONE = new Result("done", null);
+    private static final Result EXTEND = new Result("extend", null);
     private static final long MIN_EXTENSION_MILLIS = 20;
+
+    /** More than a settlement takes besides its error. */
+    private static final int ENVELOPE_BYTES = 512;
+
+    private static final int MIN_ERROR_BYTES = 32;
 
     private final EventLoop loop;
     private final Consumer<MqttMessage> out;
+    private final Consumer<String> disconnect;
     private final Publishes publishes;
     private final Dispatcher dispatcher;
     private final WorkStatus status;
@@ -49,16 +58,34 @@ final class Settlements {
     private final Queue<Delivery> unacknowledged = new ArrayDeque<>();
 
     /** The results other than done that wait for their PUBACK. */
-    private final Map<Delivery, String> negative = new HashMap<>();
+    private final Map<Delivery, Result> negative = new HashMap<>();
 
+    private final PartitionOrder order = new PartitionOrder();
+    private final int maxErrorBytes;
     private int credit;
+
+    /**
+     * @param error null unless the job has failed
+     */
+    private record Result(String text, @Nullable String error) {}
 
     Settlements(
             EventLoop loop,
             Consumer<MqttMessage> out,
             Publishes publishes,
             Dispatcher dispatcher,
-            WorkStatus status) {
+            WorkStatus status,
+            MqttMessage connAck,
+            Consumer<String> disconnect) {
+        this.disconnect = disconnect;
+        int maxPacketBytes = Packets.property(connAck, MqttProperties.MAXIMUM_PACKET_SIZE, 0);
+        maxErrorBytes =
+                maxPacketBytes > 0
+                        ? Math.clamp(
+                                maxPacketBytes - ENVELOPE_BYTES,
+                                MIN_ERROR_BYTES,
+                                ErrorText.MAX_BYTES)
+                        : ErrorText.MAX_BYTES;
         this.loop = loop;
         this.out = out;
         this.publishes = publishes;
@@ -66,11 +93,18 @@ final class Settlements {
         this.status = status;
     }
 
-    /** Waiting jobs are extended too, since a deadline counts from the delivery. */
+    /**
+     * Hands a delivery to the dispatcher. Waiting jobs are extended too, since a deadline counts
+     * from the delivery.
+     */
     void received(Delivery delivery) {
         unsettled.add(delivery);
         if (delivery.packetId != 0) {
             unacknowledged.add(delivery);
+        }
+        if (delivery.partitionOrdered && !order.admits(delivery)) {
+            returnForOrder(delivery);
+            return;
         }
         if (delivery.ackTimeoutMillis > 0) {
             long period = Math.max(delivery.ackTimeoutMillis / 3, MIN_EXTENSION_MILLIS);
@@ -79,23 +113,40 @@ final class Settlements {
                     loop.scheduleWithFixedDelay(
                             () -> request(delivery, EXTEND), period, period, MILLISECONDS));
         }
+        dispatcher.submit(delivery);
     }
 
     void settle(Delivery delivery, Outcome outcome) {
+        switch (outcome) {
+            case Outcome.Done _ -> settle(delivery, DONE);
+            case Outcome.Dead(String cause) ->
+                    fail(delivery, "dead " + Replies.printable(cause), cause);
+            case Outcome.Retry(String cause, Duration delay, _) -> {
+                fail(delivery, delay == null ? "retry" : "retry " + delay.toMillis() + "ms", cause);
+                if (delivery.partitionOrdered) {
+                    order.returned(delivery);
+                    dispatcher.withdrawSuccessors(delivery).forEach(this::returnForOrder);
+                }
+            }
+            default -> throw new IllegalArgumentException("not an end");
+        }
+    }
+
+    private void fail(Delivery delivery, String text, String cause) {
         settle(
                 delivery,
-                switch (outcome) {
-                    case Outcome.Done _ -> DONE;
-                    case Outcome.Dead(String cause) -> "dead " + Replies.printable(cause);
-                    case Outcome.Retry(_, Duration delay, _) ->
-                            delay == null ? "retry" : "retry " + delay.toMillis() + "ms";
-                    default -> throw new IllegalArgumentException("not an end");
-                });
+                new Result(text, ErrorText.of(cause, delivery.errorOutput, maxErrorBytes)));
+    }
+
+    private void returnForOrder(Delivery delivery) {
+        status.returned.incrementAndGet();
+        order.returned(delivery);
+        handBack(delivery, PartitionOrder.RETURN_DELAY);
     }
 
     /** Gives a job back without an attempt, to come again after the delay. */
     void handBack(Delivery delivery, Duration delay) {
-        settle(delivery, RETURN + " " + delay.toMillis() + "ms");
+        settle(delivery, new Result(RETURN + " " + delay.toMillis() + "ms", null));
     }
 
     /** Before a DISCONNECT: returns the unfinished jobs that finished ones wait behind. */
@@ -115,10 +166,10 @@ final class Settlements {
             }
         }
         dispatcher.abandon(unfinished.subList(0, ahead));
-        unfinished.subList(0, ahead).forEach(each -> settle(each, RETURN));
+        unfinished.subList(0, ahead).forEach(each -> settle(each, new Result(RETURN, null)));
     }
 
-    private void settle(Delivery delivery, String result) {
+    private void settle(Delivery delivery, Result result) {
         if (!unsettled.contains(delivery)) {
             return; // the broker has refused an extension while its reply was being sent
         }
@@ -142,7 +193,10 @@ final class Settlements {
                         + delivery
                         + ": "
                         + Packets.reason(pubAck));
-        if (unsettled.contains(delivery)) {
+        if (unsettled.contains(delivery) && delivery.partitionOrdered) {
+            // Its successors must not run without it, and some may be in its batch.
+            disconnect.accept("the broker has taken back a job of an ordered partition");
+        } else if (unsettled.contains(delivery)) {
             dispatcher.abandon(List.of(delivery));
             forget(delivery);
         }
@@ -178,7 +232,7 @@ final class Settlements {
         }
     }
 
-    private static MqttMessage pubAck(Delivery delivery, @Nullable String negativeResult) {
+    private static MqttMessage pubAck(Delivery delivery, @Nullable Result negativeResult) {
         if (negativeResult == null || !delivery.terms.results()) {
             return Packets.acknowledgement(
                     MqttMessageType.PUBACK,
@@ -188,7 +242,7 @@ final class Settlements {
         return MqttMessageBuilders.pubAck()
                 .packetId(delivery.packetId)
                 .reasonCode((byte) Packets.FAILURE)
-                .properties(result(negativeResult))
+                .properties(withError(result(negativeResult.text()), negativeResult))
                 .build();
     }
 
@@ -199,10 +253,24 @@ final class Settlements {
         return properties;
     }
 
-    private void request(Delivery delivery, String text) {
+    private static MqttProperties withError(MqttProperties properties, Result result) {
+        if (result.error() != null) {
+            properties.add(new MqttProperties.UserProperty("rotamq-error", result.error()));
+        }
+        return properties;
+    }
+
+    private void request(Delivery delivery, Result result) {
         String topic = Objects.requireNonNull(delivery.settleTopic);
         publishes.send(
-                packetId -> Packets.publish(packetId, topic, text, 1, false, 0),
-                pubAck -> answered(delivery, text, pubAck));
+                packetId ->
+                        MqttMessageBuilders.publish()
+                                .messageId(packetId)
+                                .topicName(topic)
+                                .qos(MqttQoS.AT_LEAST_ONCE)
+                                .properties(withError(new MqttProperties(), result))
+                                .payload(Unpooled.wrappedBuffer(result.text().getBytes(UTF_8)))
+                                .build(),
+                pubAck -> answered(delivery, result.text(), pubAck));
     }
 }

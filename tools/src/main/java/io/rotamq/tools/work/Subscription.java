@@ -8,6 +8,7 @@ import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
 import io.netty.handler.codec.mqtt.MqttSubscriptionOption.RetainedHandlingPolicy;
 import io.rotamq.tools.client.Packets;
+import io.rotamq.tools.work.handler.Group;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * to notice that the group has changed. Used on the event loop only.
  */
 final class Subscription {
-    /** For SUBSCRIBE and UNSUBSCRIBE; publishes use the higher ones. */
+    /** For SUBSCRIBE and UNSUBSCRIBE; lookups and publishes use the higher ones. */
     static final int PACKET_ID = 1;
 
     private static final int NOT_DURABLE = 0x83;
@@ -31,6 +32,7 @@ final class Subscription {
     private final boolean persistent;
     private final boolean offersExplicit;
 
+    private String filter;
     private @Nullable Terms terms;
     private @Nullable String fallback;
     private long requestedAt;
@@ -46,7 +48,8 @@ final class Subscription {
         this.settings = settings;
         this.out = out;
         this.persistent = persistent;
-        if (!settings.isShared()) {
+        filter = settings.source().text();
+        if (!settings.source().isShared()) {
             fallback =
                     "the filter does not start with $share/ (did the shell expand it?), so every"
                             + " runner gets every message";
@@ -55,7 +58,39 @@ final class Subscription {
             fallback = "the broker does not offer it";
         }
         offersExplicit = fallback == null;
+        if (settings.source().needsDurableGroup()) {
+            pending = true;
+            out.accept(GroupLookup.request(filter));
+        } else {
+            request(offersExplicit);
+        }
+    }
+
+    /** Subscribes to the group that the broker has found, or returns why it has found none. */
+    @Nullable String found(MqttMessage subAck) {
+        String whole = GroupLookup.filter(subAck);
+        if (!GroupLookup.isUnderstood(subAck)) {
+            return "--group and --until-empty need a RotaMQ of this release or later; give the"
+                    + " filter instead, as in '$share/NAME/TOPICS'";
+        }
+        if (whole == null) {
+            return Objects.requireNonNullElse(
+                    Packets.text(subAck, MqttProperties.REASON_STRING), "no such pool");
+        }
+        filter = whole;
         request(offersExplicit);
+        return null;
+    }
+
+    String filter() {
+        return filter;
+    }
+
+    /** Once it is granted. */
+    Group group() {
+        Terms granted = Objects.requireNonNull(terms);
+        String name = filter.startsWith("$share/") ? filter.split("/", 3)[1] : "";
+        return new Group(name, filter, granted.explicit(), granted.type());
     }
 
     /** Null until it is granted. */
@@ -117,6 +152,13 @@ final class Subscription {
         return true;
     }
 
+    /** Why a SUBACK that reports no failure has given no usable subscription. */
+    static String shortcoming(MqttMessage subAck) {
+        return Packets.reasonCode(subAck) == 0
+                ? "the broker grants only QoS 0, at which a failure loses jobs"
+                : "the broker ignores --type and --routing-key; leave them out";
+    }
+
     /** Other brokers, and earlier releases, grant a subscription whatever it asks for. */
     private boolean ignoresChoice(MqttMessage subAck) {
         WorkSettings.Type type = settings.choice().type();
@@ -149,8 +191,9 @@ final class Subscription {
         MqttProperties properties = new MqttProperties();
         if (explicit) {
             properties.add(new UserProperty("settle", "explicit"));
+            properties.add(new UserProperty("rotamq-job", "details"));
         }
-        if (settings.isShared()) {
+        if (settings.source().isShared()) {
             properties.add(new UserProperty("rotamq-describe", "group"));
         }
         // A repeat only asks how the group is now, which an operator may have changed.
@@ -174,7 +217,7 @@ final class Subscription {
         out.accept(
                 MqttMessageBuilders.subscribe()
                         .messageId(PACKET_ID)
-                        .addSubscription(settings.filter(), option)
+                        .addSubscription(filter, option)
                         .properties(properties)
                         .build());
     }

@@ -12,8 +12,17 @@ import java.util.Map;
  * @param results whether the broker takes {@code dead}, {@code retry} and {@code return} in a
  *     PUBACK, and {@code return} in a DISCONNECT or settlement
  * @param maxAttempts the group's; 0 for no limit
+ * @param type the group's; empty if the broker does not say
+ * @param maxInflight how many jobs the group gives a worker at a time; 0 if the broker does not say
  */
-record Terms(boolean explicit, boolean persistent, boolean results, Order order, int maxAttempts) {
+record Terms(
+        boolean explicit,
+        boolean persistent,
+        boolean results,
+        Order order,
+        int maxAttempts,
+        String type,
+        int maxInflight) {
     /** What the group keeps in order. */
     enum Order {
         NOTHING,
@@ -25,7 +34,6 @@ record Terms(boolean explicit, boolean persistent, boolean results, Order order,
 
     static Terms of(MqttMessage subAck, boolean explicit, boolean persistent) {
         Map<String, String> group = Packets.userProperties(subAck);
-        String maxAttempts = group.getOrDefault("group-max-attempts", "");
         return new Terms(
                 explicit,
                 persistent,
@@ -35,6 +43,13 @@ record Terms(boolean explicit, boolean persistent, boolean results, Order order,
                     case "key" -> Order.KEYS;
                     default -> Order.DELIVERIES;
                 },
-                maxAttempts.matches("\\d{1,9}") ? Integer.parseInt(maxAttempts) : 0);
+                count(group, "group-max-attempts"),
+                group.getOrDefault("group-type", ""),
+                count(group, "group-max-inflight"));
+    }
+
+    private static int count(Map<String, String> group, String name) {
+        String text = group.getOrDefault(name, "");
+        return text.matches("\\d{1,9}") ? Integer.parseInt(text) : 0;
     }
 }

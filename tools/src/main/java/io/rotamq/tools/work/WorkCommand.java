@@ -3,13 +3,16 @@ package io.rotamq.tools.work;
 import io.rotamq.tools.client.OptionValues;
 import io.rotamq.tools.client.Terminal;
 import io.rotamq.tools.work.handler.JobHandler;
+import io.rotamq.tools.work.output.OutputHandler;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,8 +26,16 @@ import picocli.CommandLine.Spec;
         name = "work",
         sortOptions = false,
         usageHelpWidth = 100,
-        customSynopsis = "rotamq work FILTER [OPTIONS] (--http URL | -- COMMAND...)",
-        description = "Runs a command or calls an HTTP endpoint for each job of a share group.",
+        customSynopsis = {
+            "rotamq work (--group NAME | FILTER) [OPTIONS]",
+            "                   (--database URL | --kafka SERVERS | --http URL | -- COMMAND...)"
+        },
+        description = {
+            "Runs a command, calls an endpoint, or writes to a database or Kafka for each job.",
+            "",
+            "  rotamq work --group mailer --concurrency 8 -- ./send.sh",
+            ""
+        },
         footer = {
             "",
             "A command gets the payload on standard input, and JOB_TOPIC, JOB_KEY and more in its"
@@ -35,20 +46,18 @@ import picocli.CommandLine.Spec;
                 + " connect or start the command (status 126 or 127), or if all jobs get 401, 403,"
                 + " 404 or 503.",
             "",
-            "Exit status: 0 stopped by a signal, 1 refused by the broker or stopped with jobs"
-                    + " unfinished, 2 wrong usage."
+            "Exit status: 0 stopped by a signal or --until-empty, 1 refused by the broker or"
+                    + " stopped with jobs unfinished, 2 wrong usage or set-up."
         })
 public final class WorkCommand implements Callable<Integer> {
-    private static final int FAILED = 1;
-    private static final int USAGE = 2;
-
     private final BiConsumer<Duration, Runnable> onStop;
 
     @Parameters(
             index = "0",
+            arity = "0..1",
             paramLabel = "FILTER",
             description = "The group, such as '$share/billing/orders/#'.")
-    private String filter = "";
+    private @Nullable String first;
 
     @Parameters(
             index = "1..*",
@@ -56,8 +65,8 @@ public final class WorkCommand implements Callable<Integer> {
             description = "A program and its arguments. No shell reads them.")
     private List<String> command = new ArrayList<>();
 
-    @Mixin private HandlerOptions handlerOptions = new HandlerOptions();
     @Mixin private WorkOptions options = new WorkOptions();
+    @Mixin private HandlerOptions handlerOptions = new HandlerOptions();
 
     @Option(
             names = "--metrics",
@@ -85,35 +94,42 @@ public final class WorkCommand implements Callable<Integer> {
         PrintWriter err = spec.commandLine().getErr();
         Consumer<String> log = line -> Terminal.println(err, "rotamq: " + line);
         WorkStatus status = new WorkStatus(log);
-        try {
-            JobHandler handler = handler(log);
-            WorkSettings settings = options.settings(filter);
+        try (JobHandler handler = handlerOptions.handler(command(), log)) {
+            WorkSettings settings =
+                    options.settings(
+                            Objects.requireNonNullElse(first, ""),
+                            handlerOptions.batch(handler),
+                            handler instanceof OutputHandler);
             Duration interval = OptionValues.time("--status-interval", statusInterval);
             try (var _ = metrics == null ? null : new MetricsServer(metrics, status);
                     Runner runner = new Runner(settings, handler, status)) {
                 onStop.accept(settings.drainTimeout(), runner::stop);
-                return runner.run(interval) ? 0 : FAILED;
+                return runner.run(interval);
             }
         } catch (IllegalArgumentException e) {
             log.accept(String.valueOf(e.getMessage()));
-            return USAGE;
+            return Runner.MISCONFIGURED;
         }
     }
 
-    private JobHandler handler(Consumer<String> log) {
+    private List<String> command() {
+        if (options.namesGroup()) {
+            OptionValues.require(
+                    first == null || isFirstAfterDelimiter(),
+                    "give either --group or FILTER, and -- before a command");
+            return Stream.concat(Stream.ofNullable(first), command.stream()).toList();
+        }
         OptionValues.require(
-                !isFilterMissing(),
+                first != null && (first.startsWith("$share/") || !isFirstAfterDelimiter()),
                 "the filter is missing; give it before --, as in: rotamq work '$share/NAME/TOPICS'"
-                        + " -- COMMAND");
-        return handlerOptions.handler(command, log);
+                        + " -- COMMAND, or name a pool with --group NAME");
+        return command;
     }
 
     /** Without a filter before {@code --}, picocli takes the program for it. */
-    private boolean isFilterMissing() {
+    private boolean isFirstAfterDelimiter() {
         List<String> arguments = spec.commandLine().getParseResult().originalArgs();
         int delimiter = arguments.indexOf("--");
-        return delimiter >= 0
-                && arguments.size() - delimiter - 1 > command.size()
-                && !filter.startsWith("$share/");
+        return delimiter >= 0 && arguments.size() - delimiter - 1 > command.size();
     }
 }

@@ -25,6 +25,15 @@ final class WorkOptions {
     private static final int MAX_REPLY_BYTES = 128 << 20;
 
     @Option(
+            names = {"-g", "--group"},
+            paramLabel = "NAME",
+            description = "The pool to work in, instead of FILTER. The broker knows its filter.")
+    private @Nullable String group;
+
+    @Option(names = "--until-empty", description = "Exit once the pool has no unfinished job.")
+    private boolean untilEmpty;
+
+    @Option(
             names = {"-b", "--broker"},
             split = ",",
             paramLabel = "HOST:PORT",
@@ -34,13 +43,13 @@ final class WorkOptions {
     @Option(
             names = {"-c", "--concurrency"},
             paramLabel = "N",
-            description = "Jobs that run at once (default: 1).")
+            description = "Jobs, or batches, that run at once (default: 1).")
     private int concurrency = 1;
 
     @Option(
             names = "--prefetch",
             paramLabel = "N",
-            description = "Further jobs to hold ready (default: the concurrency).")
+            description = "Further jobs to hold ready (default: as many as can run at once).")
     private @Nullable Integer prefetch;
 
     @Option(
@@ -130,32 +139,63 @@ final class WorkOptions {
 
     @Mixin private ConnectionOptions connection = new ConnectionOptions();
 
-    /** Throws IllegalArgumentException with a message for the user. */
-    WorkSettings settings(String filter) {
+    /** Whether {@code --group} stands in for the filter. */
+    boolean namesGroup() {
+        return group != null;
+    }
+
+    /**
+     * Throws IllegalArgumentException with a message for the user.
+     *
+     * @param batch the most jobs in one run; 0 for single jobs
+     * @param output whether they go to an output, which needs the group's own order
+     */
+    WorkSettings settings(String filter, int batch, boolean output) {
+        OptionValues.require(
+                !connection.hasKeyAlone(),
+                "--key is the private key of a TLS certificate, and needs --cert; to choose the"
+                        + " key of jobs, give --routing-key, or --key to rotamq groups create");
+        OptionValues.require(
+                batch == 0 || replyFilters.isEmpty(), "--reply answers single jobs, not batches");
+        OptionValues.require(
+                !output || order == null, "an output keeps the group's order; leave --order out");
+        int running = OptionValues.within("--concurrency", concurrency, 1, MAX_JOBS);
         WorkSettings.Jobs jobs =
                 new WorkSettings.Jobs(
-                        OptionValues.within("--concurrency", concurrency, 1, MAX_JOBS),
-                        OptionValues.within(
-                                "--prefetch",
-                                prefetch == null ? concurrency : prefetch,
-                                0,
-                                MAX_JOBS),
+                        running,
+                        batch,
+                        prefetch == null
+                                ? running * Math.max(1, batch)
+                                : OptionValues.within("--prefetch", prefetch, 0, MAX_JOBS),
                         order,
                         OptionValues.time("--timeout", timeout),
                         maxAttempts == null ? 0 : OptionValues.count("--max-attempts", maxAttempts),
                         reply());
         WorkSettings settings =
                 new WorkSettings(
-                        checked("FILTER", filter),
+                        source(filter),
                         choice(),
                         client(),
                         jobs,
                         OptionValues.time("--drain-timeout", drainTimeout));
         OptionValues.require(
-                settings.isShared() || settings.choice().type() == null,
+                settings.source().isShared() || settings.choice().type() == null,
                 "--type and --routing-key need a group: FILTER must be $share/NAME/TOPICS, in"
                         + " single quotes");
         return settings;
+    }
+
+    private WorkSettings.Source source(String filter) {
+        boolean named = group != null && !group.startsWith("$share/");
+        String text = group == null ? filter : group;
+        OptionValues.require(
+                !named || Names.checked("--group", text, "").matches("[^/+#]+"),
+                "--group takes the name of a pool, as given to rotamq groups create");
+        WorkSettings.Source source =
+                new WorkSettings.Source(checked("FILTER", text), named, untilEmpty);
+        OptionValues.require(
+                source.isShared() || !untilEmpty, "--until-empty needs a pool: give --group NAME");
+        return source;
     }
 
     private WorkSettings.Choice choice() {

@@ -15,7 +15,29 @@ import org.jspecify.annotations.Nullable;
  * @param client how it connects
  * @param jobs how it runs jobs
  */
-record WorkSettings(String filter, Choice choice, Client client, Jobs jobs, Duration drainTimeout) {
+record WorkSettings(Source source, Choice choice, Client client, Jobs jobs, Duration drainTimeout) {
+    /**
+     * Where its jobs come from.
+     *
+     * @param text a filter, or a name
+     * @param named whether it is the share name of a durable group, which the broker resolves
+     * @param untilEmpty whether the runner stops once the group has no unfinished job
+     */
+    record Source(String text, boolean named, boolean untilEmpty) {
+        boolean isShared() {
+            return named || text.startsWith("$share/") || text.startsWith("$queue/");
+        }
+
+        boolean needsDurableGroup() {
+            return named || untilEmpty;
+        }
+
+        /** Whether it is a filter that may have been meant as a pool's name. */
+        boolean isBareName() {
+            return !named && text.matches("[^/+#]+");
+        }
+    }
+
     /** How a group divides jobs among its members. */
     enum Type {
         SHARED,
@@ -58,12 +80,14 @@ record WorkSettings(String filter, Choice choice, Client client, Jobs jobs, Dura
     }
 
     /**
+     * @param batch the most jobs in one run; 0 if the handler takes single jobs
      * @param order null for what the group keeps in order
      * @param timeout zero for none
      * @param maxAttempts for jobs that the runner retries itself; 0 for no limit
      */
     record Jobs(
             int concurrency,
+            int batch,
             int prefetch,
             @Nullable Order order,
             Duration timeout,
@@ -71,7 +95,11 @@ record WorkSettings(String filter, Choice choice, Client client, Jobs jobs, Dura
             Reply reply) {
         /** The most jobs that the runner holds. */
         int window() {
-            return concurrency + prefetch;
+            return Math.min(concurrency * Math.max(1, batch) + prefetch, 65_535);
+        }
+
+        boolean batches() {
+            return batch > 0;
         }
     }
 
@@ -89,9 +117,5 @@ record WorkSettings(String filter, Choice choice, Client client, Jobs jobs, Dura
                     && topic.matches("[^+#\\p{Cc}]+")
                     && filters.stream().anyMatch(filter -> filter.matches(topic.split("/", -1)));
         }
-    }
-
-    boolean isShared() {
-        return filter.startsWith("$share/") || filter.startsWith("$queue/");
     }
 }

@@ -18,6 +18,9 @@ final class WorkStatus {
     final AtomicLong connectionsLost = new AtomicLong();
     final AtomicLong runs = new AtomicLong();
     final AtomicLong runNanos = new AtomicLong();
+    final AtomicLong batches = new AtomicLong();
+    final AtomicLong batchJobs = new AtomicLong();
+    final AtomicLong splits = new AtomicLong();
 
     volatile int running;
     volatile int waiting;

@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,11 +36,19 @@ public final class CommandHandler implements JobHandler {
     /** Linux refuses to start a process with a variable of 128 KiB. */
     private static final int MAX_VARIABLE_BYTES = 120 * 1024;
 
+    private static final ThreadFactory THREADS = Thread.ofVirtual().name("job").factory();
+
     private final List<String> command;
+    private final Function<List<Job>, Job> input;
     private final OrphanReaper reaper = new OrphanReaper();
 
-    /** Throws IllegalArgumentException if the program does not exist or is not executable. */
-    public CommandHandler(List<String> command) {
+    /**
+     * Throws IllegalArgumentException if the program does not exist or is not executable.
+     *
+     * @param input makes the jobs of a run into the one that the command gets
+     */
+    public CommandHandler(List<String> command, Function<List<Job>, Job> input) {
+        this.input = input;
         this.command = List.copyOf(command);
         String problem = missingProgram();
         if (problem != null) {
@@ -72,11 +82,12 @@ public final class CommandHandler implements JobHandler {
     }
 
     @Override
-    public Execution start(Job job, EventLoop loop) {
-        return Execution.onThread(() -> run(job));
+    public Execution start(List<Job> jobs, EventLoop loop) {
+        ErrorOutput errors = new ErrorOutput();
+        return Execution.onThread(THREADS, () -> run(input.apply(jobs), errors), errors::tail);
     }
 
-    private Outcome run(Job job) throws InterruptedException {
+    private Outcome run(Job job, ErrorOutput errors) throws InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(JobProcesses.inOwnSession(command)).inheritIO();
         for (String name : Job.METADATA) {
             String variable = "JOB_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
@@ -92,12 +103,23 @@ public final class CommandHandler implements JobHandler {
         addTrace(job.trace(), builder.environment());
         try (JobFiles files = new JobFiles(job, builder)) {
             Watchdog.INSTANCE.prepare();
-            Process process = reaper.start(builder);
+            Process process = start(builder, errors);
             files.unlink();
-            int status = awaitExit(process);
+            int status = awaitExit(process, errors);
             return status == 0 ? files.done() : failure(status);
         } catch (IOException e) {
             return Outcome.Ambiguous.likelyHandlersFault(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Process start(ProcessBuilder builder, ErrorOutput errors) throws IOException {
+        try {
+            errors.capture(builder);
+            Process process = reaper.start(builder);
+            Watchdog.INSTANCE.watch(process);
+            return process;
+        } finally {
+            errors.unlink();
         }
     }
 
@@ -109,8 +131,7 @@ public final class CommandHandler implements JobHandler {
     }
 
     /** Unless the command succeeds, all that it has started ends, or it would overlap the retry. */
-    private static int awaitExit(Process process) throws InterruptedException {
-        Watchdog.INSTANCE.watch(process);
+    private static int awaitExit(Process process, ErrorOutput errors) throws InterruptedException {
         int status = -1;
         try {
             status = process.waitFor();
@@ -121,6 +142,7 @@ public final class CommandHandler implements JobHandler {
                 process.onExit().join();
             }
             Watchdog.INSTANCE.forget(process);
+            errors.awaitEnd();
         }
     }
 

@@ -2,18 +2,23 @@ package io.rotamq.tools.work.handler;
 
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.Supplier;
 
 /**
- * A job that a handler has started.
+ * A job or batch that a handler has started.
  *
  * @param outcome completes on any thread, also after a stop
  * @param stop gives the job up; to be called on the event loop
+ * @param errorOutput the end of what it has written about its failures
  */
-public record Execution(CompletableFuture<Outcome> outcome, Runnable stop) {
+public record Execution(
+        CompletableFuture<Outcome> outcome, Runnable stop, Supplier<String> errorOutput) {
     static final Outcome STOPPED = new Outcome.Retry("stopped", null);
 
     /** Runs work that blocks on a thread of its own. A stop interrupts it. */
-    static Execution onThread(Callable<Outcome> work) {
+    public static Execution onThread(
+            ThreadFactory threads, Callable<Outcome> work, Supplier<String> errorOutput) {
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         Runnable task =
                 () -> {
@@ -25,6 +30,8 @@ public record Execution(CompletableFuture<Outcome> outcome, Runnable stop) {
                         outcome.completeExceptionally(e);
                     }
                 };
-        return new Execution(outcome, Thread.ofVirtual().name("job").start(task)::interrupt);
+        Thread thread = threads.newThread(task);
+        thread.start();
+        return new Execution(outcome, thread::interrupt, errorOutput);
     }
 }

@@ -23,6 +23,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,7 @@ public final class HttpHandler implements JobHandler {
     private final RequestHeaders headers;
     private final @Nullable SslContext tls;
     private final int maxHeaderBytes;
+    private final Function<List<Job>, Job> input;
     private final Consumer<String> log;
     private final Deque<Idle> idle = new ArrayDeque<>();
 
@@ -55,13 +57,16 @@ public final class HttpHandler implements JobHandler {
      *
      * @param caFile null to trust the system's CA certificates
      * @param maxHeaderBytes the limit on the values of a job's own headers
+     * @param input makes the jobs of a run into the one that the endpoint gets
      */
     public HttpHandler(
             String url,
             RequestHeaders headers,
             @Nullable Path caFile,
             int maxHeaderBytes,
+            Function<List<Job>, Job> input,
             Consumer<String> log) {
+        this.input = input;
         this.maxHeaderBytes = maxHeaderBytes;
         this.log = log;
         URI parsed = parse(url);
@@ -82,10 +87,10 @@ public final class HttpHandler implements JobHandler {
     }
 
     @Override
-    public Execution start(Job job, EventLoop loop) {
-        Call call = new Call(job, loop);
+    public Execution start(List<Job> jobs, EventLoop loop) {
+        Call call = new Call(input.apply(jobs), loop);
         call.guarded(call::begin);
-        return new Execution(call.outcome, call::stop);
+        return new Execution(call.outcome, call::stop, () -> "");
     }
 
     @Override

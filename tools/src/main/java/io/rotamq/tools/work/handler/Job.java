@@ -34,7 +34,9 @@ public record Job(
                     "properties",
                     "time",
                     "publisher",
-                    "after-dead-letter");
+                    "after-dead-letter",
+                    "redriven",
+                    "batch-size");
 
     public String topic() {
         return metadata.getOrDefault("topic", "");

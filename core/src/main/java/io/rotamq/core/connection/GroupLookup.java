@@ -1,0 +1,158 @@
+package io.rotamq.core.connection;
+
+import io.rotamq.core.stream.Streams;
+import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.GateFigure;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.StreamStatus;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.model.SubscriptionStatus;
+import io.rotamq.mqtt.Details;
+import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.Suback;
+import io.rotamq.mqtt.Subscribe;
+import io.rotamq.mqtt.UserProperty;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers the SUBSCRIBE by which a worker finds a durable group by its share name, and a member
+ * learns its backlog. It makes no subscription. Used on the client's shard.
+ */
+final class GroupLookup {
+    private static final String FILTER = "$SYS/group";
+    private static final String PROPERTY = "rotamq-find-group";
+    private static final int MAX_NAMED_GROUPS = 5;
+    private static final int MAX_QUOTED_LENGTH = 100;
+
+    private final Streams streams;
+    private final int packetId;
+    private final String name;
+
+    private record Found(StreamDefinition stream, SubscriptionDefinition group) {}
+
+    private GroupLookup(Streams streams, int packetId, String name) {
+        this.streams = streams;
+        this.packetId = packetId;
+        this.name = name;
+    }
+
+    /** Null for any other SUBSCRIBE. */
+    static @Nullable GroupLookup of(Subscribe subscribe, Streams streams) {
+        if (subscribe.requests().size() != 1
+                || !subscribe.requests().getFirst().filter().equals(FILTER)) {
+            return null;
+        }
+        return subscribe.userProperties().stream()
+                .filter(each -> each.name().equals(PROPERTY))
+                .findFirst()
+                .map(each -> new GroupLookup(streams, subscribe.packetId(), each.value()))
+                .orElse(null);
+    }
+
+    /**
+     * @param then called once, on any thread
+     */
+    void answer(ConnectionState peer, Consumer<Suback> then) {
+        List<Found> named = named();
+        List<Found> allowed =
+                named.stream()
+                        .filter(
+                                each ->
+                                        peer.access.refusal(each.group.group(), 1, peer.session())
+                                                == null)
+                        .toList();
+        if (allowed.size() != 1) {
+            then.accept(refusal(named.isEmpty(), allowed));
+            return;
+        }
+        Found found = allowed.getFirst();
+        if (peer.session().subscription(found.group.group()) == null) {
+            then.accept(success(found, -1));
+            return;
+        }
+        // First, since an import that ends later has moved jobs that the status may not count.
+        boolean imported = streams.imports().progress(found.group).isDone();
+        try {
+            streams.status(
+                    found.stream.name(),
+                    Callback.of(
+                            status ->
+                                    then.accept(
+                                            success(found, imported ? backlog(status, found) : -1)),
+                            _ -> then.accept(success(found, -1))));
+        } catch (StreamException deleted) {
+            then.accept(success(found, -1));
+        }
+    }
+
+    private List<Found> named() {
+        List<Found> found = new ArrayList<>();
+        for (StreamDefinition stream : streams.catalog().streams()) {
+            for (SubscriptionDefinition each : stream.subscriptions()) {
+                if (each.share().equals(name) || each.group().toString().equals(name)) {
+                    found.add(new Found(stream, each));
+                }
+            }
+        }
+        return found;
+    }
+
+    /** Negative unless the leaders of all partitions have answered. */
+    private static long backlog(StreamStatus status, Found found) {
+        for (SubscriptionStatus each : status.subscriptions()) {
+            if (each.definition().id() == found.group.id()
+                    && each.partitions().size() == status.definition().partitions()
+                    && status.unavailablePartitions().isEmpty()) {
+                return each.lag() + status.gate().getOrDefault(GateFigure.PARKED_MESSAGES, 0L);
+            }
+        }
+        return -1;
+    }
+
+    private Suback success(Found found, long backlog) {
+        List<UserProperty> properties = new ArrayList<>();
+        properties.add(new UserProperty(PROPERTY, "found"));
+        properties.add(new UserProperty("group", found.group.group().toString()));
+        if (backlog >= 0) {
+            properties.add(new UserProperty("group-backlog", Long.toString(backlog)));
+        }
+        return new Suback(packetId, List.of(ReasonCode.SUCCESS), new Details(null, properties));
+    }
+
+    private Suback refusal(boolean unknown, List<Found> allowed) {
+        ReasonCode code = ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
+        String reason;
+        if (unknown) {
+            reason =
+                    "there is no pool %s; rotamq groups lists them, and rotamq groups create makes one"
+                            .formatted(quoted(name));
+        } else if (allowed.isEmpty()) {
+            code = ReasonCode.NOT_AUTHORIZED;
+            reason = "this client may not subscribe to the pool " + quoted(name);
+        } else {
+            List<String> some =
+                    allowed.stream()
+                            .map(each -> quoted(each.group.group().toString()))
+                            .sorted()
+                            .limit(MAX_NAMED_GROUPS)
+                            .toList();
+            reason =
+                    "%d pools are named %s; give one of their filters, such as %s"
+                            .formatted(allowed.size(), quoted(name), String.join(" or ", some));
+        }
+        return new Suback(
+                packetId,
+                List.of(code),
+                new Details(reason, List.of(new UserProperty(PROPERTY, "not-found"))));
+    }
+
+    private static String quoted(String text) {
+        return text.codePointCount(0, text.length()) <= MAX_QUOTED_LENGTH
+                ? "'" + text + "'"
+                : "'" + text.substring(0, text.offsetByCodePoints(0, MAX_QUOTED_LENGTH)) + "…'";
+    }
+}
