@@ -45,6 +45,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Subscription $share/{{ $labels.share }}/{{ $labels.filter }} is {{ $value | humanizeDuration }} behind.
+      - alert: RotaMQJobsFailing
+        expr: max by (job, share, filter) (rotamq_share_group_oldest_failure_seconds) > 300
+        labels: {severity: warning}
+        annotations:
+          summary: A job of $share/{{ $labels.share }}/{{ $labels.filter }} has been failing for {{ $value | humanizeDuration }}.
+          description: '`rotamq groups jobs {{ $labels.share }} --state failing` lists the failing jobs with their errors.'
       - alert: RotaMQDeadLetters
         expr: sum by (job, share, filter) (increase(rotamq_stream_subscription_dead_lettered_total[10m])) > 0
         labels: {severity: warning}

@@ -138,7 +138,7 @@ components:
       type: object
       required: [messages, bytes, lines, longest-line, keys-in-flight, publishers-slowed, dropping-oldest, retrying]
       properties:
-        messages: {type: integer, description: "The backlog; if durable the lag, which includes the jobs in flight"}
+        messages: {type: integer, description: "The backlog; if durable all unfinished jobs, the running ones too"}
         bytes: {type: integer}
         lines: {type: integer}
         longest-line: {type: integer}
@@ -163,6 +163,16 @@ components:
         durable: {type: boolean}
         paused: {type: boolean}
         in-flight: {type: integer}
+        retries: {type: string, description: "How long a failing job is retried, in words"}
+        failing:
+          type: [object, "null"]
+          description: The unfinished jobs that have had a failed attempt; null for a plain group
+          required: [jobs, parked, oldest-seconds, last-error]
+          properties:
+            jobs: {type: integer}
+            parked: {type: integer, description: "The jobs that have been copied out of the stream's log, failing or not"}
+            oldest-seconds: {type: number, description: The time since the first failure of the oldest}
+            last-error: {type: [string, "null"]}
         limit: {$ref: "#/components/schemas/QueueLimit"}
         disk:
           type: object
@@ -197,7 +207,7 @@ components:
           type: string
           enum: [no_workers, stuck_job, lagging, paused, disk_quota, dead_letters, dead_letters_unreachable, rejections_discarded,
                  partitions_unavailable, leader_busy, unmatched_rule, dead_letters_expiring, moving_backlog, keys_stopped, stream_limit,
-                 messages_rejected, ids_missing]
+                 messages_rejected, ids_missing, failing_jobs]
         text: {type: string}
         fix: {type: string}
     GroupSettings:

@@ -6,6 +6,13 @@ paths:
       description: >-
         Omitted options have their x-pool-default. A plain group of that name is converted, and keeps its backlog, its order and the
         options that it was given. A group that is durable already must have the options that the request names.
+      parameters:
+        - name: defaults
+          in: query
+          description: >-
+            With recommended, a new group that is given neither retry-for nor max-attempts retries a failing job for 24 hours.
+            Otherwise retry-for is 0.
+          schema: {type: string, enum: [basic, recommended]}
       x-body: {$ref: "#/components/schemas/NewGroup"}
       x-answer: {$ref: "#/components/schemas/CreatedGroup"}
   /api/v1/group:
@@ -42,6 +49,7 @@ components:
         stream-created: {type: boolean}
         stream: {$ref: "#/components/schemas/StreamOptions"}
         moving: {type: string, description: "Present while the backlog of a plain group moves into the stream; repeat the request to wait"}
+        retries: {type: string, description: "How long a failing job is retried, in words"}
         command: {type: string, description: Starts a worker}
         warnings: {type: array, items: {type: string}}
     DeletedGroup:

@@ -417,6 +417,7 @@ components:
         subscription: {$ref: "#/components/schemas/DurableSubscriptionOptions"}
         stream-created: {type: boolean}
         dry-run: {type: boolean}
+        retries: {type: string, description: "How long a failing job is retried, in words"}
         moving:
           type: string
           description: How far the backlog has moved. Repeat the request until this is absent.

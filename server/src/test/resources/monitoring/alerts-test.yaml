@@ -127,3 +127,19 @@ tests:
         exp_alerts:
           - exp_labels: {job: mqtt, bridge: paused, severity: critical}
             exp_annotations: {summary: The queue of bridge paused is 2h 0m 0s behind.}
+  - name: a job that fails for five minutes on any node raises an alert, until it succeeds
+    interval: 1m
+    input_series:
+      - {series: 'rotamq_share_group_oldest_failure_seconds{job="mqtt", instance="a", share="pool", filter="jobs/#"}', values: 0x14}
+      - {series: 'rotamq_share_group_oldest_failure_seconds{job="mqtt", instance="b", share="pool", filter="jobs/#"}', values: 0+60x9 0x4}
+      - {series: 'rotamq_share_group_oldest_failure_seconds{job="mqtt", instance="a", share="flaky", filter="other/#"}', values: 20x14}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: RotaMQJobsFailing}
+      - eval_time: 8m
+        alertname: RotaMQJobsFailing
+        exp_alerts:
+          - exp_labels: {job: mqtt, share: pool, filter: "jobs/#", severity: warning}
+            exp_annotations:
+              summary: A job of $share/pool/jobs/# has been failing for 8m 0s.
+              description: "`rotamq groups jobs pool --state failing` lists the failing jobs with their errors."
+      - {eval_time: 12m, alertname: RotaMQJobsFailing}

@@ -336,7 +336,7 @@ public final class Streams {
     /** Whether every node of the cluster has that feature level; true without a cluster. */
     @Internal
     public boolean allNodesHave(int featureLevel) {
-        return backend().allNodesHave(featureLevel);
+        return backend == null || backend.allNodesHave(featureLevel);
     }
 
     StreamBackend backend() {

@@ -129,7 +129,10 @@ public final class GroupDirectory {
         return names;
     }
 
-    /** The existing group that a request names, by share name alone if that is unique. */
+    /**
+     * The existing group that a request names, by share name alone if that is unique, or is that of
+     * one durable group.
+     */
     GroupName resolve(ApiRequest request) throws ApiException {
         String share = GroupName.share(request);
         GroupName exact = request.query("filter").isPresent() ? GroupName.of(request) : null;
@@ -145,6 +148,11 @@ public final class GroupDirectory {
                                                 ? name.share().equals(share)
                                                 : name.equals(exact))
                         .toList();
+        // A worker with a mistyped filter leaves a plain group, which must not hide the pool.
+        List<GroupName> pools = found.stream().filter(durable()::containsKey).toList();
+        if (pools.size() == 1) {
+            return pools.getFirst();
+        }
         if (found.size() > 1) {
             throw ApiException.conflict(
                     found.size()

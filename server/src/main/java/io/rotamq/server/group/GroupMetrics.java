@@ -9,6 +9,7 @@ import io.rotamq.core.share.Member;
 import io.rotamq.core.share.Tally;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.server.metrics.CardinalityLimit;
 import io.rotamq.server.metrics.LabelValues;
 import io.rotamq.server.metrics.MetricsSink;
@@ -78,6 +79,7 @@ public final class GroupMetrics implements MetricsSource {
                     "Stored dead letters that await a decision",
                     each.deadLetters());
             scale(series, state);
+            failing(series, state.failing());
 
             disk(series, groups.find(each.name()));
             members(series, snapshot.members());
@@ -112,7 +114,7 @@ public final class GroupMetrics implements MetricsSource {
                 groups.stream().mapToLong(Candidate::members).sum());
         sink.gauge(
                 "rotamq_group_waiting_messages",
-                "Messages queued in share groups, or their lag if durable",
+                "Messages in the backlogs of share groups",
                 groups.stream().mapToLong(Candidate::backlog).sum());
         sink.gauge(
                 "rotamq_groups_slowed",
@@ -124,7 +126,7 @@ public final class GroupMetrics implements MetricsSource {
             MetricsSink series, GroupState state, GroupSnapshot.Waiting backlog) {
         series.gauge(
                 "backlog_messages",
-                "Messages in the backlog, or the lag if durable",
+                "Messages in the backlog; if durable, all unfinished jobs",
                 state.load().backlog());
         series.gauge("backlog_bytes", "Bytes in the backlog of a plain group", backlog.bytes());
         series.gauge("backpressure", "1 while publishers are slowed", backlog.behind() ? 1 : 0);
@@ -160,6 +162,19 @@ public final class GroupMetrics implements MetricsSource {
                 "job_time_seconds",
                 "Recent mean time of a job; NaN until one has ended",
                 seconds(load.jobTime()));
+    }
+
+    private static void failing(MetricsSink series, SubscriptionStatus.Failing failing) {
+        series.gauge(
+                "failing_jobs", "Unfinished jobs that have had a failed attempt", failing.count());
+        series.gauge(
+                "oldest_failure_seconds",
+                "Time since the first failure of the oldest failing job",
+                seconds((double) failing.oldestAge()));
+        series.gauge(
+                "parked_jobs",
+                "Unfinished jobs that have been copied out of the stream's log",
+                failing.parked());
     }
 
     private static void members(MetricsSink series, List<MemberSnapshot> members) {

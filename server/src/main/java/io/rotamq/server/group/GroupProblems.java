@@ -12,6 +12,7 @@ import io.rotamq.server.config.lint.DeadLetterProblems;
 import io.rotamq.server.config.lint.Problem;
 import io.rotamq.server.config.sharing.SharingRule;
 import io.rotamq.server.config.sharing.SharingRules;
+import io.rotamq.server.text.Durations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** What needs attention in a group, each with its fix. */
 final class GroupProblems {
     private static final long LAGGING_MILLIS = 60_000;
+    private static final long FAILING_MILLIS = 60_000;
     private static final double DISK_NEARLY_FULL = 0.8;
     private static final int MAX_UNMATCHED_RULES = 20;
 
@@ -41,6 +43,30 @@ final class GroupProblems {
 
     List<Problem> list() {
         return found;
+    }
+
+    GroupProblems failing() {
+        SubscriptionStatus.Failing failing = group.failing();
+        if (isFailing()) {
+            add(
+                    "failing_jobs",
+                    (failing.count() == 1
+                                    ? "1 job has been failing for "
+                                    : failing.count() + " jobs are failing, the oldest for ")
+                            + Durations.rough(failing.oldestAge())
+                            + (failing.lastError().isEmpty()
+                                    ? ""
+                                    : ". The last error: " + failing.lastError()),
+                    "Once the cause is fixed, the jobs go on by themselves. List, retry or skip"
+                            + " them with rotamq groups jobs "
+                            + argument
+                            + " --state failing");
+        }
+        return this;
+    }
+
+    private boolean isFailing() {
+        return group.failing().count() > 0 && group.failing().oldestAge() >= FAILING_MILLIS;
     }
 
     GroupProblems progress(int connected) {
@@ -73,7 +99,8 @@ final class GroupProblems {
         } else if (!group.paused()
                 && connected > 0
                 && load.backlog() > 0
-                && load.oldest() >= LAGGING_MILLIS) {
+                && load.oldest() >= LAGGING_MILLIS
+                && !(isFailing() && group.usefulWorkers() <= connected)) {
             add(
                     "lagging",
                     "The oldest job is %s s old, and %s".formatted(load.oldest() / 1_000, waiting),

@@ -181,12 +181,15 @@ final class GroupReport {
                                 ? null
                                 : Double.valueOf(GroupFigures.seconds(load.jobTime())))
                 .put("useful-workers", group.usefulWorkers());
+        view.put("retries", RetryText.of(group.inForce(), stream != null));
+        failing(view, group.status());
         long waiting = deadLetters(view.putObject("dead-letters"), group);
         GroupDirectory.Durable durable = groups.durable().get(group.name());
         List<Problem> problems =
                 new GroupProblems(group)
                         .partitions(durable == null ? 0 : statuses.unavailable(durable))
                         .ofStream(durable == null ? List.of() : statuses.problems(durable))
+                        .failing()
                         .progress(view.path("connected").asInt(0))
                         .moving(groups.streams().importProgress(group.name().subscription()))
                         .disk(merger.diskUsed(group.name()))
@@ -195,6 +198,19 @@ final class GroupReport {
                         .deadLetters(waiting, view.path("refused").asLong(0), groups)
                         .list();
         return view.set("problems", ApiJson.MAPPER.valueToTree(problems));
+    }
+
+    private static void failing(ObjectNode view, @Nullable SubscriptionStatus status) {
+        if (status == null) {
+            view.putNull("failing");
+            return;
+        }
+        SubscriptionStatus.Failing failing = status.failing();
+        view.putObject("failing")
+                .put("jobs", failing.count())
+                .put("parked", failing.parked())
+                .put("oldest-seconds", GroupFigures.seconds((double) failing.oldestAge()))
+                .put("last-error", failing.lastError().isEmpty() ? null : failing.lastError());
     }
 
     /** Returns how many await a decision. */

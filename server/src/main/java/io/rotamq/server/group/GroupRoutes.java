@@ -19,6 +19,7 @@ import io.rotamq.server.api.paging.PageRequest;
 import io.rotamq.server.api.resource.Refusals;
 import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.stream.DeadLetterRequests;
+import io.rotamq.server.stream.GroupConversion;
 import io.rotamq.server.stream.StreamViews;
 import java.io.IOException;
 import java.time.Duration;
@@ -189,8 +190,10 @@ public final class GroupRoutes implements ApiModule {
                 request.hasBody()
                         ? ApiJson.MAPPER.treeToValue(request.body(), Map.class)
                         : Map.of();
-        Map<String, Object> view =
-                StreamViews.of(groups.streams().makeDurable(name.subscription(), options));
+        GroupConversion.Outcome outcome =
+                groups.streams().makeDurable(name.subscription(), options);
+        Map<String, Object> view = StreamViews.of(outcome);
+        view.put("retries", RetryText.of(outcome.subscription().options(), true));
         ImportProgress progress = groups.streams().importProgress(name.subscription());
         if (!progress.isDone()) {
             view.put("moving", GroupProblems.describe(progress));
@@ -242,7 +245,7 @@ public final class GroupRoutes implements ApiModule {
         if (purged.purged() == 0 && groups.durable().containsKey(name)) {
             throw ApiException.conflict(
                     name
-                            + " is durable; skip its lag with rotamq groups seek "
+                            + " is durable; skip its backlog with rotamq groups seek "
                             + name.argument()
                             + " latest");
         }

@@ -74,6 +74,10 @@ record GroupState(
         return inForce().retry();
     }
 
+    SubscriptionStatus.Failing failing() {
+        return status == null ? SubscriptionStatus.Failing.NONE : status.failing();
+    }
+
     /** How many workers could be busy now. */
     long usefulWorkers() {
         long jobs = paused() ? Math.min(load.runnable(), load.inFlight()) : load.runnable();

@@ -75,6 +75,12 @@ public final class PoolRoutes implements ApiModule {
         if (!ofRule.isEmpty()) {
             GroupChanges.ruleFor(name, ofRule);
         }
+        // Programs that predate retry-for count on ten attempts being the end.
+        boolean recommended =
+                request.choice("defaults", "basic", "recommended").equals("recommended");
+        if (!recommended && !groups.durable().containsKey(name)) {
+            options.putIfAbsent(GroupOption.RETRY_FOR.key(), "0s");
+        }
         Pools.Creation pool;
         try {
             pool = pools.create(name.subscription(), options);
@@ -90,6 +96,7 @@ public final class PoolRoutes implements ApiModule {
         view.put("subscription", StreamOptions.describe(pool.subscription()));
         view.put("stream-created", pool.streamCreated());
         view.put("stream", StreamOptions.describe(pool.stream()));
+        view.put("retries", RetryText.of(pool.subscription().options(), true));
         view.put("command", worker.of(name));
         view.put("warnings", warnings);
         ImportProgress progress = groups.streams().importProgress(name.subscription());

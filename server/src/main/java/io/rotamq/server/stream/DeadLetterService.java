@@ -268,9 +268,9 @@ public final class DeadLetterService {
         return new Decided(count, remaining, unknown);
     }
 
-    /** Creates a stream for a dead-letter topic, named after the share, unless one captures it. */
+    /** Creates a stream for a dead-letter topic, named after the share, unless it has one. */
     public StreamDefinition keep(String share, TopicName topic) throws StreamException {
-        if (streams.catalog().capturing(topic).isEmpty()) {
+        if (streams.catalog().needsStoreFor(topic)) {
             Result.<Catalog>of(
                     then -> streams.change(current -> current.withDeadLetters(share, topic), then));
             LOG.info("Created a stream for the dead letters on {}", topic);
@@ -335,9 +335,13 @@ public final class DeadLetterService {
     /** Sorted. */
     private List<Place> places(Set<TopicName> topics) {
         List<Place> places = new ArrayList<>();
-        for (StreamDefinition stream : streams.catalog().streams()) {
-            if (stream.key().equals(DefaultDeadLetters.KEY)
-                    || topics.stream().anyMatch(stream::captures)) {
+        Catalog catalog = streams.catalog();
+        // Other streams may have copies of the letters, as of any message.
+        Set<String> keeping = new HashSet<>();
+        topics.forEach(
+                topic -> catalog.capturing(topic).ifPresent(each -> keeping.add(each.name())));
+        for (StreamDefinition stream : catalog.streams()) {
+            if (stream.key().equals(DefaultDeadLetters.KEY) || keeping.contains(stream.name())) {
                 stream.indexes().forEach(each -> places.add(new Place(stream.name(), each)));
             }
         }

@@ -43,14 +43,80 @@ class CreateGroupTest {
         assertThat(result.out())
                 .contains(
                         named("Created the durable group $share/@/@/# in the new stream @."),
-                        "key=topic-level:2",
-                        "retention.until-acknowledged=true",
-                        "type=key_shared",
-                        "max-attempts=10",
-                        "on-reject=redeliver",
+                        "Jobs with the same key, topic-level:2, run one at a time and in order.",
+                        "A failing job is retried for 24 hours, and then becomes a dead letter.",
+                        "The stream has 1 partition, and keeps a job until every group has finished"
+                                + " it.",
                         named("rotamq work '$share/@/@/#' -- COMMAND"));
         assertThat(result.err()).isEmpty();
         assertThat(group().path("problems")).isEmpty();
+        assertThat(settings("strategy", "retry-for", "max-attempts", "on-reject"))
+                .containsExactly("key_shared", "1d", "10", "redeliver");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    --max-attempts 10                | 0s      | gets 10 attempts in about 51 seconds, and then
+                    --max-attempts 1                 | 0s      | is not retried, and becomes a dead letter
+                    --max-attempts 0                 | 0s      | is retried until it succeeds
+                    --retry-for 90m                  | 90m     | is retried for 90 minutes, and then
+                    --retry-for 2s                   | 2s      | gets 10 attempts
+                    --retry-for 3d --max-attempts 2  | 3d      | is retried for 3 days, and then
+                    --retry-for forever              | forever | is retried until it succeeds
+                    --on-reject discard              | 1d      | negative PUBACK is discarded
+                    --max-rate 100/s --max-running 4 | 1d      | at most 100/s, and runs at most 4 at once
+                    """)
+    void createAndShowSayInWordsHowLongAJobIsRetried(String flags, String retryFor, String words) {
+        assertThat(succeed("create @ @/# " + flags).out()).contains(words);
+        assertThat(succeed("show @").out()).contains(words).doesNotContain("=", "lag");
+        assertThat(settings("retry-for")).containsExactly(retryFor);
+    }
+
+    @Test
+    void aProgramThatAsksForNoRecommendationGetsTenAttemptsAndTheCommandLeavesThem() {
+        api.call("POST", "/groups", named("{'share':'@','filter':'@/#'}"));
+
+        assertThat(succeed("create @ @/#").out()).contains("exists already", "gets 10 attempts");
+        assertThat(settings("retry-for", "max-attempts")).containsExactly("0s", "10");
+    }
+
+    @Test
+    void aProgramMayRepeatItsRequestForAGroupThatTheCommandCreated() {
+        succeed("create @ @/#");
+
+        api.call("POST", "/groups", named("{'share':'@','filter':'@/#'}"));
+
+        assertThat(settings("retry-for")).containsExactly("1d");
+    }
+
+    @Test
+    void saysPerWhatItDeduplicatesAndHowToChangeThat() {
+        assertThat(succeed("create @ @/a --deduplicate json:id").out())
+                .contains(
+                        "deduplicates per publisher", "json:id, within 10m", "such as --key topic");
+        assertThat(succeed("create @-b @/b --deduplicate json:id --key topic").out())
+                .contains("deduplicates per key (topic)");
+    }
+
+    @Test
+    void theHelpOpensWithAnExampleAndPutsRareOptionsLast() {
+        assertThat(Cli.output("groups", "create", "--help"))
+                .startsWith("Example:\n  rotamq groups create billing")
+                .containsSubsequence(
+                        "--key=", "--retry-for=", "--max-rate=", "Other options:", "--max-parked=")
+                .doesNotContain("--high-water");
+        assertThat(Cli.output("groups", "show", "--help")).startsWith("Example:");
+    }
+
+    @Test
+    void aShareNameMeansTheDurableGroupBesidePlainOnesOfThatName() {
+        succeed("create @ @/#");
+        api.worker(name, named("$share/@/mistyped/#")).leave();
+
+        assertThat(succeed("show @").out()).contains(named("$share/@/@/#"), "durable");
     }
 
     @Test
@@ -134,7 +200,7 @@ class CreateGroupTest {
         Cli second = succeed("create @-audit @/a");
         publish("after");
 
-        assertThat(second.out()).contains(named("existing stream @."), "start=latest");
+        assertThat(second.out()).contains(named("existing stream @."), "begins with the next job");
         assertThat(second.err()).contains("done once by each");
         finish(api.worker(name, named("$share/@/@/#")), "before", "after");
         api.awaitValue("/streams/" + name, "/messages", 1);
@@ -184,7 +250,7 @@ class CreateGroupTest {
         succeed("create @-archive @/# --key topic");
 
         assertThat(succeed("create @ @/# --type key_shared").out())
-                .contains(named("new stream @."), "key=user-property:key");
+                .contains(named("new stream @."), "same key, user-property:key,");
         assertThat(succeed("create @ @/# --type key_shared").out()).contains("exists already");
     }
 
@@ -193,7 +259,7 @@ class CreateGroupTest {
         api.call("POST", "/streams", named("{'name':'@','topics':['@/#'],'key':'topic-level:2'}"));
 
         assertThat(succeed("create @ @/# --type key_shared").out())
-                .contains(named("existing stream @."), "key=topic-level:2");
+                .contains(named("existing stream @."), "same key, topic-level:2,");
     }
 
     @Test

@@ -182,10 +182,12 @@ class GroupChangesTest {
         assertThat(group.view().path("durable").asBoolean()).isFalse();
 
         assertThat(group.output("groups make-durable NAME --partitions 2 --max-age 1h"))
-                .contains("is now durable, as key_shared", "partitions=2", "max-age=1h");
+                .contains("is now durable, as key_shared", "2 partitions", "for at most 1h");
 
         assertThat(group.output("groups show NAME"))
-                .contains("durable in stream", "max-attempts=4", "key=topic");
+                .contains("durable in stream", "gets 4 attempts")
+                .containsPattern("max-attempts +4")
+                .containsPattern("key +topic");
         group.publish(1, 1);
         worker.acknowledge(worker.delivery());
         group.await("/waiting/messages", 0);
@@ -209,7 +211,7 @@ class GroupChangesTest {
     void anAmbiguousOrMistypedNameGetsTheCandidates() {
         TestGroup group = new TestGroup(api, "durable", "shared");
         api.client("mailer").subscribe("$share/mailer/mail/#", 1);
-        api.client(group.name).subscribe("$share/" + group.name + "/other", 1);
+        group.output("groups create NAME other");
 
         assertThat(group.cli("groups pause NAME").err())
                 .contains(

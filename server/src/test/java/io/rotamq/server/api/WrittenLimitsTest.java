@@ -88,8 +88,8 @@ class WrittenLimitsTest {
                     .isEqualTo("auto");
             assertThat(api.get(GROUP).at("/settings/backlog/" + option).asString())
                     .isEqualTo(value);
-            assertThat(Cli.output("groups", "show", "p", "--admin", api.url()))
-                    .contains(option + "=auto");
+            assertThat(Cli.output("groups", "show", "p", "--all-options", "--admin", api.url()))
+                    .containsPattern(option + " +auto");
 
             Cli.output("groups", "set", "p", "--" + option, value, "--admin", api.url());
         }

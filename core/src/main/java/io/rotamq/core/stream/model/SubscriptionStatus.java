@@ -38,7 +38,7 @@ public record SubscriptionStatus(
             long oldestAge,
             @Nullable String activeConsumer,
             BlockedKeys blocked,
-            FailingJobs failing) {
+            Failing failing) {
         public Progress(
                 int partition,
                 long position,
@@ -55,11 +55,11 @@ public record SubscriptionStatus(
                     oldestAge,
                     activeConsumer,
                     blocked,
-                    FailingJobs.NONE);
+                    Failing.NONE);
         }
 
         @Internal
-        public Progress with(FailingJobs value) {
+        public Progress with(Failing value) {
             return new Progress(
                     partition, position, lag, inFlight, oldestAge, activeConsumer, blocked, value);
         }
@@ -74,13 +74,12 @@ public record SubscriptionStatus(
      * @param lastError of a failing job, the oldest if its error is at hand; empty if unknown
      */
     @Internal
-    public record FailingJobs(
-            long count, long running, long parked, long oldestAge, String lastError) {
-        public static final FailingJobs NONE = new FailingJobs(0, 0, 0, 0, "");
+    public record Failing(long count, long running, long parked, long oldestAge, String lastError) {
+        public static final Failing NONE = new Failing(0, 0, 0, 0, "");
 
-        public FailingJobs plus(FailingJobs other) {
+        public Failing plus(Failing other) {
             boolean older = other.oldestAge > oldestAge && !other.lastError.isEmpty();
-            return new FailingJobs(
+            return new Failing(
                     count + other.count,
                     running + other.running,
                     parked + other.parked,
@@ -124,10 +123,8 @@ public record SubscriptionStatus(
     }
 
     @Internal
-    public FailingJobs failing() {
-        return partitions.stream()
-                .map(Progress::failing)
-                .reduce(FailingJobs.NONE, FailingJobs::plus);
+    public Failing failing() {
+        return partitions.stream().map(Progress::failing).reduce(Failing.NONE, Failing::plus);
     }
 
     public long count(SubscriptionCounter counter) {

@@ -10,7 +10,7 @@ import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.model.SubscriptionStatus.BlockedKey;
 import io.rotamq.core.stream.model.SubscriptionStatus.BlockedKeys;
-import io.rotamq.core.stream.model.SubscriptionStatus.FailingJobs;
+import io.rotamq.core.stream.model.SubscriptionStatus.Failing;
 import io.rotamq.core.stream.model.SubscriptionStatus.Progress;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -90,8 +90,8 @@ public final class StatusCodec {
     }
 
     private static Optional<SubscriptionStatus> withFailing(
-            Optional<SubscriptionStatus> subscription, List<FailingJobs> byPartition) {
-        Iterator<FailingJobs> failing = byPartition.iterator();
+            Optional<SubscriptionStatus> subscription, List<Failing> byPartition) {
+        Iterator<Failing> failing = byPartition.iterator();
         return subscription.map(
                 each ->
                         new SubscriptionStatus(
@@ -103,13 +103,13 @@ public final class StatusCodec {
                                 each.counts()));
     }
 
-    private static void writeFailing(Encoder out, FailingJobs failing) {
+    private static void writeFailing(Encoder out, Failing failing) {
         out.number(failing.count()).number(failing.running()).number(failing.parked());
         out.number(failing.oldestAge()).text(failing.lastError());
     }
 
-    private static FailingJobs readFailing(Decoder in) {
-        return new FailingJobs(in.number(), in.number(), in.number(), in.number(), in.text());
+    private static Failing readFailing(Decoder in) {
+        return new Failing(in.number(), in.number(), in.number(), in.number(), in.text());
     }
 
     private static void writeJobs(Encoder out, JobStatus jobs) {

@@ -1,10 +1,10 @@
 package io.rotamq.server.cli.remote;
 
 import io.rotamq.core.port.GroupOption;
-import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.GroupTables;
+import io.rotamq.server.cli.terminal.OptionSections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
@@ -33,14 +34,25 @@ final class GroupsCommand extends RemoteCommand.WithUsage {
     static CommandLine commandLine(CommandContext context) {
         GroupsCommand command = new GroupsCommand(context);
         return command.withSubcommands(
-                OptionFlags.addGate(
-                        OptionFlags.add(
-                                new PoolCommands.Create(context),
-                                GroupOption.ALL,
-                                GroupOptions.POOL)),
+                PoolCommands.Create.command(context),
                 new Listing(context),
-                new Show(context),
-                OptionFlags.add(new SetGroupCommand(context), GroupOption.ALL, null),
+                new OptionSections()
+                        .section("Options", "--all-options", "--json", "--search", "--limit")
+                        .applyTo(CommandSpec.forAnnotatedObject(new Show(context))),
+                new OptionSections()
+                        .section("Order", "--type", "--key")
+                        .section(
+                                "Failing jobs",
+                                "--retry-for",
+                                "--max-attempts",
+                                "--ack-timeout",
+                                "--on-reject",
+                                "--dead-letter-topic")
+                        .section("Pace", "--max-rate", "--max-running", "--max-inflight")
+                        .section("Rules for several groups", "--share", "--filter")
+                        .applyTo(
+                                OptionFlags.add(
+                                        new SetGroupCommand(context), GroupOption.ALL, null)),
                 "pause",
                 "resume",
                 "seek",
@@ -160,11 +172,16 @@ final class GroupsCommand extends RemoteCommand.WithUsage {
 
     @Command(
             name = "show",
+            headerHeading = "Example:%n  rotamq groups show billing%n%n",
             description =
-                    "Shows one group: options, members, running jobs, advice on scale and"
-                            + " warnings.")
+                    "Shows one group: its backlog, options, workers, running jobs and warnings.")
     static final class Show extends Reading {
         @Mixin private GroupArguments group = new GroupArguments();
+
+        @Option(
+                names = "--all-options",
+                description = "Also list the options that have their default.")
+        private boolean allOptions;
 
         Show(CommandContext context) {
             super(context);
@@ -182,7 +199,7 @@ final class GroupsCommand extends RemoteCommand.WithUsage {
 
         @Override
         void table(JsonNode answer) {
-            GroupTables.group(answer, context.out());
+            GroupTables.group(answer, allOptions, context.out());
         }
     }
 

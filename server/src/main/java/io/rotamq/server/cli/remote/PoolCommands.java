@@ -1,7 +1,11 @@
 package io.rotamq.server.cli.remote;
 
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.server.cli.terminal.CommandContext;
-import io.rotamq.server.cli.terminal.GroupTables;
+import io.rotamq.server.cli.terminal.OptionSections;
+import io.rotamq.server.cli.terminal.PoolText;
+import io.rotamq.server.config.sharing.OptionHelp;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,13 +47,15 @@ final class PoolCommands {
 
     @Command(
             name = "create",
+            headerHeading =
+                    "Example:%n  rotamq groups create billing 'orders/#' --key topic-level:2%n%n",
             customSynopsis = "rotamq groups create NAME FILTER [--key KEY] [OPTIONS]",
             description = {
-                "Creates a durable group, which collects jobs also while no worker runs, and its"
-                        + " stream unless one covers the filter.",
-                "With --key, the jobs of one key run one at a time, in order. Failed jobs are"
-                    + " retried, and then kept as dead letters. A plain group of that name keeps"
-                    + " its backlog. Repeating the command changes nothing."
+                "Creates a durable group, which collects jobs also while no worker runs.",
+                "With --key, the jobs of one key run one at a time, in order. A failing job is"
+                    + " retried for 24 hours, unless you give --retry-for or --max-attempts, and"
+                    + " then kept as a dead letter. A plain group of that name keeps its backlog."
+                    + " Repeating the command changes nothing."
             })
     static final class Create extends Action {
         @Spec private CommandSpec spec = CommandSpec.create();
@@ -89,6 +95,29 @@ final class PoolCommands {
             super(context);
         }
 
+        static CommandSpec command(CommandContext context) {
+            CommandSpec command =
+                    OptionFlags.addGate(
+                            OptionFlags.add(
+                                    new Create(context), GroupOption.ALL, GroupOptions.POOL));
+            return new OptionSections()
+                    .section("Order", "--key", "--type")
+                    .section("Failing jobs", "--retry-for", "--max-attempts", "--ack-timeout")
+                    .section("Pace", "--max-rate", "--max-running")
+                    .section(
+                            "The stream",
+                            "--stream",
+                            "--partitions",
+                            "--start",
+                            "--deduplicate",
+                            "--sequence")
+                    .omit(
+                            GroupOption.in(GroupOption.Scope.PLAIN).stream()
+                                    .map(option -> "--" + OptionHelp.leaf(option))
+                                    .toList())
+                    .applyTo(command);
+        }
+
         @Override
         void execute(AdminClient broker) throws AdminClient.Failed {
             body.putAll(GroupArguments.query(share, filter));
@@ -96,7 +125,7 @@ final class PoolCommands {
             body.put("stream", stream);
             body.put("partitions", partitions);
             body.put("start", start);
-            postUntilMoved(broker, "/api/v1/groups", "share", "filter");
+            postUntilMoved(broker, "/api/v1/groups?defaults=recommended", "share", "filter");
         }
 
         @Override
@@ -114,8 +143,8 @@ final class PoolCommands {
                                             ? "new"
                                             : "existing",
                                     answer.at("/stream/name").asString("")));
-            printLine("stream: " + GroupTables.assignments(answer.path("stream")));
-            printLine("group: " + GroupTables.assignments(options));
+            PoolText.sentences(answer).forEach(this::printLine);
+            printLine("");
             printLine("Start its workers with:");
             printLine("  " + answer.path("command").asString(""));
         }
@@ -200,8 +229,7 @@ final class PoolCommands {
                                             ? "new"
                                             : "existing",
                                     answer.at("/stream/name").asString("")));
-            printLine("stream: " + GroupTables.assignments(answer.path("stream")));
-            printLine("group: " + GroupTables.assignments(options));
+            PoolText.sentences(answer).forEach(this::printLine);
         }
     }
 }

@@ -16,6 +16,7 @@ import tools.jackson.databind.JsonNode;
 /** Sets options of one group, or a rule for several. */
 @Command(
         name = "set",
+        headerHeading = "Example:%n  rotamq groups set billing --retry-for 3d --max-rate 100/s%n%n",
         description = {
             "Sets options of the named group, plain or durable, or a rule for the groups that match"
                     + " --share and --filter.",
@@ -51,7 +52,7 @@ final class SetGroupCommand extends GroupsCommand.JsonApiCommand {
     @Override
     void table(JsonNode answer) {
         if (group.isSet()) {
-            GroupTables.options(answer, context.out());
+            GroupTables.options(answer, OptionFlags.given(spec).keySet(), context.out());
         } else {
             GroupTables.changed("set", answer, context.out());
         }

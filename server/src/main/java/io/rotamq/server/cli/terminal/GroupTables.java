@@ -1,13 +1,16 @@
 package io.rotamq.server.cli.terminal;
 
 import io.rotamq.mqtt.Internal;
+import io.rotamq.server.text.Durations;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -30,9 +33,10 @@ public final class GroupTables {
                         "SHARE",
                         "FILTER",
                         "STRATEGY",
-                        "MEMBERS",
+                        "WORKERS",
                         "CONNECTED",
-                        "WAITING",
+                        "BACKLOG",
+                        "FAILING",
                         "DELIVERED",
                         "ACKNOWLEDGED",
                         "REDISPATCHED",
@@ -48,6 +52,7 @@ public final class GroupTables {
                     text(group, "members"),
                     text(group, "connected"),
                     text(group.path("waiting"), "messages"),
+                    orDash(group.at("/failing/jobs")),
                     text(group, "delivered"),
                     text(group, "acknowledged"),
                     text(group, "redispatched"),
@@ -64,25 +69,28 @@ public final class GroupTables {
 
     /** One line on a group after a change. */
     public static String state(JsonNode group) {
-        return "%s: %s, %s, %s %s"
+        return "%s: %s, %s, backlog %s"
                 .formatted(
                         name(group),
                         kind(group),
                         text(group, "strategy"),
-                        isDurable(group) ? "lag" : "backlog",
                         group.at("/waiting/messages").asString(""));
     }
 
-    /** The options of a group after a change. */
-    public static void options(JsonNode group, PrintWriter out) {
-        settings(group).print(out);
+    /** A group after a change of these options. */
+    public static void options(JsonNode group, Collection<String> keys, PrintWriter out) {
+        identity(group).print(out);
+        behaviour(group, out);
+        new OptionTable(group).only(keys).print(out);
     }
 
-    public static void group(JsonNode group, PrintWriter out) {
-        Table facts = settings(group);
-        if (group.has("owner-shard")) {
-            facts.add("owner shard", text(group, "owner-shard"));
-        }
+    /**
+     * Prints one group.
+     *
+     * @param allOptions whether to list the options that have their default too
+     */
+    public static void group(JsonNode group, boolean allOptions, PrintWriter out) {
+        Table facts = identity(group);
         if (group.hasNonNull("next")) {
             facts.add("next", text(group, "next"));
         }
@@ -91,8 +99,13 @@ public final class GroupTables {
             scale(group, facts);
         }
         facts.print(out);
-        out.println();
-        members(group.path("members"), out);
+        behaviour(group, out);
+        OptionTable options = new OptionTable(group);
+        (allOptions ? options : options.changed()).print(out);
+        if (!group.path("members").isEmpty()) {
+            out.println();
+            members(group.path("members"), out);
+        }
         if (!group.path("jobs").isEmpty()) {
             out.println();
             JsonTables.rows(
@@ -108,19 +121,31 @@ public final class GroupTables {
         problems("", group, out);
     }
 
-    private static Table settings(JsonNode group) {
+    private static Table identity(JsonNode group) {
         Table facts = new Table("GROUP", name(group));
         facts.add("kind", kind(group));
-        facts.add("strategy", text(group, "strategy") + origin(group, "strategy-origin"));
-        if (group.hasNonNull("key-origin")) {
+        facts.add(
+                isDurable(group) ? "type" : "strategy",
+                text(group, "strategy") + origin(group, "strategy-origin"));
+        if (group.hasNonNull("key-origin") || isDurable(group)) {
             facts.add("key", text(group.path("settings"), "key") + origin(group, "key-origin"));
         }
-        facts.add("rule", text(group, "rule"));
-        facts.add("options", assignments(group.path("settings"), "backlog"));
-        if (group.path("settings").has("backlog")) {
-            facts.add("backlog", assignments(withAuto(group, "settings").path("backlog")));
+        if (!isDurable(group)) {
+            facts.add("rule", text(group, "rule"));
         }
         return facts;
+    }
+
+    private static void behaviour(JsonNode group, PrintWriter out) {
+        JsonNode options = group.path("settings");
+        String order =
+                isDurable(group)
+                        ? PoolText.order(text(group, "strategy"), text(options, "key"))
+                        : "";
+        out.println();
+        Stream.of(order, text(group, "retries"), PoolText.pace(options))
+                .filter(sentence -> !sentence.isEmpty())
+                .forEach(sentence -> out.println(Table.escapeControls(sentence)));
     }
 
     private static String origin(JsonNode group, String field) {
@@ -154,7 +179,22 @@ public final class GroupTables {
                                             : ", not stored"));
         }
         JsonNode scale = group.path("scale");
-        facts.add("in flight", text(group, "in-flight"));
+        facts.add("running", text(group, "in-flight"));
+        JsonNode failing = group.path("failing");
+        if (failing.path("jobs").asLong(0) > 0) {
+            facts.add(
+                    "failing",
+                    "%s, the oldest for %s"
+                            .formatted(
+                                    text(failing, "jobs"),
+                                    Durations.rough(
+                                            Math.round(
+                                                    failing.path("oldest-seconds").asDouble(0)
+                                                            * 1e3))));
+        }
+        if (failing.path("parked").asLong(0) > 0) {
+            facts.add("parked", text(failing, "parked"));
+        }
         facts.add("oldest job", seconds(scale.path("oldest-job-seconds")));
         facts.add("job time", seconds(scale.path("job-seconds")));
         facts.add(
@@ -174,10 +214,10 @@ public final class GroupTables {
     private static void backlog(JsonNode group, Table facts) {
         JsonNode waiting = group.path("waiting");
         if (isDurable(group)) {
-            facts.add("lag", text(waiting, "messages") + " messages");
+            facts.add("backlog", text(waiting, "messages") + " messages");
         } else {
             facts.add(
-                    "waiting",
+                    "backlog",
                     "%s messages, %s bytes, in %s queues, the longest %s"
                             .formatted(
                                     text(waiting, "messages"),
@@ -213,7 +253,7 @@ public final class GroupTables {
     private static void members(JsonNode members, PrintWriter out) {
         Table table =
                 new Table(
-                        "MEMBER",
+                        "WORKER",
                         "NODE",
                         "CONNECTION",
                         "QOS",
@@ -224,7 +264,6 @@ public final class GroupTables {
                         "REDISPATCHED",
                         "STATE",
                         "OLDEST JOB",
-                        "SHARD",
                         "KEYS");
         for (JsonNode member : members.values()) {
             table.add(
@@ -241,7 +280,6 @@ public final class GroupTables {
                     member.path("in-flight").asInt(0) == 0
                             ? "-"
                             : seconds(member.path("longest-running-seconds")),
-                    orDash(member.path("shard")),
                     keys(member.path("key-filters")));
         }
         table.print(out);
@@ -319,14 +357,12 @@ public final class GroupTables {
     /**
      * Options as they stand in a file of dotted keys: {@code strategy=sticky
      * backlog.overflow=slow}.
-     *
-     * @param except those that are shown elsewhere
      */
-    public static String assignments(JsonNode object, String... except) {
+    private static String assignments(JsonNode object) {
         List<String> parts = new ArrayList<>();
         for (Map.Entry<String, JsonNode> each : object.properties()) {
             String key = each.getKey();
-            if (NAMES.contains(key) || List.of(except).contains(key)) {
+            if (NAMES.contains(key)) {
                 continue;
             }
             if (each.getValue().isObject()) {
