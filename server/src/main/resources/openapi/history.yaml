@@ -2,10 +2,11 @@ paths:
   /api/v1/history:
     get:
       operationId: getHistory
-      summary: The last 15 minutes of message rates and backlogs, in total or of one group
+      summary: Up to 24 hours of message rates, backlogs, failures and job times, in total or of one group
       parameters:
         - {name: share, in: query, schema: {type: string}}
         - {name: filter, in: query, schema: {type: string}}
+        - {name: range, in: query, description: "15m has a sample every 5 seconds, the others every minute", schema: {type: string, enum: [15m, 1h, 6h, 24h], default: 15m}}
       x-answer:
         type: object
         required: [time, interval-seconds, samples, unreachable]
@@ -13,7 +14,7 @@ paths:
           time: {type: integer, description: "The clock of this node, in epoch milliseconds."}
           interval-seconds: {type: integer}
           samples:
-            description: Oldest first. Each node samples its 200 busiest groups; the others have gaps.
+            description: Oldest first. Each node samples its 200 busiest groups, and 50 for the longer ranges; the others have gaps.
             type: array
             items: {$ref: "#/components/schemas/HistorySample"}
           unreachable: {$ref: "#/components/schemas/Unreachable"}
@@ -39,13 +40,15 @@ paths:
 components:
   schemas:
     HistorySample:
-      description: Rates are messages per second. A group has only a backlog and sent messages.
+      description: Rates are messages per second. Only the totals have received, redispatched and dropped.
       type: object
       required: [time, backlog, sent]
       properties:
         time: {type: integer, description: Epoch milliseconds.}
         backlog: {type: integer, description: Includes the lag of durable groups.}
         sent: {type: number}
+        failed: {type: number, description: Attempts that workers rejected or did not answer in time. Absent while a node runs an earlier release.}
+        job-seconds: {type: number, description: "The recent mean time of a group's jobs, if it was working."}
         received: {type: number}
         redispatched: {type: number}
         dropped: {type: number}

@@ -1,9 +1,15 @@
 package io.rotamq.server.history;
 
 import io.rotamq.core.Node;
+import io.rotamq.core.share.Group;
+import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Tally;
+import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
+import io.rotamq.core.stream.model.SubscriptionCounter;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.Internal;
 import java.util.HashMap;
@@ -12,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
 
 /** Reads this node's part of the backlog of every group, plain or durable. Any thread. */
 @Internal
@@ -25,15 +32,29 @@ public final class GroupLoad {
     private volatile List<StreamStatus> streams = List.of();
 
     /** Identifies a group. */
-    record Name(String share, String filter) {}
+    record Name(String share, String filter) {
+        static Name of(SubscriptionDefinition group) {
+            return new Name(group.share(), group.filter().toString());
+        }
+    }
 
     /**
      * A group on this node.
      *
      * @param backlog includes the lag of a durable group
      * @param delivered since the group appeared on this node
+     * @param failed attempts that workers rejected or did not answer in time
+     * @param jobMillis the recent mean; negative if unknown
      */
-    record Figures(long backlog, long delivered) {}
+    record Figures(long backlog, long delivered, long failed, double jobMillis) {
+        /**
+         * The stream of a durable group knows its failures and job time, not the members' nodes.
+         */
+        Figures withStream(Figures stream) {
+            return new Figures(
+                    backlog + stream.backlog, delivered, stream.failed, stream.jobMillis);
+        }
+    }
 
     public GroupLoad(Node node) {
         this.node = node;
@@ -61,15 +82,37 @@ public final class GroupLoad {
         node.forEachGroup(
                 group ->
                         groups.put(
-                                new Name(group.shareName(), group.filter().toString()),
-                                new Figures(group.pending(), group.totals().delivered())));
+                                new Name(group.shareName(), group.filter().toString()), of(group)));
+        Figures elsewhere = new Figures(0, 0, 0, -1);
+        node.streams().catalog().streams().stream()
+                .flatMap(stream -> stream.subscriptions().stream())
+                .forEach(each -> groups.merge(Name.of(each), elsewhere, Figures::withStream));
         for (SubscriptionStatus each : subscriptions()) {
-            groups.merge(
-                    new Name(each.definition().share(), each.definition().filter().toString()),
-                    new Figures(each.lag(), 0),
-                    (plain, lag) -> new Figures(plain.backlog + lag.backlog, plain.delivered));
+            groups.merge(Name.of(each.definition()), of(each), Figures::withStream);
         }
         return groups;
+    }
+
+    private static Figures of(Group group) {
+        Tally.Counts counts = group.totals();
+        Roster roster = group.roster();
+        double jobMillis =
+                IntStream.range(0, roster.size())
+                        .mapToDouble(i -> Member.of(roster.member(i)).jobTimes().meanMillis())
+                        .filter(mean -> mean >= 0)
+                        .average()
+                        .orElse(-1);
+        return new Figures(group.pending(), counts.delivered(), counts.refused(), jobMillis);
+    }
+
+    private static Figures of(SubscriptionStatus group) {
+        long micros = group.jobs().jobTimeMicros();
+        return new Figures(
+                group.lag(),
+                0,
+                group.count(SubscriptionCounter.REJECTED)
+                        + group.count(SubscriptionCounter.TIMED_OUT),
+                micros == 0 ? -1 : micros / 1e3);
     }
 
     private List<SubscriptionStatus> subscriptions() {

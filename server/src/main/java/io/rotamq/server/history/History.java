@@ -2,7 +2,6 @@ package io.rotamq.server.history;
 
 import io.rotamq.server.history.GroupLoad.Figures;
 import io.rotamq.server.history.GroupLoad.Name;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -10,14 +9,11 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** One node's samples, bounded in number and in groups per sample. Any thread. */
 final class History {
-    static final Duration INTERVAL = Duration.ofSeconds(5);
-    static final int MAX_SAMPLES = 180;
-    static final int MAX_GROUPS = 200;
-
     private static final Comparator<Map.Entry<Name, Point>> BUSIEST_FIRST =
             Map.Entry.comparingByValue(
                     Comparator.comparingLong(Point::backlog)
@@ -27,7 +23,9 @@ final class History {
     /** Newest first. */
     private final Deque<Sample> samples = new ArrayDeque<>();
 
+    private final Resolution resolution;
     private @Nullable Reading previous;
+    private long readings;
 
     /** Cumulative counts at a time of the monotonic clock. */
     record Reading(
@@ -41,7 +39,7 @@ final class History {
     /**
      * One interval.
      *
-     * @param groups those with a backlog or deliveries
+     * @param groups those with a backlog, deliveries or failures
      * @param complete whether they all fitted, so that any other group was idle
      */
     private record Sample(Point total, Map<Name, Point> groups, boolean complete) {
@@ -50,52 +48,81 @@ final class History {
         }
     }
 
-    /** The first reading only sets the base for rates. */
+    History(Resolution resolution) {
+        this.resolution = resolution;
+    }
+
+    /** Takes every reading. The first one only sets the base for rates. */
     synchronized void add(Reading now) {
+        if (readings++ % resolution.stride() != 0) {
+            return;
+        }
         Reading before = previous;
         previous = now;
         if (before == null) {
             return;
         }
         samples.addFirst(sample(before, now));
-        if (samples.size() > MAX_SAMPLES) {
+        if (samples.size() > resolution.maxSamples) {
             samples.removeLast();
         }
     }
 
-    private static Sample sample(Reading before, Reading now) {
+    private Sample sample(Reading before, Reading now) {
         double seconds = (now.nanos - before.nanos) / 1e9;
-        long backlog = 0;
+        Point sum = Point.ZERO;
         List<Map.Entry<Name, Point>> active = new ArrayList<>();
         for (Map.Entry<Name, Figures> each : now.groups.entrySet()) {
-            Figures group = each.getValue();
-            Figures earlier = before.groups.get(each.getKey());
-            // The count starts again when a group ends and returns.
-            long sent =
-                    earlier == null || earlier.delivered() > group.delivered()
-                            ? group.delivered()
-                            : group.delivered() - earlier.delivered();
-            backlog += group.backlog();
-            if (group.backlog() > 0 || sent > 0) {
-                active.add(
-                        Map.entry(
-                                each.getKey(),
-                                new Point(group.backlog(), 0, sent / seconds, 0, 0)));
+            Point point = point(before.groups.get(each.getKey()), each.getValue(), seconds);
+            if (!point.equals(Point.ZERO)) {
+                sum = sum.plus(point);
+                active.add(Map.entry(each.getKey(), point));
             }
         }
-        Map<Name, Point> kept = new HashMap<>();
-        active.stream()
-                .sorted(BUSIEST_FIRST)
-                .limit(MAX_GROUPS)
-                .forEach(each -> kept.put(each.getKey(), each.getValue()));
+        Map<Name, Point> kept =
+                active.stream()
+                        .sorted(BUSIEST_FIRST)
+                        .limit(resolution.maxGroups)
+                        .collect(
+                                Collectors.toUnmodifiableMap(
+                                        Map.Entry::getKey, Map.Entry::getValue));
         Point total =
                 new Point(
-                        backlog,
+                        sum.backlog(),
                         (now.received - before.received) / seconds,
                         (now.sent - before.sent) / seconds,
                         (now.redispatched - before.redispatched) / seconds,
-                        (now.dropped - before.dropped) / seconds);
+                        (now.dropped - before.dropped) / seconds,
+                        sum.failed(),
+                        null);
         return new Sample(total, kept, kept.size() == active.size());
+    }
+
+    private static Point point(@Nullable Figures before, Figures now, double seconds) {
+        long sent = increase(before == null ? 0 : before.delivered(), now.delivered());
+        long failed = increase(before == null ? 0 : before.failed(), now.failed());
+        // The mean of an idle group stays what it was, which says nothing about this interval.
+        boolean timed =
+                now.jobMillis() >= 0
+                        && (sent > 0 || before == null || before.jobMillis() != now.jobMillis());
+        return new Point(
+                now.backlog(),
+                0,
+                sent / seconds,
+                0,
+                0,
+                failed / seconds,
+                timed ? now.jobMillis() : null);
+    }
+
+    /** A count starts again when a group ends and returns. */
+    private static long increase(long before, long now) {
+        return before > now ? now : now - before;
+    }
+
+    /** How many readings have come since the newest sample. */
+    synchronized long age() {
+        return Math.max(0, readings - 1) % resolution.stride();
     }
 
     /** Newest first. */

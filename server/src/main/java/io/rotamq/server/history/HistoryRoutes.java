@@ -12,6 +12,7 @@ import io.rotamq.server.api.NodeQuery;
 import io.rotamq.server.api.Nodes;
 import io.rotamq.server.api.Route;
 import io.rotamq.server.history.GroupLoad.Name;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -36,15 +38,28 @@ import org.slf4j.LoggerFactory;
 public final class HistoryRoutes implements ApiModule {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryRoutes.class);
 
-    private final History history = new History();
+    private static final Map<String, Duration> RANGES =
+            Map.of(
+                    "15m",
+                    Duration.ofMinutes(15),
+                    "1h",
+                    Duration.ofHours(1),
+                    "6h",
+                    Duration.ofHours(6),
+                    "24h",
+                    Duration.ofHours(24));
+
+    private final History fine = new History(Resolution.FINE);
+    private final History coarse = new History(Resolution.COARSE);
     private final Node node;
-    private final NodeQuery<Selection, Series> series;
+    private final NodeQuery<Selection, Series> fineSeries;
+    private final NodeQuery<Selection, Series> coarseSeries;
     private final NodeQuery<Boolean, Backlogs> backlogs;
     private final ScheduledExecutorService sampler =
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofVirtual().name("rotamq-history").factory());
 
-    /** When the newest sample was taken, in epoch milliseconds. */
+    /** When the newest reading was taken, in epoch milliseconds. */
     private volatile long sampled = System.currentTimeMillis();
 
     /** One group, or the totals. */
@@ -68,15 +83,20 @@ public final class HistoryRoutes implements ApiModule {
 
     public HistoryRoutes(Node node, Nodes nodes) {
         this.node = node;
-        this.series = nodes.register("history", Selection.class, Series.class, this::localSeries);
+        this.fineSeries =
+                nodes.register(
+                        "history", Selection.class, Series.class, each -> series(fine, each));
+        this.coarseSeries =
+                nodes.register(
+                        "history-day", Selection.class, Series.class, each -> series(coarse, each));
         this.backlogs =
                 nodes.register("growth", Boolean.class, Backlogs.class, _ -> localBacklogs());
         GroupLoad groups = new GroupLoad(node);
         var _ =
-                sampler.scheduleWithFixedDelay(
+                sampler.scheduleAtFixedRate(
                         () -> sample(groups),
                         0,
-                        History.INTERVAL.toMillis(),
+                        Resolution.FINE.intervalMillis,
                         TimeUnit.MILLISECONDS);
     }
 
@@ -99,28 +119,30 @@ public final class HistoryRoutes implements ApiModule {
 
     private void sample(GroupLoad groups) {
         try {
-            history.add(
+            History.Reading reading =
                     new History.Reading(
                             System.nanoTime(),
                             node.total(Counter.PUBLISHES_RECEIVED) + node.total(Counter.SUBMITTED),
                             node.total(Counter.PUBLISHES_SENT),
                             node.total(Counter.SHARED_REDISPATCHED),
                             Arrays.stream(DropReason.values()).mapToLong(node::dropped).sum(),
-                            groups.read()));
+                            groups.read());
+            fine.add(reading);
+            coarse.add(reading);
             sampled = System.currentTimeMillis();
         } catch (RuntimeException e) { // one failure must not end the history
             LOG.warn("A sample of the history failed", e);
         }
     }
 
-    private Series localSeries(Selection selection) {
+    private static Series series(History history, Selection selection) {
         Name group = selection.group();
         return new Series(group == null ? history.totals() : history.of(group));
     }
 
     private Backlogs localBacklogs() {
         return new Backlogs(
-                history.backlogs(Growth.SAMPLES).entrySet().stream()
+                fine.backlogs(Growth.SAMPLES).entrySet().stream()
                         .map(each -> new Backlog(each.getKey(), each.getValue()))
                         .toList());
     }
@@ -130,20 +152,23 @@ public final class HistoryRoutes implements ApiModule {
                 request.query("share").isEmpty() && request.query("filter").isEmpty()
                         ? null
                         : new Name(request.required("share"), request.required("filter"));
-        long newest = sampled;
-        Answers<Series> answers = series.askAll(new Selection(group));
+        Duration range =
+                Objects.requireNonNull(
+                        RANGES.get(request.choice("range", "15m", "1h", "6h", "24h")));
+        Resolution resolution = Resolution.covering(range);
+        boolean isFine = resolution == Resolution.FINE;
+        long interval = resolution.intervalMillis;
+        long newest = sampled - (isFine ? fine : coarse).age() * Resolution.FINE.intervalMillis;
+        Answers<Series> answers = (isFine ? fineSeries : coarseSeries).askAll(new Selection(group));
         List<Map<String, Number>> samples = new ArrayList<>();
-        for (int age = History.MAX_SAMPLES - 1; age >= 0; age--) {
+        for (int age = (int) (range.toMillis() / interval) - 1; age >= 0; age--) {
             Point point = sum(answers.byNode().values(), age);
             if (point != null) {
-                samples.add(view(newest - age * History.INTERVAL.toMillis(), point, group == null));
+                samples.add(view(newest - age * interval, point, group == null));
             }
         }
         return new Samples(
-                System.currentTimeMillis(),
-                History.INTERVAL.toSeconds(),
-                samples,
-                answers.unreachable());
+                System.currentTimeMillis(), interval / 1_000, samples, answers.unreachable());
     }
 
     /** Null if no node has run that long, or one left the group out. */
@@ -166,6 +191,12 @@ public final class HistoryRoutes implements ApiModule {
         view.put("time", time);
         view.put("backlog", point.backlog());
         view.put("sent", rounded(point.sent()));
+        if (point.failed() != null) {
+            view.put("failed", rounded(point.failed()));
+        }
+        if (point.jobMillis() != null) {
+            view.put("job-seconds", Math.round(point.jobMillis() * 1e3) / 1e6);
+        }
         if (totals) {
             view.put("received", rounded(point.received()));
             view.put("redispatched", rounded(point.redispatched()));

@@ -65,6 +65,9 @@ class OverviewTest {
                     .anyMatch(rate -> rate.asDouble() > 0);
             assertThat(api.get("/history/growing").path("items")).isEmpty();
             assertThat(api.status("GET", "/history?share=g")).isEqualTo(400);
+            assertThat(api.get("/history?range=24h").path("interval-seconds").asInt())
+                    .isEqualTo(60);
+            assertThat(api.status("GET", "/history?range=25h")).isEqualTo(400);
         }
     }
 
