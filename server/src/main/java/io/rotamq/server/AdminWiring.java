@@ -51,6 +51,7 @@ import io.rotamq.server.stream.GapRoutes;
 import io.rotamq.server.stream.StreamMetrics;
 import io.rotamq.server.stream.StreamService;
 import io.rotamq.server.subscription.SubscriptionRoutes;
+import io.rotamq.server.topics.TopicRoutes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -194,6 +195,7 @@ final class AdminWiring {
         all.add(new GapRoutes(node.streams(), Objects.requireNonNull(services.streams())));
         all.add(new ClientRoutes(node.admin(), nodes));
         all.add(new SubscriptionRoutes(node, nodes));
+        all.add(new TopicRoutes(node, nodes));
         all.add(new RetainedRoutes(node.admin(), nodes));
         all.add(new DelayedRoutes(node.streams().delayed()));
         all.add(new SharingRoutes(groups));

@@ -2,6 +2,7 @@ package io.rotamq.core.trace;
 
 import io.rotamq.core.trace.TraceEvent.Field;
 import io.rotamq.core.trace.TraceEvent.Step;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +29,8 @@ public final class Tracer {
     /** Null if there are none; replaced whole. */
     private volatile Trace @Nullable [] running;
 
+    private volatile @Nullable PublishObserver observer;
+
     public Tracer(LongSupplier clock, LongSupplier wallClock) {
         this.clock = clock;
         this.wallClock = wallClock;
@@ -37,11 +40,21 @@ public final class Tracer {
         return running != null;
     }
 
-    /** Whether a trace may want events about the message and that recipient. */
+    /** Replaces the one observer; null removes it. */
+    @Internal
+    public void observe(@Nullable PublishObserver replacement) {
+        observer = replacement;
+    }
+
+    /** Whether a trace, or the observer, may want events about the message and that recipient. */
     public boolean watches(TracedMessage message, @Nullable String client) {
         Trace[] all = running;
-        return all != null
-                && anyWatches(all, message.publish().topic(), message.publisherId(), client);
+        if (all != null
+                && anyWatches(all, message.publish().topic(), message.publisherId(), client)) {
+            return true;
+        }
+        PublishObserver current = client == null ? observer : null;
+        return current != null && current.wants(message.publish().topic());
     }
 
     /**
@@ -107,6 +120,9 @@ public final class Tracer {
     }
 
     void record(EventBuilder event) {
+        if (event.type() == Step.PUBLISH) {
+            tellObserver(event);
+        }
         Trace[] all = running;
         if (all == null) {
             return;
@@ -124,6 +140,16 @@ public final class Tracer {
             if (!trace.isRunning()) {
                 refresh();
             }
+        }
+    }
+
+    private void tellObserver(EventBuilder event) {
+        PublishObserver current = observer;
+        TopicName topic = event.topic();
+        byte[] payload = event.payload();
+        boolean refused = event.fields().containsKey(Field.REASON);
+        if (current != null && topic != null && payload != null && !refused) {
+            current.published(topic, payload, Boolean.parseBoolean(event.text(Field.RETAIN)));
         }
     }
 
