@@ -93,8 +93,8 @@ class SequenceTest {
     }
 
     @Test
-    void parksEarlyRecordsOnDiskWhileOtherKeysAndGenerationsGoOn() {
-        declare(MINUTE, OnGap.SKIP, 10);
+    void parksEarlyRecordsOnDiskWhileOtherKeysAndUnderStopOtherGenerationsGoOn() {
+        declare(MINUTE, OnGap.STOP, 10);
         publish("a", 1, 4, 3, 3);
         publish("b", 1);
         send("a", "{\"boot\":\"x\",\"seq\":1}");

@@ -38,6 +38,10 @@ public record MixedCluster(IntFunction<List<String>> nodesBelow) {
         }
         if (next.gate().isOn() && (old == null || !old.gate().equals(next.gate()))) {
             require(GateOptions.FEATURE_LEVEL, next, "deduplicate and sequence need");
+            GateOptions.Sequence sequence = next.gate().sequence();
+            if (sequence != null && sequence.modulus() > 0) {
+                require(GateOptions.Sequence.MODULUS_LEVEL, next, "sequence.modulus needs");
+            }
         }
     }
 

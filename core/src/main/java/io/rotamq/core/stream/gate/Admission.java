@@ -4,6 +4,7 @@ import io.rotamq.core.stream.gate.Sequencer.Outcome;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.GateFigure;
 import io.rotamq.core.stream.model.GateOptions.Deduplicate;
+import io.rotamq.core.stream.model.GateOptions.OnGap;
 import io.rotamq.core.stream.model.GateOptions.Reason;
 import io.rotamq.core.stream.model.GateOptions.Sequence;
 import io.rotamq.core.stream.model.StreamRecord;
@@ -11,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Takes a batch of published records through {@code deduplicate} and then {@code sequence}. */
@@ -20,6 +22,7 @@ final class Admission {
     private final GateState state;
     private final GateBatch batch;
     private final Sequencer sequencer;
+    private final Reboots reboots;
     private final Entry[] entries;
     private int next;
 
@@ -44,12 +47,14 @@ final class Admission {
             Rules rules,
             GateState state,
             GateBatch batch,
-            List<byte[]> records) {
+            List<byte[]> records,
+            Consumer<Callback<Boolean>> commitSoFar) {
         this.context = context;
         this.rules = rules;
         this.state = state;
         this.batch = batch;
         sequencer = new Sequencer(context, state, batch, rules.options.sequence());
+        reboots = new Reboots(state, sequencer, commitSoFar);
         entries = records.stream().map(Entry::new).toArray(Entry[]::new);
     }
 
@@ -65,24 +70,42 @@ final class Admission {
                 absent.add(name);
             }
         }
-        state.checkpoints.get(absent, then.after(read -> decide(read, then)));
+        state.checkpoints.get(
+                absent,
+                then.after(
+                        read -> {
+                            Sequence options = rules.options.sequence();
+                            if (options != null
+                                    && options.generation() != null
+                                    && options.onGap() == OnGap.SKIP) {
+                                reboots.load(read, then.after(_ -> decide(read, then)));
+                            } else {
+                                decide(read, then);
+                            }
+                        }));
     }
 
     private void decide(Map<String, Checkpoint> read, Callback<Boolean> then) {
+        Callback<Boolean> resume = then.after(_ -> decide(read, then));
         while (next < entries.length) {
             Entry entry = entries[next];
             if (entry.checkpoint == null && entry.name != null) {
                 entry.checkpoint = read.get(entry.name);
             }
+            Checkpoint checkpoint = entry.checkpoint;
+            if (checkpoint != null && !reboots.makeWayFor(checkpoint, resume)) {
+                return;
+            }
             if (deduplicate(entry) == Outcome.REFUSED) {
                 batch.refused.set(next);
             }
             next++;
-            Checkpoint checkpoint = entry.checkpoint;
-            if (checkpoint != null
-                    && checkpoint.canRelease()
-                    && !sequencer.release(checkpoint, then.after(_ -> decide(read, then)))) {
-                return;
+            if (checkpoint != null) {
+                reboots.decided(checkpoint);
+                if (checkpoint.canRelease()
+                        && !sequencer.release(checkpoint, Sequencer.NO_GAPS, resume)) {
+                    return;
+                }
             }
         }
         then.done(true);
@@ -131,7 +154,10 @@ final class Admission {
         }
         String problem =
                 entry.number == FieldReader.NO_NUMBER
-                        ? "no whole number in " + options.number()
+                        ? "no whole number "
+                                + (options.modulus() > 0 ? "below " + options.modulus() + " " : "")
+                                + "in "
+                                + options.number()
                         : "more than "
                                 + Rules.MAX_GENERATION_BYTES
                                 + " bytes in "

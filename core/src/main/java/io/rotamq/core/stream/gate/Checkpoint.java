@@ -3,9 +3,11 @@ package io.rotamq.core.stream.gate;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rotamq.core.port.Log;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +26,15 @@ final class Checkpoint {
     private static final int WAIT_BYTES = 2 * Long.BYTES + Integer.BYTES;
     private static final int PARKED_BYTES = Long.BYTES + Integer.BYTES;
     private static final int HEAP_BYTES = 320;
-    private static final int PARKED_HEAP_BYTES = 80;
-    private static final NavigableMap<Long, Integer> NONE = Collections.emptyNavigableMap();
+    private static final int PARKED_HEAP_BYTES = 88;
+    private static final NavigableMap<Long, Early> NONE = Collections.emptyNavigableMap();
+
+    /**
+     * A parked record.
+     *
+     * @param arrival 0 once the checkpoint has been read back: only the record's own row stores it
+     */
+    private record Early(int digest, long arrival) {}
 
     /** What is known of a payload with a number. */
     enum Match {
@@ -44,10 +53,10 @@ final class Checkpoint {
 
     private final int[] digests = new int[HISTORY];
 
-    /** Digests by number. */
-    private NavigableMap<Long, Integer> parked = NONE;
+    /** By number. */
+    private NavigableMap<Long, Early> parked = NONE;
 
-    /** When the present wait began. */
+    /** When the longest wait began. A record that came earlier counts as having come then. */
     long since;
 
     /** The numbers that were skipped since the last record. */
@@ -106,7 +115,8 @@ final class Checkpoint {
     }
 
     Match match(long number, int digest) {
-        Integer other = parked.isEmpty() ? null : parked.get(number);
+        Early early = parked.isEmpty() ? null : parked.get(number);
+        Integer other = early == null ? null : Integer.valueOf(early.digest());
         long age = next - 1 - number;
         if (other == null && age >= 0 && age < HISTORY && (known >>> age & 1) != 0) {
             other = digests[(int) (number % HISTORY)];
@@ -135,16 +145,64 @@ final class Checkpoint {
         return parked.firstKey();
     }
 
-    void park(long number, int digest) {
+    long lastParked() {
+        return parked.lastKey();
+    }
+
+    void park(long number, int digest, long arrival) {
         if (parked.isEmpty()) {
             parked = new TreeMap<>();
         }
-        parked.put(number, digest);
+        parked.put(number, new Early(digest, arrival));
     }
 
     /** Removes the first parked record, and returns its digest. */
     int unpark() {
-        return parked.pollFirstEntry().getValue();
+        return parked.pollFirstEntry().getValue().digest();
+    }
+
+    /** Whether {@link #lastArrivedBy} is exact without the rows of its records. */
+    boolean knowsArrivals() {
+        return parked.values().stream().allMatch(each -> each.arrival() != 0);
+    }
+
+    void arrived(long number, long time) {
+        parked.computeIfPresent(number, (_, each) -> new Early(each.digest(), time));
+    }
+
+    /** Lets the wait begin with the oldest record that is still parked. */
+    void updateSince() {
+        long oldest = Long.MAX_VALUE;
+        for (Early each : parked.values()) {
+            oldest = Math.min(oldest, each.arrival());
+        }
+        if (!parked.isEmpty()) {
+            since = Math.max(since, oldest);
+        }
+    }
+
+    /** The highest number that has been parked since that time, or {@link #UNKNOWN}. */
+    long lastArrivedBy(long time) {
+        for (Map.Entry<Long, Early> each : parked.descendingMap().entrySet()) {
+            if (Math.max(since, each.getValue().arrival()) <= time) {
+                return each.getKey();
+            }
+        }
+        return UNKNOWN;
+    }
+
+    /**
+     * The count that a number of a wrapping counter stands for: up to half of the range ahead, and
+     * otherwise behind. A number just after the parked ones continues them, even beyond that half.
+     */
+    long unwrap(long number, long modulus) {
+        if (modulus == 0 || next == UNKNOWN) {
+            return number;
+        }
+        long ahead = Math.floorMod(number - next, modulus);
+        boolean continues =
+                !parked.isEmpty() && next + ahead - lastParked() <= Math.max(1, modulus / 8);
+        return ahead <= modulus / 2 || continues ? next + ahead : next + ahead - modulus;
     }
 
     /** Whether the first parked record waits for nothing. */
@@ -164,6 +222,15 @@ final class Checkpoint {
 
     byte[] parkedKey(long number) {
         return GateRows.PARKED.key(name, Long.BYTES).putLong(number).array();
+    }
+
+    /** The rows of its parked records, from the first to that number. */
+    Log.RowRange parkedUpTo(long last) {
+        return new Log.RowRange(parkedKey(firstParked()), parkedKey(last + 1));
+    }
+
+    static long numberOf(Log.Row parked) {
+        return ByteBuffer.wrap(parked.key()).getLong(parked.key().length - Long.BYTES);
     }
 
     /** The time that sorts it among the waiting; an unfinished release is due at once. */
@@ -205,7 +272,7 @@ final class Checkpoint {
         }
         if (waits()) {
             out.putLong(since).putLong(gap).putInt(parked.size());
-            parked.forEach((number, digest) -> out.putLong(number).putInt(digest));
+            parked.forEach((number, each) -> out.putLong(number).putInt(each.digest()));
         }
         return out;
     }
@@ -229,7 +296,7 @@ final class Checkpoint {
         gap = waits ? in.getLong() : 0;
         parked = NONE;
         for (int left = waits ? in.getInt() : 0; left > 0; left--) {
-            park(in.getLong(), in.getInt());
+            park(in.getLong(), in.getInt(), 0);
         }
         indexed = indexKey();
         return this;

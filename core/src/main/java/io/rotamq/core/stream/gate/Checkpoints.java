@@ -29,6 +29,8 @@ final class Checkpoints {
     /** Beyond twice what it adds, an append moves no more than this out of the journal. */
     private static final int CATCH_UP_BYTES = 256 << 10;
 
+    private static final int MAX_GENERATIONS = 256;
+
     private final OwnedLog log;
     private final GateBudget budget;
     private final Map<String, Checkpoint> recent = new HashMap<>();
@@ -97,6 +99,35 @@ final class Checkpoints {
                         }));
     }
 
+    /**
+     * The names of a key's generations that have stored parked records, of which it reads one each.
+     */
+    void findWaiting(String key, Callback<List<String>> then) {
+        byte[] prefix = GateRows.PARKED.key(Checkpoint.name(key, null), 0).array();
+        findWaiting(Log.RowRange.withPrefix(prefix), new ArrayList<>(), then);
+    }
+
+    private void findWaiting(Log.RowRange range, List<String> names, Callback<List<String>> then) {
+        log.scanRows(
+                range,
+                1,
+                1,
+                then.after(
+                        rows -> {
+                            if (rows.isEmpty() || names.size() == MAX_GENERATIONS) {
+                                then.done(names);
+                                return;
+                            }
+                            names.add(Checkpoint.readName(GateRows.afterPrefix(rows.getFirst())));
+                            byte[] same = GateRows.PARKED.key(names.getLast(), 0).array();
+                            findWaiting(
+                                    new Log.RowRange(
+                                            Log.RowRange.withPrefix(same).to(), range.to()),
+                                    names,
+                                    then);
+                        }));
+    }
+
     /** Makes the checkpoint part of the next append. */
     void changed(Checkpoint checkpoint) {
         if (checkpoint.journal != nextSerial) {
@@ -153,6 +184,7 @@ final class Checkpoints {
         for (Checkpoint each : row.checkpoints()) {
             if (each.journal == row.serial()) {
                 recent.remove(each.name);
+                each.journal = -1;
                 batch.change(
                         new Log.Row(
                                 GateRows.CHECKPOINT.key(each.name, 0).array(),

@@ -6,8 +6,9 @@ import io.rotamq.core.stream.model.GateFigure;
 import io.rotamq.core.stream.model.GateOptions.OnGap;
 import io.rotamq.core.stream.model.GateOptions.Sequence;
 import io.rotamq.core.stream.model.StreamException;
-import java.util.ArrayList;
+import io.rotamq.core.stream.model.StreamRecord;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -60,13 +61,38 @@ final class Gaps {
                                     rows.stream().filter(row -> stopped || since(row) <= cutoff);
                             checkpoints(
                                     due.map(Gaps::name).toList(),
-                                    then.after(all -> expire(all, then)));
+                                    then.after(all -> expire(all, cutoff, then)));
                         }));
     }
 
-    private void expire(Collection<Checkpoint> due, Callback<Boolean> then) {
-        due.forEach(sequencer::expire);
-        sequencer.releaseAll(due.iterator(), then);
+    private void expire(Collection<Checkpoint> due, long cutoff, Callback<Boolean> then) {
+        readArrivals(
+                due.iterator(),
+                then.after(
+                        _ ->
+                                sequencer.releaseAll(
+                                        due.iterator(),
+                                        each -> sequencer.expire(each, cutoff),
+                                        then)));
+    }
+
+    /** Without them, a record would end its wait as early as the oldest that its key has had. */
+    private void readArrivals(Iterator<Checkpoint> checkpoints, Callback<Boolean> then) {
+        while (checkpoints.hasNext()) {
+            Checkpoint next = checkpoints.next();
+            if (!next.knowsArrivals()) {
+                GateRows.forEach(
+                        state.log,
+                        next.parkedUpTo(next.lastParked()),
+                        row ->
+                                next.arrived(
+                                        Checkpoint.numberOf(row),
+                                        new StreamRecord(0, row.value()).time()),
+                        then.after(_ -> readArrivals(checkpoints, then)));
+                return;
+            }
+        }
+        then.done(true);
     }
 
     void handle(GapRequest request, Callback<List<WaitingKey>> then) {
@@ -83,8 +109,7 @@ final class Gaps {
             if (request.generation() == null
                     && (request.action() != GapRequest.Action.SET
                             || options.generation() != null)) {
-                byte[] prefix = GateRows.PARKED.key(Checkpoint.name(key, null), 0).array();
-                findWaiting(Log.RowRange.withPrefix(prefix), new ArrayList<>(), named);
+                state.checkpoints.findWaiting(key, named);
             } else {
                 named.done(
                         List.of(Checkpoint.name(key, Objects.toString(request.generation(), ""))));
@@ -107,7 +132,7 @@ final class Gaps {
                     return;
                 }
                 waiting.forEach(sequencer::skip);
-                sequencer.releaseAll(waiting.iterator(), then.after(_ -> then.done(before)));
+                release(waiting, then.after(_ -> then.done(before)));
             }
             case SET -> {
                 if (found.size() != 1) {
@@ -117,32 +142,25 @@ final class Gaps {
                                             .formatted(found.size(), key)));
                     return;
                 }
-                found.forEach(each -> sequencer.move(each, request.number()));
-                sequencer.releaseAll(found.iterator(), then.after(_ -> then.done(views(found))));
+                set(found.iterator().next(), request.number(), then);
             }
         }
     }
 
-    /** Reads one parked record of each generation. */
-    private void findWaiting(Log.RowRange range, List<String> names, Callback<List<String>> then) {
-        state.log.scanRows(
-                range,
-                1,
-                1,
-                then.after(
-                        rows -> {
-                            if (rows.isEmpty() || names.size() == MAX_KEYS) {
-                                then.done(names);
-                                return;
-                            }
-                            names.add(Checkpoint.readName(GateRows.afterPrefix(rows.getFirst())));
-                            byte[] same = GateRows.PARKED.key(names.getLast(), 0).array();
-                            findWaiting(
-                                    new Log.RowRange(
-                                            Log.RowRange.withPrefix(same).to(), range.to()),
-                                    names,
-                                    then);
-                        }));
+    private void set(Checkpoint checkpoint, long number, Callback<List<WaitingKey>> then) {
+        long modulus = Objects.requireNonNull(options).modulus();
+        if (modulus > 0 && number >= modulus) {
+            then.failed(StreamException.invalid("next: must be below the modulus, " + modulus));
+            return;
+        }
+        long count = checkpoint.unwrap(number, modulus);
+        sequencer.move(checkpoint, count < 0 ? count + modulus : count);
+        checkpoint.since = batch.now;
+        release(List.of(checkpoint), then.after(_ -> then.done(views(List.of(checkpoint)))));
+    }
+
+    private void release(List<Checkpoint> checkpoints, Callback<Boolean> then) {
+        sequencer.releaseAll(checkpoints.iterator(), _ -> Sequencer.NO_GAPS, then);
     }
 
     private void list(int limit, Callback<List<WaitingKey>> then) {
@@ -173,7 +191,9 @@ final class Gaps {
     }
 
     private List<WaitingKey> views(Collection<Checkpoint> checkpoints) {
-        return checkpoints.stream().map(each -> WaitingKey.of(each, batch.now)).toList();
+        return checkpoints.stream()
+                .map(each -> WaitingKey.of(each, Objects.requireNonNull(options), batch.now))
+                .toList();
     }
 
     private static long since(Log.Row index) {

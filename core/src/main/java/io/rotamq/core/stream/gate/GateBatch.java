@@ -74,4 +74,15 @@ final class GateBatch {
         cursors.replaceAll((_, cursor) -> AppendFilter.withRefused(cursor, refused));
         return new Log.Append(records, cursors, rows, published.records().isEmpty());
     }
+
+    /**
+     * Empties it for another append of the same step, whose last one has the publishers' cursors.
+     */
+    Log.Append takeSoFar() {
+        Log.Append part = new Log.Append(List.copyOf(records), Map.of(), List.copyOf(rows));
+        records.clear();
+        rows.clear();
+        releasedBytes = 0;
+        return part;
+    }
 }

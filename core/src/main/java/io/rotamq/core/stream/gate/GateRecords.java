@@ -86,9 +86,9 @@ final class GateRecords {
                                 ? ""
                                 : ",\"generation\":" + quoted(checkpoint.generation()))
                         + ",\"from\":"
-                        + checkpoint.next()
+                        + options.wrapped(checkpoint.next())
                         + ",\"to\":"
-                        + last
+                        + options.wrapped(last)
                         + "}";
         byte[] properties =
                 UserProperties.append(

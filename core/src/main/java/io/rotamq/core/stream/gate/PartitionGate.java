@@ -97,7 +97,13 @@ final class PartitionGate implements AppendFilter {
                         published,
                         bytes,
                         (loaded, batch, done) ->
-                                new Admission(context, rules, loaded, batch, published.records())
+                                new Admission(
+                                                context,
+                                                rules,
+                                                loaded,
+                                                batch,
+                                                published.records(),
+                                                next -> commitSoFar(loaded, batch, next))
                                         .run(done.after(_ -> done.done(batch.refused))),
                         then));
     }
@@ -302,6 +308,13 @@ final class PartitionGate implements AppendFilter {
         } else {
             partition.commit(append, then);
         }
+    }
+
+    /** For a step that has more to release than one append takes. */
+    private void commitSoFar(GateState loaded, GateBatch batch, Callback<Boolean> then) {
+        loaded.save(batch);
+        loaded.hasRows = true;
+        partition.commit(batch.takeSoFar(), then.after(_ -> then.done(true)));
     }
 
     private void committed(GateBatch batch) {

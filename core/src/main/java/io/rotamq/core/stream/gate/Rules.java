@@ -19,6 +19,7 @@ final class Rules {
     final @Nullable FieldReader id;
     private final @Nullable FieldReader number;
     private final @Nullable FieldReader generation;
+    private final long modulus;
     private ByteBuffer name = ByteBuffer.allocate(0);
 
     Rules(GateOptions options) {
@@ -28,6 +29,7 @@ final class Rules {
         id = reader(deduplicate == null ? null : deduplicate.id());
         number = reader(sequence == null ? null : sequence.number());
         generation = reader(sequence == null ? null : sequence.generation());
+        modulus = sequence == null ? 0 : sequence.modulus();
     }
 
     private static @Nullable FieldReader reader(@Nullable FieldSource source) {
@@ -35,7 +37,8 @@ final class Rules {
     }
 
     long number(StreamRecord record) {
-        return number == null ? FieldReader.NO_NUMBER : number.number(record);
+        long found = number == null ? FieldReader.NO_NUMBER : number.number(record);
+        return modulus > 0 && found >= modulus ? FieldReader.NO_NUMBER : found;
     }
 
     /**

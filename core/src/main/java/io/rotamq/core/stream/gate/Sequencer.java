@@ -9,13 +9,16 @@ import io.rotamq.core.stream.model.GateOptions.OnGap;
 import io.rotamq.core.stream.model.GateOptions.Reason;
 import io.rotamq.core.stream.model.GateOptions.Sequence;
 import io.rotamq.core.stream.model.StreamRecord;
-import java.nio.ByteBuffer;
 import java.util.Iterator;
+import java.util.function.ToLongFunction;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** The decisions of {@code sequence} within one append. */
 final class Sequencer {
+    /** For a {@link #release} that skips nothing. */
+    static final long NO_GAPS = Checkpoint.UNKNOWN;
+
     private static final int READ_ROWS = 256;
     private static final int READ_BYTES = 256 << 10;
 
@@ -44,13 +47,14 @@ final class Sequencer {
     }
 
     /** Afterwards the checkpoint may have records to {@link #release}. */
-    Outcome admit(Sequence rules, Checkpoint checkpoint, long number, StreamRecord record) {
+    Outcome admit(Sequence rules, Checkpoint checkpoint, long written, StreamRecord record) {
         crc.reset();
         crc.update(record.encoded(), record.payloadStart(), record.size() - record.payloadStart());
         int digest = (int) crc.getValue();
         if (checkpoint.next() == Checkpoint.UNKNOWN) {
-            move(checkpoint, rules.first() == Sequence.ANY ? number : rules.first());
+            move(checkpoint, rules.first() == Sequence.ANY ? written : rules.first());
         }
+        long number = checkpoint.unwrap(written, rules.modulus());
         return switch (checkpoint.match(number, digest)) {
             case SAME -> {
                 batch.count(GateFigure.REPEATS, 1);
@@ -98,8 +102,11 @@ final class Sequencer {
 
     private Outcome park(
             Sequence rules, Checkpoint checkpoint, long number, int digest, StreamRecord record) {
+        // Further ahead, a wrapping counter's numbers could not be told from old ones.
+        boolean outOfRange =
+                rules.modulus() > 0 && number - checkpoint.next() > rules.modulus() / 2;
         boolean overflows =
-                checkpoint.parked() >= rules.maxParked()
+                (checkpoint.parked() >= rules.maxParked() || outOfRange)
                         && number != checkpoint.next()
                         && !checkpoint.canRelease();
         if (overflows && rules.onGap() == OnGap.STOP) {
@@ -107,7 +114,9 @@ final class Sequencer {
             context.refused(
                     batch,
                     record,
-                    describe(checkpoint) + " is stopped, and has parked max-parked messages");
+                    describe(checkpoint)
+                            + " is stopped, and has parked "
+                            + (outOfRange ? "half of the modulus" : "max-parked messages"));
             return Outcome.REFUSED;
         }
         if (number != checkpoint.next() && isOutOfSpace(record)) {
@@ -116,7 +125,7 @@ final class Sequencer {
         if (checkpoint.parked() == 0) {
             checkpoint.since = batch.now;
         }
-        checkpoint.park(number, digest);
+        checkpoint.park(number, digest, batch.now);
         state.checkpoints.changed(checkpoint);
         StreamRecord.stamp(record.encoded(), batch.now, 0);
         batch.change(new Log.Row(checkpoint.parkedKey(number), record.encoded()));
@@ -146,18 +155,29 @@ final class Sequencer {
     private void append(Checkpoint checkpoint, int digest, byte[] record) {
         batch.append(checkpoint.gap == 0 ? record : GateRecords.afterGap(record, checkpoint.gap));
         checkpoint.gap = 0;
-        checkpoint.since = batch.now;
         checkpoint.advance(digest);
         state.checkpoints.changed(checkpoint);
     }
 
-    /** Ends a wait that has lasted too long, as the options say. */
-    void expire(Checkpoint checkpoint) {
-        if (options == null || options.onGap() == OnGap.SKIP) {
-            skip(checkpoint);
-        } else if (!checkpoint.canRelease()) {
-            stop(checkpoint);
+    /**
+     * Ends the waits that began up to that time, as the options say.
+     *
+     * @return the number up to which {@link #release} is to skip gaps
+     */
+    long expire(Checkpoint checkpoint, long cutoff) {
+        checkpoint.updateSince();
+        state.checkpoints.changed(checkpoint);
+        long due = checkpoint.lastArrivedBy(cutoff);
+        if (options != null && options.onGap() == OnGap.STOP) {
+            if (due != Checkpoint.UNKNOWN && !checkpoint.canRelease()) {
+                stop(checkpoint);
+            }
+            return NO_GAPS;
         }
+        if (checkpoint.stopped) {
+            skip(checkpoint);
+        }
+        return due;
     }
 
     private void stop(Checkpoint checkpoint) {
@@ -169,7 +189,10 @@ final class Sequencer {
                     batch,
                     GateContext.KEY_STOPPED,
                     "%s lacks number %d; see rotamq streams gaps %s"
-                            .formatted(describe(checkpoint), checkpoint.next(), context.stream));
+                            .formatted(
+                                    describe(checkpoint),
+                                    shown(checkpoint.next()),
+                                    context.stream));
         }
     }
 
@@ -178,7 +201,7 @@ final class Sequencer {
         move(checkpoint, Math.max(checkpoint.next(), checkpoint.firstParked()));
     }
 
-    /** Makes a number the next one, and ends a stop. */
+    /** Makes a number the next one. If that ends a stop, the remaining gaps get a new wait. */
     void move(Checkpoint checkpoint, long number) {
         if (checkpoint.next() == Checkpoint.UNKNOWN) {
             state.totals.add(GateFigure.CHECKPOINTS, 1);
@@ -190,10 +213,10 @@ final class Sequencer {
         }
         if (checkpoint.stopped) {
             checkpoint.stopped = false;
+            checkpoint.since = batch.now;
             state.totals.add(GateFigure.STOPPED_KEYS, -1);
         }
         checkpoint.moveTo(number);
-        checkpoint.since = batch.now;
         state.checkpoints.changed(checkpoint);
     }
 
@@ -204,7 +227,11 @@ final class Sequencer {
         context.log(
                 batch,
                 GateContext.GAP_SKIPPED,
-                describe(checkpoint) + ", numbers " + checkpoint.next() + " to " + last);
+                describe(checkpoint)
+                        + ", numbers "
+                        + shown(checkpoint.next())
+                        + " to "
+                        + shown(last));
         if (options != null && options.hasReasonLevel()) {
             Rejections.add(
                     batch,
@@ -214,11 +241,17 @@ final class Sequencer {
         }
     }
 
-    /** {@link #release}s each in turn. */
-    void releaseAll(Iterator<Checkpoint> checkpoints, Callback<Boolean> then) {
+    /** {@link #release}s each in turn, with the number that {@code through} gives for it. */
+    void releaseAll(
+            Iterator<Checkpoint> checkpoints,
+            ToLongFunction<Checkpoint> through,
+            Callback<Boolean> then) {
         while (checkpoints.hasNext()) {
             Checkpoint next = checkpoints.next();
-            if (!release(next, then.after(_ -> releaseAll(checkpoints, then)))) {
+            if (!release(
+                    next,
+                    through.applyAsLong(next),
+                    then.after(_ -> releaseAll(checkpoints, through, then)))) {
                 return;
             }
         }
@@ -228,40 +261,45 @@ final class Sequencer {
     /**
      * Takes out the parked records that wait for nothing, as far as the append has room.
      *
+     * @param through the gaps before this number are skipped
      * @return false if it has to read some; only then it calls {@code later}
      */
-    boolean release(Checkpoint checkpoint, Callback<Boolean> later) {
-        while (checkpoint.canRelease() && batch.mayRelease()) {
+    boolean release(Checkpoint checkpoint, long through, Callback<Boolean> later) {
+        while (checkpoint.parked() > 0
+                && batch.mayRelease()
+                && (checkpoint.canRelease() || checkpoint.firstParked() <= through)) {
+            if (!checkpoint.canRelease()) {
+                skip(checkpoint);
+            }
             byte[] record =
                     batch.parked.remove(new Parked(checkpoint.name, checkpoint.firstParked()));
             if (record == null) {
-                read(checkpoint, later);
+                read(checkpoint, through, later);
                 return false;
             }
             unpark(checkpoint, new StreamRecord(0, record));
         }
+        checkpoint.updateSince();
         return true;
     }
 
-    private void read(Checkpoint checkpoint, Callback<Boolean> then) {
+    private void read(Checkpoint checkpoint, long through, Callback<Boolean> then) {
         long first = checkpoint.firstParked();
         state.log.scanRows(
-                new Log.RowRange(
-                        checkpoint.parkedKey(first), checkpoint.parkedKey(checkpoint.endOfRun())),
+                checkpoint.parkedUpTo(Math.max(checkpoint.endOfRun() - 1, through)),
                 READ_ROWS,
                 READ_BYTES,
                 then.after(
                         rows -> {
                             for (Log.Row row : rows) {
-                                long number =
-                                        ByteBuffer.wrap(row.key())
-                                                .getLong(row.key().length - Long.BYTES);
-                                batch.parked.put(new Parked(checkpoint.name, number), row.value());
+                                batch.parked.put(
+                                        new Parked(checkpoint.name, Checkpoint.numberOf(row)),
+                                        row.value());
                             }
                             if (!batch.parked.containsKey(new Parked(checkpoint.name, first))) {
                                 lose(checkpoint);
                             }
-                            if (release(checkpoint, then)) {
+                            if (release(checkpoint, through, then)) {
                                 then.done(true);
                             }
                         }));
@@ -309,11 +347,17 @@ final class Sequencer {
                                         : ", after a gap of " + checkpoint.gap));
     }
 
-    private static String describe(Checkpoint checkpoint, long number) {
+    private String describe(Checkpoint checkpoint, long number) {
         return describe(checkpoint)
                 + ", number "
-                + number
-                + (number == checkpoint.next() ? "" : " while " + checkpoint.next() + " is next");
+                + shown(number)
+                + (number == checkpoint.next()
+                        ? ""
+                        : " while " + shown(checkpoint.next()) + " is next");
+    }
+
+    private long shown(long number) {
+        return options == null ? number : options.wrapped(number);
     }
 
     private static String describe(Checkpoint checkpoint) {

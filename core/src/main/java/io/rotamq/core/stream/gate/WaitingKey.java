@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.gate;
 
+import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
 
@@ -19,12 +20,14 @@ public record WaitingKey(
         int parked,
         long age,
         boolean stopped) {
-    static WaitingKey of(Checkpoint checkpoint, long now) {
+    static WaitingKey of(Checkpoint checkpoint, GateOptions.Sequence options, long now) {
         boolean waits = checkpoint.parked() > 0;
         return new WaitingKey(
                 checkpoint.key(),
                 checkpoint.generation(),
-                checkpoint.next(),
+                checkpoint.next() == Checkpoint.UNKNOWN
+                        ? Checkpoint.UNKNOWN
+                        : options.wrapped(checkpoint.next()),
                 waits ? Math.max(0, checkpoint.firstParked() - checkpoint.next()) : 0,
                 checkpoint.parked(),
                 waits ? Math.max(0, now - checkpoint.since) : 0,

@@ -62,6 +62,7 @@ public record GateOptions(@Nullable Deduplicate deduplicate, @Nullable Sequence 
      * @param first {@link #ANY} or the first number of a generation
      * @param gapTimeout in milliseconds
      * @param rejectedTopic may end with {@link #REASON_LEVEL}
+     * @param modulus at which the numbers begin again with 0; 0 if they never do
      */
     @Internal
     public record Sequence(
@@ -71,7 +72,8 @@ public record GateOptions(@Nullable Deduplicate deduplicate, @Nullable Sequence 
             long gapTimeout,
             OnGap onGap,
             int maxParked,
-            String rejectedTopic) {
+            String rejectedTopic,
+            long modulus) {
         public static final long ANY = -1;
 
         /** Leaves room for the number after it. */
@@ -79,6 +81,26 @@ public record GateOptions(@Nullable Deduplicate deduplicate, @Nullable Sequence 
 
         /** Puts the reason in the topic, for consumers that cannot read user properties. */
         public static final String REASON_LEVEL = "/{reason}";
+
+        /** An older leader would reject every number after the first wrap. */
+        public static final int MODULUS_LEVEL = 3;
+
+        /** For numbers that do not wrap. */
+        public Sequence(
+                FieldSource number,
+                @Nullable FieldSource generation,
+                long first,
+                long gapTimeout,
+                OnGap onGap,
+                int maxParked,
+                String rejectedTopic) {
+            this(number, generation, first, gapTimeout, onGap, maxParked, rejectedTopic, 0);
+        }
+
+        /** The gate counts on through each wrap; this is a count as its publisher writes it. */
+        public long wrapped(long count) {
+            return modulus == 0 ? count : Math.floorMod(count, modulus);
+        }
 
         public boolean hasReasonLevel() {
             return rejectedTopic.endsWith(REASON_LEVEL);
@@ -123,13 +145,14 @@ public record GateOptions(@Nullable Deduplicate deduplicate, @Nullable Sequence 
             stored.put(
                     SEQUENCE,
                     join(
-                            sequence.number(),
-                            Objects.toString(sequence.generation(), ""),
-                            sequence.first(),
-                            sequence.gapTimeout(),
-                            sequence.onGap(),
-                            sequence.maxParked(),
-                            sequence.rejectedTopic()));
+                                    sequence.number(),
+                                    Objects.toString(sequence.generation(), ""),
+                                    sequence.first(),
+                                    sequence.gapTimeout(),
+                                    sequence.onGap(),
+                                    sequence.maxParked(),
+                                    sequence.rejectedTopic())
+                            + (sequence.modulus() == 0 ? "" : SEPARATOR + sequence.modulus()));
         }
         return stored;
     }
@@ -152,7 +175,8 @@ public record GateOptions(@Nullable Deduplicate deduplicate, @Nullable Sequence 
                                     Long.parseLong(fields[3]),
                                     OnGap.valueOf(fields[4]),
                                     Integer.parseInt(fields[5]),
-                                    fields[6]));
+                                    fields[6],
+                                    fields.length > 7 ? Long.parseLong(fields[7]) : 0));
             default -> this;
         };
     }
