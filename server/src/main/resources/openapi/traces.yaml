@@ -89,6 +89,7 @@ components:
                                     dead_letter, delay, release, cancel, gate, bridge]}
         text: {type: string}
         message: {type: string, description: The same for all copies; STREAM/PARTITION/OFFSET for a record of a stream.}
+        job: {type: string, description: "The id of a durable group's job, which a redrive does not change."}
         topic: {type: string}
         publisher: {type: string}
         client: {type: string}

@@ -124,6 +124,7 @@ final class GroupJoins {
         Accepted accepted = (Accepted) decision;
         SubscribeResult result =
                 session.subscriptionEditor()
+                        .withJobDetails(durable.wantsDetails())
                         .subscribe(
                                 filter,
                                 subscribe.requests().get(position),

@@ -44,9 +44,10 @@ public record SubscriptionRecord(
             boolean noLocal,
             boolean retainAsPublished,
             boolean explicitSettlement,
+            boolean jobDetails,
             Enrollment enrollment) {
         public Options(int qos, boolean noLocal, boolean retainAsPublished) {
-            this(qos, noLocal, retainAsPublished, false, Enrollment.NONE);
+            this(qos, noLocal, retainAsPublished, false, false, Enrollment.NONE);
         }
     }
 
@@ -58,7 +59,8 @@ public record SubscriptionRecord(
                 options.qos()
                         | (options.noLocal() ? 4 : 0)
                         | (options.retainAsPublished() ? 8 : 0)
-                        | (options.explicitSettlement() ? 16 : 0));
+                        | (options.explicitSettlement() ? 16 : 0)
+                        | (options.jobDetails() ? 32 : 0));
         batch.varint(identifier).varint(generation).varint(since);
         RecordFields.texts(batch, keys);
         if (choice != null) {
@@ -95,6 +97,7 @@ public record SubscriptionRecord(
                         (flags & 4) != 0,
                         (flags & 8) != 0,
                         (flags & 16) != 0,
+                        (flags & 32) != 0,
                         Enrollment.of(choice, false));
         return new SubscriptionRecord(
                 session, filter, options, identifier, generation, since, keys);

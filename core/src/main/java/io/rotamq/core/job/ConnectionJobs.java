@@ -26,6 +26,9 @@ public final class ConnectionJobs {
      */
     public static final String PROPERTY = "rotamq-settle";
 
+    /** The user property that tells a stream from earlier ones of its name. */
+    public static final String STREAM_ID = "stream-id";
+
     /** A partition's leader below this feature level ignores extensions. */
     public static final int FEATURE_LEVEL = 1;
 
@@ -41,7 +44,8 @@ public final class ConnectionJobs {
                     ReasonCode.TOPIC_NAME_INVALID, "the job has timed out and cannot be extended");
     private static final String PREFIX = "$SYS/settle/";
     private static final byte[] SETTLE = PROPERTY.getBytes(UTF_8);
-    private static final byte[] STREAM_ID = "stream-id".getBytes(UTF_8);
+    private static final byte[] STREAM_ID_NAME = STREAM_ID.getBytes(UTF_8);
+    private static final byte[] ATTEMPT = "attempt".getBytes(UTF_8);
     private static final byte[] ACK_TIMEOUT = "ack-timeout-ms".getBytes(UTF_8);
 
     private final String prefix;
@@ -81,12 +85,12 @@ public final class ConnectionJobs {
     }
 
     /** Applies a worker's settlement; null if it took effect. */
-    public @Nullable Refusal settle(TopicName topic, byte[] payload) {
-        Job job = explicit.get(topic);
+    public @Nullable Refusal settle(Publish publish) {
+        Job job = explicit.get(publish.topic());
         if (job == null) {
             return NO_SUCH_JOB;
         }
-        return switch (Settlement.parse(payload)) {
+        return switch (Settlement.of(publish)) {
             case Settlement.Malformed(String reason) ->
                     new Refusal(ReasonCode.PAYLOAD_FORMAT_INVALID, reason);
             case Settlement.Extend(long millis) ->
@@ -157,21 +161,33 @@ public final class ConnectionJobs {
         byte[] published =
                 UserProperties.without(
                         UserProperties.without(publish.properties(), SETTLE), ACK_TIMEOUT);
-        byte[] streamId = Long.toString(rules.streamId()).getBytes(UTF_8);
+        byte[] streamId =
+                hasStreamId(published) ? null : Long.toString(rules.streamId()).getBytes(UTF_8);
         byte[] timeout =
                 rules.ackTimeout() == 0 ? null : Long.toString(rules.ackTimeout()).getBytes(UTF_8);
         ByteBuffer out =
                 ByteBuffer.allocate(
                         published.length
-                                + UserProperties.size(STREAM_ID, streamId)
+                                + (streamId == null
+                                        ? 0
+                                        : UserProperties.size(STREAM_ID_NAME, streamId))
                                 + (timeout == null ? 0 : UserProperties.size(ACK_TIMEOUT, timeout))
                                 + UserProperties.size(SETTLE, topic));
-        UserProperties.put(out.put(published), STREAM_ID, streamId);
+        out.put(published);
+        if (streamId != null) {
+            UserProperties.put(out, STREAM_ID_NAME, streamId);
+        }
         if (timeout != null) {
             UserProperties.put(out, ACK_TIMEOUT, timeout);
         }
         UserProperties.put(out, SETTLE, topic);
         return publish.withProperties(out.array());
+    }
+
+    /** The partition gives it, after {@code attempt}, to a job that was stored after a restore. */
+    private static boolean hasStreamId(byte[] properties) {
+        int at = UserProperties.lastIndexOf(properties, STREAM_ID_NAME);
+        return at >= 0 && at > UserProperties.lastIndexOf(properties, ATTEMPT);
     }
 
     void unregister(Job job) {

@@ -3,6 +3,7 @@ package io.rotamq.core.job;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.port.Connection;
+import io.rotamq.core.retry.ErrorText;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.mqtt.Details;
@@ -118,12 +119,12 @@ public final class ExplicitDeliveries {
     }
 
     /** Applies a worker's settlement; null if it took effect. */
-    public ConnectionJobs.@Nullable Refusal settle(TopicName topic, byte[] payload) {
-        PlainJob job = unsettled.get(topic);
+    public ConnectionJobs.@Nullable Refusal settle(Publish publish) {
+        PlainJob job = unsettled.get(publish.topic());
         if (job == null) {
             return ConnectionJobs.NO_SUCH_JOB;
         }
-        switch (Settlement.parse(payload)) {
+        switch (Settlement.of(publish)) {
             case Settlement.Malformed(String reason) -> {
                 return new ConnectionJobs.Refusal(ReasonCode.PAYLOAD_FORMAT_INVALID, reason);
             }
@@ -131,11 +132,10 @@ public final class ExplicitDeliveries {
                     job.extendedUntil =
                             clock.getAsLong() + (millis > 0 ? millis : ackTimeout(job.member));
             case Settlement.End(_, JobResult result) -> {
-                unsettled.remove(topic);
-                boolean done = result.kind() == JobResult.Kind.ACKNOWLEDGED;
-                job.finish = () -> finish(job, done, payload);
+                unsettled.remove(job.topic);
+                job.finish = () -> finish(job, result, publish.payload());
                 if (job.received) {
-                    finish(job, done, payload);
+                    job.finish.run();
                 }
             }
         }
@@ -148,19 +148,18 @@ public final class ExplicitDeliveries {
         return job != null && clock.getAsLong() < job.extendedUntil;
     }
 
-    private void finish(PlainJob job, boolean done, byte[] payload) {
+    private void finish(PlainJob job, JobResult result, byte[] payload) {
         int packetId = job.packetId;
         byPacketId.remove(packetId);
-        if (done) {
+        if (result.kind() == JobResult.Kind.ACKNOWLEDGED) {
             session.accept(new Puback(packetId, ReasonCode.SUCCESS, Details.NONE));
         } else {
-            UserProperty result =
-                    new UserProperty(ConnectionJobs.PROPERTY, new String(payload, UTF_8));
+            List<UserProperty> said =
+                    List.of(
+                            new UserProperty(ConnectionJobs.PROPERTY, ErrorText.start(payload)),
+                            new UserProperty(ErrorText.PROPERTY, result.detail()));
             session.accept(
-                    new Puback(
-                            packetId,
-                            ReasonCode.UNSPECIFIED_ERROR,
-                            new Details(null, List.of(result))));
+                    new Puback(packetId, ReasonCode.UNSPECIFIED_ERROR, new Details(null, said)));
         }
     }
 

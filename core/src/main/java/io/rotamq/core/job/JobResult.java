@@ -1,12 +1,16 @@
 package io.rotamq.core.job;
 
+import io.rotamq.core.retry.ErrorText;
 import io.rotamq.mqtt.Details;
+import io.rotamq.mqtt.UserProperty;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How a delivery ended, or that it is overdue.
  *
  * @param delay milliseconds until the next attempt, or {@link #BACK_OFF}
- * @param detail the worker's reason for a dead letter; otherwise empty
+ * @param detail the worker's error, if it has reported a failure
  */
 public record JobResult(Kind kind, long delay, String detail) {
 
@@ -36,14 +40,38 @@ public record JobResult(Kind kind, long delay, String detail) {
      * did not mean to have it discarded.
      */
     public static JobResult ofRejection(Details details) {
-        Settlement settlement = Settlement.of(details);
-        if (settlement == null) {
-            return Kind.REJECTED.result();
+        JobResult asked =
+                switch (Settlement.of(details)) {
+                    case null -> Kind.REJECTED.result();
+                    case Settlement.End(_, JobResult result)
+                            when result.kind != Kind.ACKNOWLEDGED ->
+                            result;
+                    default -> Kind.RETRY.result();
+                };
+        return asked.isFailure()
+                ? asked.withError(details.userProperties(), details.reasonString())
+                : asked;
+    }
+
+    /** Whether the worker says that the attempt has failed. */
+    boolean isFailure() {
+        return kind.isAnswer() && kind != Kind.ACKNOWLEDGED;
+    }
+
+    /**
+     * The error is {@code rotamq-error}, or else the reason after {@code dead}, or else the Reason
+     * String.
+     */
+    JobResult withError(List<UserProperty> properties, @Nullable String reasonString) {
+        String error =
+                detail.isEmpty() && reasonString != null ? ErrorText.of(reasonString) : detail;
+        for (UserProperty property : properties) {
+            if (property.name().equals(ErrorText.PROPERTY) && !property.value().isBlank()) {
+                error = ErrorText.of(property.value());
+                break;
+            }
         }
-        return settlement instanceof Settlement.End(_, JobResult result)
-                        && result.kind != Kind.ACKNOWLEDGED
-                ? result
-                : Kind.RETRY.result();
+        return error.equals(detail) ? this : new JobResult(kind, delay, error);
     }
 
     /** Whether the worker has given the job back, with or without a delay. */

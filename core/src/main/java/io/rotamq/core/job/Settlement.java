@@ -3,13 +3,15 @@ package io.rotamq.core.job;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.job.JobResult.Kind;
+import io.rotamq.core.retry.ErrorText;
 import io.rotamq.formats.Numbers;
 import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.Internal;
+import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.UserProperty;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** What a worker publishes to the settle topic of a job, or says in a negative PUBACK. */
@@ -19,12 +21,9 @@ public sealed interface Settlement {
     long MAX_MILLIS = 24 * 3_600_000L;
 
     /** A longer reason is cut off, since the job is dead whatever its reason. */
-    int MAX_BYTES = 1_024;
+    int MAX_BYTES = ErrorText.MAX_BYTES;
 
     Settlement DONE = new End("done", Kind.ACKNOWLEDGED.result());
-
-    /** Clients close the connection for some of these in a string [MQTT-1.5.4]. */
-    Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{IsNoncharacter_Code_Point}]");
 
     /** Ends the job. */
     record End(String verb, JobResult result) implements Settlement {}
@@ -44,12 +43,20 @@ public sealed interface Settlement {
         return null;
     }
 
+    /** What a publish to a settle topic says, with its error. */
+    static Settlement of(Publish publish) {
+        Settlement settlement = parse(publish.payload());
+        return settlement instanceof End(String verb, JobResult result) && result.isFailure()
+                ? new End(verb, result.withError(UserProperties.decode(publish.properties()), null))
+                : settlement;
+    }
+
     static Settlement parse(byte[] payload) {
-        String text = new String(payload, 0, Math.min(payload.length, MAX_BYTES), UTF_8).strip();
+        String text = ErrorText.start(payload).strip();
         if (text.isEmpty() || text.equals("done")) {
             return DONE;
         }
-        String[] words = UNPRINTABLE.matcher(text).replaceAll(" ").split(" +", 2);
+        String[] words = ErrorText.of(text).split(" +", 2);
         String argument = words.length > 1 ? words[1].strip() : "";
         return switch (words[0].toLowerCase(Locale.ROOT)) {
             case "done" -> argument.isEmpty() ? DONE : new Malformed("done takes no argument");

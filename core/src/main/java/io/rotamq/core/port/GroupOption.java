@@ -85,9 +85,9 @@ public record GroupOption<T>(
                     .declare(
                             "Routing key",
                             """
-                            What `key_shared` keeps order by: `topic`, `topic-level:N`, `client-id`
-                            or `user-property:NAME`. Levels count from 1. A message without that key
-                            uses the publisher's client identifier.
+                            What `key_shared` keeps order by: `topic`, `topic-level:N`, `client-id`,
+                            `user-property:NAME` or `json:FIELD`. Levels count from 1. A message
+                            without that key uses the publisher's client identifier.
                             """);
     public static final GroupOption<Boolean> CLIENT_OPTIONS =
             option("client-options", PLAIN, new OptionType.Flag(), true)
@@ -239,7 +239,7 @@ public record GroupOption<T>(
             option("max-inflight", BOTH, new Count(0, 65_535), 0)
                     .since(1)
                     .declare(
-                            "Jobs per member",
+                            "Jobs per worker",
                             """
                             How many of the group's jobs a member may have at once. It never has
                             more unacknowledged than its Receive Maximum. 0: `session.max-inflight`.

@@ -6,7 +6,9 @@ import io.rotamq.core.trace.EventBuilder;
 import io.rotamq.core.trace.TraceEvent.Field;
 import io.rotamq.core.trace.TraceEvent.Step;
 import io.rotamq.core.trace.Tracer;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -17,12 +19,47 @@ import java.util.List;
  * @param publisher client identifier of the original's publisher
  * @param subscription that gave it up, as {@code $share/name/filter}; it does not receive the dead
  *     letter
+ * @param history the encoded user properties about a durable group's job and its attempts
  */
-public record DeadLetter(Publish original, String publisher, String subscription, Failure failure) {
+public record DeadLetter(
+        Publish original, String publisher, String subscription, Failure failure, byte[] history) {
     /** The client identifier under which dead letters are published, stored and forwarded. */
     public static final String CLIENT_ID = "$dead-letter";
 
+    public static final String JOB_ID = "dead-letter-job-id";
+    public static final String JOB_TIME = "dead-letter-job-time";
+
+    /** Followed by an attempt's number and one of -time, -worker, -reason and -error. */
+    public static final String ATTEMPT = "dead-letter-attempt-";
+
     private static final byte USER_PROPERTY = 0x26;
+
+    public DeadLetter(Publish original, String publisher, String subscription, Failure failure) {
+        this(original, publisher, subscription, failure, Publish.NO_PROPERTIES);
+    }
+
+    /** The letter of a durable group's job, which was first stored at that time. */
+    @Internal
+    public DeadLetter withJob(String id, long time, List<FailedAttempt> attempts) {
+        byte[] all =
+                UserProperties.append(
+                        Publish.NO_PROPERTIES, JOB_ID, id, JOB_TIME, Timestamps.format(time));
+        for (FailedAttempt each : attempts) {
+            String name = ATTEMPT + each.number();
+            all =
+                    UserProperties.append(
+                            all,
+                            name + "-time",
+                            Timestamps.format(each.time()),
+                            name + "-worker",
+                            each.worker(),
+                            name + "-reason",
+                            each.reason().label(),
+                            name + "-error",
+                            each.error());
+        }
+        return new DeadLetter(original, publisher, subscription, failure, all);
+    }
 
     /** Whether the original is a dead letter itself: publishing it again could loop. */
     public boolean isRepeated() {
@@ -42,7 +79,8 @@ public record DeadLetter(Publish original, String publisher, String subscription
                         userProperty("dead-letter-attempts", Integer.toString(failure.attempts())),
                         failure.detail().isEmpty()
                                 ? Publish.NO_PROPERTIES
-                                : userProperty("dead-letter-detail", failure.detail()));
+                                : userProperty("dead-letter-detail", failure.detail()),
+                        history);
         ByteBuffer properties =
                 ByteBuffer.allocate(parts.stream().mapToInt(part -> part.length).sum());
         parts.forEach(properties::put);

@@ -9,6 +9,7 @@ import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.core.port.RetryPolicy;
+import io.rotamq.core.retry.ErrorText;
 import io.rotamq.core.retry.Failure;
 import io.rotamq.core.retry.FailureCounts;
 import io.rotamq.core.retry.FailureReason;
@@ -241,7 +242,15 @@ final class DeliveryFailureDetector implements SuspectQueue.Jobs<DeliveryFailure
         if (reason == FailureReason.ACK_TIMEOUT && mayBeOvertaken) {
             deferNeighbours(member, failed, unfinished);
         }
-        Failure failure = new Failure(charge(failed), reason, session.clientId());
+        Failure failure =
+                new Failure(
+                        charge(failed),
+                        reason,
+                        session.clientId(),
+                        true,
+                        reason == FailureReason.ACK_TIMEOUT
+                                ? ErrorText.timeout(policy.ackTimeout())
+                                : ErrorText.CONNECTION_LOST);
         // A QoS 2 exchange can only be completed by this session [MQTT-4.8.2-4].
         boolean withdrawn =
                 failed.qos == 1

@@ -155,6 +155,7 @@ final class SessionSubscriptions {
                                 record.identifier(),
                                 record.generation())
                         .withExplicitSettlement(options.explicitSettlement())
+                        .withJobDetails(options.jobDetails())
                         .withEnrollment(options.enrollment());
         SubscriptionFilter filter = record.filter();
         KeyFilter keys = KeyFilter.of(record.keys());

@@ -120,12 +120,10 @@ public final class SourceDeliveries {
     public static ConnectionJobs.@Nullable Refusal settle(Session session, Publish publish) {
         ExplicitDeliveries plain = session.outbox.sender.explicit;
         if (plain != null && plain.isUnsettled(publish.topic())) {
-            return plain.settle(publish.topic(), publish.payload());
+            return plain.settle(publish);
         }
         ConnectionJobs jobs = session.outbox.jobs;
-        return jobs == null
-                ? ConnectionJobs.NO_SUCH_JOB
-                : jobs.settle(publish.topic(), publish.payload());
+        return jobs == null ? ConnectionJobs.NO_SUCH_JOB : jobs.settle(publish);
     }
 
     /**

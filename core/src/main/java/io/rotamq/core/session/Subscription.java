@@ -53,6 +53,7 @@ public record Subscription(
                         grant.noLocal(),
                         grant.retainAsPublished(),
                         grant.explicitSettlement(),
+                        grant.jobDetails(),
                         grant.enrollment());
         int[] identifiers = grant.identifiers();
         return new SubscriptionRecord(

@@ -9,6 +9,7 @@ import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.strategy.Message;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.SubscribeRequest;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -27,12 +28,20 @@ public final class SubscriptionEditor {
     private final Outbox outbox;
     private final GroupNotifier groups;
     private final Routes routes;
+    private boolean jobDetails;
 
     SubscriptionEditor(SessionState state, Outbox outbox, GroupNotifier groups, Routes routes) {
         this.state = state;
         this.outbox = outbox;
         this.groups = groups;
         this.routes = routes;
+    }
+
+    /** Whether the next subscription asks for the id, time and publisher of its jobs. */
+    @Internal
+    public SubscriptionEditor withJobDetails(boolean wanted) {
+        jobDetails = wanted;
+        return this;
     }
 
     /**
@@ -58,6 +67,7 @@ public final class SubscriptionEditor {
                         .withExplicitSettlement(
                                 explicitSettlement
                                         || filter.isShared() && outbox.sender.explicit != null)
+                        .withJobDetails(jobDetails)
                         .withEnrollment(enrollment);
         return state.execute(SessionCommands.subscribe(state, filter, grant, keys));
     }

@@ -13,6 +13,7 @@ import io.rotamq.mqtt.Internal;
  * @param generations of the subscriptions, in the order of their filters
  * @param explicitSettlement whether a member of a durable group has asked to settle its jobs by
  *     publishing
+ * @param jobDetails whether it has asked for the id, time and publisher of its jobs
  * @param enrollment of a group's member
  */
 public record Grant(
@@ -22,6 +23,7 @@ public record Grant(
         int[] identifiers,
         long[] generations,
         boolean explicitSettlement,
+        boolean jobDetails,
         Enrollment enrollment) {
     private static final int[] NO_IDENTIFIERS = {};
 
@@ -31,7 +33,15 @@ public record Grant(
             boolean retainAsPublished,
             int[] identifiers,
             long[] generations) {
-        this(qos, noLocal, retainAsPublished, identifiers, generations, false, Enrollment.NONE);
+        this(
+                qos,
+                noLocal,
+                retainAsPublished,
+                identifiers,
+                generations,
+                false,
+                false,
+                Enrollment.NONE);
     }
 
     public Grant withExplicitSettlement(boolean value) {
@@ -43,6 +53,22 @@ public record Grant(
                         retainAsPublished,
                         identifiers,
                         generations,
+                        value,
+                        jobDetails,
+                        enrollment);
+    }
+
+    @Internal
+    public Grant withJobDetails(boolean value) {
+        return value == jobDetails
+                ? this
+                : new Grant(
+                        qos,
+                        noLocal,
+                        retainAsPublished,
+                        identifiers,
+                        generations,
+                        explicitSettlement,
                         value,
                         enrollment);
     }
@@ -58,6 +84,7 @@ public record Grant(
                         identifiers,
                         generations,
                         explicitSettlement,
+                        jobDetails,
                         value);
     }
 

@@ -121,6 +121,11 @@ public final class MemberConsumer implements StreamConsumer, JobHost {
     }
 
     @Override
+    public boolean wantsDetails() {
+        return member.grant().jobDetails();
+    }
+
+    @Override
     public boolean hasCredit() {
         return window.peek() == epoch && !member.hasLeft() && freePlaces() > 0;
     }

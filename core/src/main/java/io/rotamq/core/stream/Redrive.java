@@ -9,6 +9,8 @@ import io.rotamq.core.stream.deadletter.DeadLetterQueue;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.StoredDeadLetter;
 import io.rotamq.core.stream.dispatch.DeadLetters;
+import io.rotamq.core.stream.failure.JobId;
+import io.rotamq.core.stream.failure.RedrivenJob;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -19,6 +21,7 @@ import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Sends dead letters back to the group that gave them up, and to no other: through its stream if
@@ -105,14 +108,14 @@ public final class Redrive implements DeadLetterQueue.Groups {
                                         new Message(
                                                 original, new Publisher(letter.publisher()), 0, 0));
         long target = stream.subscription(group).orElseThrow().id();
-        Stream capture = new StreamMatcher(streams).match(original.topic());
+        Stream capture = streams.capture(stream);
         if (capture == null) {
             then.failed(StreamException.notFound("stream " + stream.name() + " has been deleted"));
             return;
         }
         capture.append(
                 key,
-                StreamRecord.encode(original, letter.publisher(), key, target),
+                record(letter, id, stream, key, target),
                 shard,
                 stored -> {
                     if (stored) {
@@ -124,6 +127,38 @@ public final class Redrive implements DeadLetterQueue.Groups {
                                                 + " no leader; the dead letters are kept"));
                     }
                 });
+    }
+
+    /** A plain group's message has had no id yet, and gets that of its new place. */
+    private static byte[] record(
+            StoredDeadLetter letter, String id, StreamDefinition stream, String key, long target) {
+        return JobId.parse(
+                        Objects.requireNonNullElseGet(
+                                letter.jobId(), () -> earlierId(letter, stream)))
+                .map(
+                        job ->
+                                new RedrivenJob(job, letter.jobTime(), id)
+                                        .encode(letter.original(), letter.publisher(), key, target))
+                .orElseGet(
+                        () ->
+                                StreamRecord.encode(
+                                        letter.redriven(id), letter.publisher(), key, target));
+    }
+
+    /**
+     * Earlier releases wrote only the job's place. A stream's id is the time of its creation, which
+     * tells whether that place is in this stream or in a deleted one of its name.
+     */
+    private static String earlierId(StoredDeadLetter letter, StreamDefinition stream) {
+        Map<String, String> added = letter.added();
+        return stream.name().equals(added.get(DeadLetters.ORIGINAL_STREAM))
+                        && stream.id() <= letter.record().time()
+                ? stream.id()
+                        + "-"
+                        + added.get("original-partition")
+                        + "-"
+                        + added.get("original-offset")
+                : "";
     }
 
     private static void report(

@@ -16,6 +16,7 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -132,6 +133,13 @@ public final class StreamSubscribe {
     public boolean isExplicit() {
         String settle = property("settle");
         return settle != null && settle.strip().equalsIgnoreCase("explicit");
+    }
+
+    /** Whether the client asks for the id, time and publisher of its jobs. */
+    @Internal
+    public boolean wantsDetails() {
+        String job = property("rotamq-job");
+        return job != null && job.strip().equalsIgnoreCase("details");
     }
 
     private Admission admitConsumer(SubscriptionFilter group, int qos) {

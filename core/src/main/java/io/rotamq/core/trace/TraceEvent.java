@@ -39,6 +39,8 @@ public record TraceEvent(long time, Step type, Map<Field, Object> fields) {
     /** The attributes of an event. */
     public enum Field {
         MESSAGE,
+        /** The id of a durable group's job, which a redrive does not change. */
+        JOB,
         TOPIC,
         PUBLISHER,
         CLIENT,

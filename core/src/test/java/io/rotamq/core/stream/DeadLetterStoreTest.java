@@ -76,7 +76,7 @@ class DeadLetterStoreTest {
 
     @Test
     void warnsBeforeItsSizeRemovesALetter() {
-        StreamClient worker = worker(8_000);
+        StreamClient worker = worker(16_000);
         int given = 0;
         do {
             giveUp(worker);

@@ -200,7 +200,8 @@ class StreamRedeliveryTest {
         assertThat(billing.payloads()).containsExactly("k:0", "k:1", "k:2");
         assertThat(UserProperties.decode(billing.seen.getFirst().publish().properties()))
                 .extracting(UserProperty::name)
-                .containsExactly("redriven", "stream", "partition", "offset", "key", "attempt");
+                .containsExactly(
+                        "stream", "partition", "offset", "key", "job-id", "redriven", "attempt");
         assertThat(audit.seen).hasSize(3);
     }
 

@@ -131,7 +131,7 @@ public final class NodeSharing implements Sharing {
             throws ConfigurationException, UnconfirmedChangeException {
         SharingRules before = rules;
         SharingRule change = merged ? before.keepingValuesInForce(rule) : rule;
-        before.check(change, merged);
+
         refuseIfUnreadable(change);
         put(change, merged);
         if (merged) {

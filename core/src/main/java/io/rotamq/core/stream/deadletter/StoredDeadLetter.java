@@ -3,7 +3,10 @@ package io.rotamq.core.stream.deadletter;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.retry.DeadLetter;
+import io.rotamq.core.retry.FailedAttempt;
+import io.rotamq.core.retry.FailureReason;
 import io.rotamq.core.stream.dispatch.DeadLetters;
+import io.rotamq.core.stream.failure.RedrivenJob;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.mqtt.Internal;
@@ -11,18 +14,25 @@ import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.topic.TopicName;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A stream's record read as a dead letter: the original message, and why it failed. */
 @Internal
 public final class StoredDeadLetter {
     /** The user property that marks a redriven message; its value identifies the letter. */
-    public static final String REDRIVEN = "redriven";
+    public static final String REDRIVEN = RedrivenJob.REDRIVEN;
 
+    private static final Pattern ATTEMPT_TIME =
+            Pattern.compile(DeadLetter.ATTEMPT + "([0-9]{1,9})-time");
     private static final String TOPIC = "original-topic";
     private static final String GROUP = "dead-letter-subscription";
     private static final List<String> STREAM_ORIGIN =
@@ -110,8 +120,62 @@ public final class StoredDeadLetter {
         return added;
     }
 
+    /** Null for the letter of a plain group, of a bridge, or of an earlier release. */
+    public @Nullable String jobId() {
+        return added.get(DeadLetter.JOB_ID);
+    }
+
+    /** When the job was first stored. Without a {@link #jobId}, when it was given up. */
+    public long jobTime() {
+        return time(DeadLetter.JOB_TIME);
+    }
+
+    /** Why the job was given up: its last error, or without one the reason. */
+    public String error() {
+        return added.getOrDefault(
+                "dead-letter-detail", added.getOrDefault("dead-letter-reason", ""));
+    }
+
+    /** The first and the last attempts, oldest first; empty without a {@link #jobId}. */
+    public List<FailedAttempt> attempts() {
+        List<FailedAttempt> attempts = new ArrayList<>();
+        for (String name : added.keySet()) {
+            Matcher attempt = ATTEMPT_TIME.matcher(name);
+            if (attempt.matches()) {
+                String prefix = DeadLetter.ATTEMPT + attempt.group(1);
+                String reason = added.getOrDefault(prefix + "-reason", "");
+                attempts.add(
+                        new FailedAttempt(
+                                Integer.parseInt(attempt.group(1)),
+                                time(name),
+                                added.getOrDefault(prefix + "-worker", ""),
+                                Arrays.stream(FailureReason.values())
+                                        .filter(each -> each.label().equals(reason))
+                                        .findFirst()
+                                        .orElse(FailureReason.REJECTED),
+                                added.getOrDefault(prefix + "-error", "")));
+            }
+        }
+        return attempts;
+    }
+
+    private long time(String name) {
+        String text = added.get(name);
+        try {
+            return text == null ? record.time() : Instant.parse(text).toEpochMilli();
+        } catch (DateTimeParseException | ArithmeticException e) {
+            return record.time();
+        }
+    }
+
     /** The original with this mark, in place of one from an earlier redrive. */
     public Publish redriven(String id) {
+        Publish original = original();
+        return original.withProperties(UserProperties.append(original.properties(), REDRIVEN, id));
+    }
+
+    /** The message as it was published, without the mark of an earlier redrive. */
+    public Publish original() {
         int mark = UserProperties.lastIndexOf(properties, REDRIVEN.getBytes(UTF_8));
         boolean marked =
                 mark >= 0
@@ -123,14 +187,6 @@ public final class StoredDeadLetter {
                                                         .getBytes(UTF_8))
                                 == properties.length;
         byte[] own = marked ? Arrays.copyOf(properties, mark) : properties;
-        return new Publish(
-                topic,
-                record.payload(),
-                1,
-                false,
-                false,
-                0,
-                -1,
-                UserProperties.append(own, REDRIVEN, id));
+        return new Publish(topic, record.payload(), 1, false, false, 0, -1, own);
     }
 }

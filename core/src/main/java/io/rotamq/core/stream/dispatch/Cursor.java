@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,8 @@ final class Cursor {
     private long scan;
 
     private long revision;
+
+    private LongConsumer onFinished = _ -> {};
 
     /**
      * The ended attempts of one record.
@@ -96,7 +99,17 @@ final class Cursor {
             attempts.remove(offset);
         }
         setSuspect(offset, false);
+        onFinished.accept(offset);
         revision++;
+    }
+
+    /** Sets who is told of each offset that needs no further delivery. */
+    void onFinished(LongConsumer listener) {
+        onFinished = listener;
+    }
+
+    boolean isFinished(long offset) {
+        return offset < next && !isUnacknowledged(offset);
     }
 
     Attempts attempts(long offset) {

@@ -4,6 +4,9 @@ import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.port.Log.RowChange;
 import io.rotamq.core.port.Log.RowRange;
+import io.rotamq.core.stream.failure.FailingJobs;
+import io.rotamq.core.stream.failure.FailureRun;
+import io.rotamq.core.stream.failure.FailureSummary;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.log.RowTable;
 import io.rotamq.core.stream.model.Callback;
@@ -34,27 +37,42 @@ final class DelayedJobs {
      *
      * @param due by the wall clock, like {@code since}, when the delay began
      */
-    record Job(long due, long offset, long since, Cursor.Attempts attempts) {
+    record Job(long due, long offset, long since, Cursor.Attempts attempts, FailureRun run) {
         Log.Row row(long subscription) {
-            ByteBuffer value = ByteBuffer.allocate(2 * Long.BYTES).putLong(since);
-            value.putInt(attempts.deliveries()).putInt(attempts.failures());
+            ByteBuffer value =
+                    ByteBuffer.allocate(2 * Long.BYTES + FailureRun.BYTES).putLong(since);
+            run.writeTo(value.putInt(attempts.deliveries()).putInt(attempts.failures()));
             return new Log.Row(key(subscription, due, offset), value.array());
         }
 
         static Job of(Log.Row row) {
             ByteBuffer key = ByteBuffer.wrap(row.key()).position(1 + Long.BYTES);
             ByteBuffer value = ByteBuffer.wrap(row.value());
-            return new Job(
-                    key.getLong(),
-                    key.getLong(),
-                    value.getLong(),
-                    new Cursor.Attempts(value.getInt(), value.getInt()));
+            long since = value.getLong();
+            Cursor.Attempts attempts = new Cursor.Attempts(value.getInt(), value.getInt());
+            FailureRun run =
+                    hasRun(row)
+                            ? FailureRun.readFrom(value)
+                            : new FailureRun(since, attempts.failures(), 0);
+            return new Job(key.getLong(), key.getLong(), since, attempts, run);
+        }
+
+        /**
+         * Earlier releases kept no time of the first failure, so that of the latest stands for it.
+         */
+        static boolean hasRun(Log.Row row) {
+            return row.value().length > 2 * Long.BYTES;
+        }
+
+        FailureSummary summary() {
+            return new FailureSummary(run, due, attempts.deliveries(), attempts.failures());
         }
     }
 
     private final SubscriptionContext context;
     private final Partition partition;
     private final Cursor cursor;
+    private final FailingJobs failing;
     private final long subscription;
 
     private @Nullable PartitionDispatcher dispatcher;
@@ -75,7 +93,9 @@ final class DelayedJobs {
     /** After a failure, only the tick tries again. */
     private boolean failed;
 
-    DelayedJobs(SubscriptionContext context, Partition partition, Cursor cursor) {
+    DelayedJobs(
+            SubscriptionContext context, Partition partition, Cursor cursor, FailingJobs failing) {
+        this.failing = failing;
         this.context = context;
         this.partition = partition;
         this.cursor = cursor;
@@ -91,14 +111,24 @@ final class DelayedJobs {
                 .array();
     }
 
-    static RowRange rowsOf(long subscription) {
+    /** The changes that delete the delays and failures of a subscription. */
+    static List<RowChange> deletions(long subscription) {
+        List<RowChange> all = new ArrayList<>(FailingJobs.deletions(subscription));
+        all.add(new RowChange.DeleteRange(rowsOf(subscription)));
+        return all;
+    }
+
+    private static RowRange rowsOf(long subscription) {
         return RowRange.withPrefix(
                 RowTable.JOB_DELAY.key(Long.BYTES).putLong(subscription).array());
     }
 
-    /** Marks the stored jobs in the cursor; before anything is dispatched. */
+    /**
+     * Marks the stored jobs in the cursor and loads the failing ones; before anything is
+     * dispatched.
+     */
     void load(Callback<Boolean> then) {
-        load(rowsOf(subscription), then);
+        load(rowsOf(subscription), then.after(_ -> failing.load(cursor::isDelayed, then)));
     }
 
     private void load(RowRange rest, Callback<Boolean> then) {
@@ -116,6 +146,9 @@ final class DelayedJobs {
             Job job = Job.of(row);
             nextDue = Math.min(nextDue, job.due());
             cursor.delay(job.offset());
+            if (!Job.hasRun(row) && cursor.isDelayed(job.offset())) {
+                failing.delayBegan(job.offset(), job.summary());
+            }
         }
         if (rows.isEmpty()) {
             then.done(true);
@@ -130,6 +163,7 @@ final class DelayedJobs {
 
     /** A seek has replaced the cursor of those jobs. */
     void replace(DelayedJobs earlier) {
+        failing.replace(earlier.failing);
         if (earlier.nextDue != NEVER || !earlier.unwritten.isEmpty() || earlier.failed) {
             unwritten.add(new RowChange.DeleteRange(rowsOf(subscription)));
         }
@@ -137,7 +171,7 @@ final class DelayedJobs {
 
     Job add(long offset, long millis) {
         long now = context.loop.clock().wallMillis();
-        Job job = new Job(now + millis, offset, now, cursor.attempts(offset));
+        Job job = new Job(now + millis, offset, now, cursor.attempts(offset), failing.run(offset));
         cursor.delay(offset);
         store(job);
         advance();
@@ -145,6 +179,7 @@ final class DelayedJobs {
     }
 
     private void store(Job job) {
+        failing.delayBegan(job.offset(), job.summary());
         unwritten.add(job.row(subscription));
         nextDue = Math.min(nextDue, job.due());
         addedDue = Math.min(addedDue, job.due());
@@ -152,7 +187,7 @@ final class DelayedJobs {
 
     /** Ends a delay without offering the job; false if it has ended already. */
     boolean cancel(Job job) {
-        if (!cursor.endDelay(job.offset(), job.attempts())) {
+        if (!end(job)) {
             return false;
         }
         unwritten.add(new RowChange.Delete(key(subscription, job.due(), job.offset())));
@@ -160,13 +195,56 @@ final class DelayedJobs {
         return true;
     }
 
+    private boolean end(Job job) {
+        boolean delayed = cursor.endDelay(job.offset(), job.attempts());
+        if (delayed) {
+            failing.delayEnded(job.offset(), job.run());
+        }
+        return delayed;
+    }
+
+    /**
+     * Ends the delays of the failing jobs among these. The result is those that had one, and comes
+     * before any of them is sent.
+     */
+    void endNow(List<Long> offsets, Callback<List<Long>> then) {
+        failing.summaries(
+                offsets.stream().filter(cursor::isDelayed).toList(),
+                then.after(
+                        found -> {
+                            List<Long> ended = new ArrayList<>();
+                            found.forEach(
+                                    (offset, summary) -> {
+                                        Cursor.Attempts attempts =
+                                                new Cursor.Attempts(
+                                                        summary.deliveries(), summary.failures());
+                                        if (dispatcher != null
+                                                && isOpen()
+                                                && cancel(
+                                                        new Job(
+                                                                summary.nextTry(),
+                                                                offset,
+                                                                0,
+                                                                attempts,
+                                                                summary.run()))) {
+                                            dispatcher.delayEnded(offset);
+                                            ended.add(offset);
+                                        }
+                                    });
+                            context.wake.run();
+                            then.done(ended);
+                        }));
+    }
+
     void tick() {
+        failing.tick();
         failed = false;
         advance();
     }
 
     /** Writes what has changed, without waiting for earlier writes. */
     void flush() {
+        failing.flush();
         if (unwritten.isEmpty()) {
             return;
         }
@@ -265,8 +343,8 @@ final class DelayedJobs {
         // Setting the clock forward shortens no delay.
         long due = job.due() + clock.skippedSince(job.since());
         if (due > now && cursor.isDelayed(job.offset())) {
-            store(new Job(due, job.offset(), now, job.attempts()));
-        } else if (cursor.endDelay(job.offset(), job.attempts())) {
+            store(new Job(due, job.offset(), now, job.attempts(), job.run()));
+        } else if (end(job)) {
             to.delayEnded(job.offset());
             context.wake.run();
         }

@@ -2,6 +2,7 @@ package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.job.JobListener;
 import io.rotamq.core.job.JobResult;
+import io.rotamq.core.stream.failure.RedrivenJob;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt to deliver a record. It ends with its first result. */
@@ -17,6 +18,9 @@ final class Delivery implements JobListener {
 
     /** The seconds that its message had left when it was sent; negative if it does not expire. */
     long expiry = -1;
+
+    /** Set if it was redriven, since its id is then not that of its offset. */
+    @Nullable RedrivenJob redriven;
 
     boolean ended;
 

@@ -2,38 +2,61 @@ package io.rotamq.core.stream.dispatch;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rotamq.core.job.ConnectionJobs;
+import io.rotamq.core.retry.Timestamps;
+import io.rotamq.core.stream.failure.JobId;
+import io.rotamq.core.stream.failure.RedrivenJob;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.UserProperties;
 import java.nio.ByteBuffer;
 
-/** Adds the user properties that tell a consumer where a message is in its stream. */
+/** Adds the user properties that tell a consumer about its job and where that is in the stream. */
 final class DeliveryProperties {
     private static final byte[] OFFSET = "offset".getBytes(UTF_8);
     private static final byte[] KEY = "key".getBytes(UTF_8);
+    private static final byte[] JOB_ID = RedrivenJob.JOB_ID.getBytes(UTF_8);
+    private static final byte[] TIME = "time".getBytes(UTF_8);
+    private static final byte[] PUBLISHER = "publisher".getBytes(UTF_8);
     private static final byte[] FIRST_ATTEMPT = attempt(1);
 
+    private final SubscriptionContext context;
+    private final PartitionReader reader;
     private final byte[] origin;
 
-    DeliveryProperties(String stream, int partition) {
-        origin =
+    /** The latest time that was formatted, which the records of one commit share. */
+    private long time = Long.MIN_VALUE;
+
+    private byte[] timeText = {};
+
+    DeliveryProperties(SubscriptionContext context, PartitionReader reader) {
+        this.context = context;
+        this.reader = reader;
+        this.origin =
                 UserProperties.append(
                         Publish.NO_PROPERTIES,
                         "stream",
-                        stream,
+                        context.stream(),
                         "partition",
-                        Integer.toString(partition));
+                        Integer.toString(reader.partition.index()));
     }
 
     /**
      * The publisher's properties come first, unchanged [MQTT-3.3.2-18]; an equal {@code key} is not
      * repeated.
+     *
+     * @param details whether the consumer has asked for the job's id, time and publisher
      */
-    byte[] of(StreamRecord record, int attempt) {
-        byte[] published = record.properties();
+    byte[] of(StreamRecord record, int attempt, boolean details) {
+        byte[] published = RedrivenJob.published(record);
         byte[] offset = Long.toString(record.offset()).getBytes(UTF_8);
         byte[] key = record.keyBytes();
+        long streamId = reader.partition.streamId(record.offset(), context.streamId());
+        byte[] job = aboutJob(record, streamId, details);
         byte[] last = attempt == 1 ? FIRST_ATTEMPT : attempt(attempt);
+        if (streamId != context.streamId()) {
+            last = UserProperties.append(last, ConnectionJobs.STREAM_ID, Long.toString(streamId));
+        }
         int keyAt = UserProperties.lastIndexOf(published, KEY);
         boolean addKey =
                 keyAt < 0 || !UserProperties.valueAt(published, keyAt).equals(record.key());
@@ -43,12 +66,53 @@ final class DeliveryProperties {
                                 + origin.length
                                 + UserProperties.size(OFFSET, offset)
                                 + (addKey ? UserProperties.size(KEY, key) : 0)
+                                + job.length
                                 + last.length);
         UserProperties.put(out.put(published).put(origin), OFFSET, offset);
         if (addKey) {
             UserProperties.put(out, KEY, key);
         }
-        return out.put(last).array();
+        return out.put(job).put(last).array();
+    }
+
+    private byte[] aboutJob(StreamRecord record, long streamId, boolean details) {
+        RedrivenJob redriven = RedrivenJob.of(record);
+        JobId previous = reader.failing.givenUp().previous(record);
+        byte[] marks = Publish.NO_PROPERTIES;
+        if (redriven != null) {
+            marks = UserProperties.append(marks, RedrivenJob.REDRIVEN, redriven.letter());
+        }
+        if (previous != null) {
+            marks = UserProperties.append(marks, "after-dead-letter", previous.toString());
+        }
+        if (!details && redriven == null) {
+            return marks;
+        }
+        byte[] id = JobId.of(streamId, reader.partition.index(), record).toString().getBytes(UTF_8);
+        int size = UserProperties.size(JOB_ID, id) + marks.length;
+        if (!details) {
+            return identify(ByteBuffer.allocate(size), id, marks).array();
+        }
+        byte[] stored = format(redriven == null ? record.time() : redriven.time());
+        byte[] publisher = record.publisher().getBytes(UTF_8);
+        size += UserProperties.size(TIME, stored) + UserProperties.size(PUBLISHER, publisher);
+        ByteBuffer out = identify(ByteBuffer.allocate(size), id, marks);
+        UserProperties.put(out, TIME, stored);
+        UserProperties.put(out, PUBLISHER, publisher);
+        return out.array();
+    }
+
+    private static ByteBuffer identify(ByteBuffer out, byte[] id, byte[] marks) {
+        UserProperties.put(out, JOB_ID, id);
+        return out.put(marks);
+    }
+
+    private byte[] format(long millis) {
+        if (millis != time) {
+            time = millis;
+            timeText = Timestamps.format(millis).getBytes(UTF_8);
+        }
+        return timeText;
     }
 
     private static byte[] attempt(int number) {

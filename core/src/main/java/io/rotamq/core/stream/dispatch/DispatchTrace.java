@@ -1,7 +1,9 @@
 package io.rotamq.core.stream.dispatch;
 
-import io.rotamq.core.retry.DeadLetter;
 import io.rotamq.core.retry.FailureReason;
+import io.rotamq.core.stream.failure.JobId;
+import io.rotamq.core.stream.failure.RedrivenJob;
+import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.trace.EventBuilder;
 import io.rotamq.core.trace.TraceEvent.Field;
 import io.rotamq.core.trace.TraceEvent.Step;
@@ -14,19 +16,19 @@ import io.rotamq.mqtt.topic.TopicName;
 final class DispatchTrace {
     private DispatchTrace() {}
 
-    static void chose(
-            PartitionDispatcher dispatcher, long offset, TopicName topic, StreamConsumer to) {
-        SubscriptionContext context = dispatcher.context;
+    static void chose(Delivery delivery, TopicName topic) {
+        StreamConsumer to = delivery.consumer.consumer;
+        SubscriptionContext context = delivery.dispatcher.context;
         Tracer tracer = context.loop.meter().tracer();
         if (!tracer.watches(topic, to.clientId())) {
             return;
         }
-        describe(tracer.event(Step.CHOOSE), dispatcher, offset, to)
+        describe(tracer.event(Step.CHOOSE), delivery)
                 .topic(topic)
                 .with(Field.STRATEGY, context.definition().type())
                 .record();
         if (to.node() != null) {
-            describe(tracer.event(Step.FORWARD), dispatcher, offset, to)
+            describe(tracer.event(Step.FORWARD), delivery)
                     .topic(topic)
                     .with(Field.PEER, to.node())
                     .record();
@@ -47,25 +49,23 @@ final class DispatchTrace {
         }
     }
 
-    static void deadLettered(Delivery delivery, DeadLetter letter) {
-        Tracer tracer = delivery.dispatcher.context.loop.meter().tracer();
-        if (tracer.isOn()) {
-            describe(letter.trace(tracer), delivery).record();
-        }
-    }
-
     static EventBuilder describe(EventBuilder event, Delivery delivery) {
-        return describe(event, delivery.dispatcher, delivery.offset, delivery.consumer.consumer);
+        Partition partition = delivery.dispatcher.reader.partition;
+        long streamId = partition.streamId(delivery.offset, delivery.dispatcher.context.streamId());
+        RedrivenJob redriven = delivery.redriven;
+        return describe(event, delivery.dispatcher, delivery.offset)
+                .client(delivery.consumer.consumer.clientId())
+                .with(
+                        Field.JOB,
+                        (redriven == null
+                                        ? new JobId(streamId, partition.index(), delivery.offset)
+                                        : redriven.id())
+                                .toString());
     }
 
-    private static EventBuilder describe(
-            EventBuilder event,
-            PartitionDispatcher dispatcher,
-            long offset,
-            StreamConsumer consumer) {
+    static EventBuilder describe(EventBuilder event, PartitionDispatcher dispatcher, long offset) {
         SubscriptionContext context = dispatcher.context;
         return event.position(context.stream(), dispatcher.reader.partition.index(), offset)
-                .group(context.definition().group().toString())
-                .client(consumer.clientId());
+                .group(context.definition().group().toString());
     }
 }

@@ -327,10 +327,7 @@ public final class DurableSubscription {
     public void delete(List<Partition> partitions, Callback<List<Long>> then) {
         close();
         String name = context.definition().cursorName();
-        List<Log.RowChange> delays =
-                List.of(
-                        new Log.RowChange.DeleteRange(
-                                DelayedJobs.rowsOf(context.definition().id())));
+        List<Log.RowChange> delays = DelayedJobs.deletions(context.definition().id());
         Callback.<Partition, Long>all(
                 partitions,
                 (partition, deleted) -> {

@@ -1,13 +1,18 @@
 package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.job.JobResult;
+import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
+import io.rotamq.core.port.RetryPolicy;
+import io.rotamq.core.retry.ErrorText;
+import io.rotamq.core.retry.FailedAttempt;
 import io.rotamq.core.retry.Failure;
 import io.rotamq.core.retry.FailureReason;
 import io.rotamq.core.retry.Suspicion;
+import io.rotamq.core.stream.failure.FailureRun;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.Objects;
@@ -24,6 +29,9 @@ final class InFlight {
 
     /** From this failure on a message is logged. */
     private static final int NOTABLE_FAILURES = 3;
+
+    /** The longest back-off of a job that keeps ending its worker's connection. */
+    private static final long MAX_LOSS_DELAY = 600_000;
 
     private final SubscriptionContext context;
     private final DeadLetters deadLetters;
@@ -71,7 +79,7 @@ final class InFlight {
         }
         switch (kind) {
             case ACKNOWLEDGED -> acknowledged(delivery);
-            case REJECTED -> rejected(delivery);
+            case REJECTED -> rejected(delivery, result);
             case RETRY, DEAD -> {
                 context.count(SubscriptionCounter.REJECTED);
                 fail(delivery, FailureReason.REJECTED, result);
@@ -114,11 +122,8 @@ final class InFlight {
                 context.count(SubscriptionCounter.LATE_ACKS);
             }
         } else if (kind == JobResult.Kind.DEAD) {
-            giveUp(
-                    delivery,
-                    dispatcher.reader.cursor.attempts(delivery.offset).failures(),
-                    FailureReason.REJECTED,
-                    result);
+            Cursor.Attempts attempts = dispatcher.reader.cursor.attempts(delivery.offset);
+            giveUp(delivery, attempts, attempt(delivery, attempts, FailureReason.REJECTED, result));
         } else {
             acknowledged(delivery);
         }
@@ -176,7 +181,7 @@ final class InFlight {
         delivery.dispatcher.release(delivery);
     }
 
-    private void rejected(Delivery delivery) {
+    private void rejected(Delivery delivery, JobResult result) {
         context.count(SubscriptionCounter.REJECTED);
         switch (context.options().get(GroupOption.ON_REJECT)) {
             case DISCARD -> {
@@ -186,9 +191,13 @@ final class InFlight {
                         event -> DispatchTrace.describe(event, delivery));
                 delivery.dispatcher.finish(delivery);
             }
-            case REDELIVER -> fail(delivery, FailureReason.REJECTED, JobResult.Kind.RETRY.result());
+            case REDELIVER -> fail(delivery, FailureReason.REJECTED, result);
             case DEAD_LETTER ->
-                    fail(delivery, FailureReason.REJECTED, JobResult.Kind.DEAD.result());
+                    fail(
+                            delivery,
+                            FailureReason.REJECTED,
+                            new JobResult(
+                                    JobResult.Kind.DEAD, JobResult.BACK_OFF, result.detail()));
         }
     }
 
@@ -199,12 +208,16 @@ final class InFlight {
             dispatcher.finish(delivery);
             return;
         }
-        int failures = dispatcher.reader.cursor.endAttempt(delivery.offset, true).failures();
-        GroupOptions options = context.options();
-        if (result.kind() == JobResult.Kind.DEAD || options.retry().isExhausted(failures)) {
-            giveUp(delivery, failures, reason, result);
+
+        Cursor.Attempts attempts = dispatcher.reader.cursor.endAttempt(delivery.offset, true);
+        FailedAttempt attempt = attempt(delivery, attempts, reason, result);
+        int failures = attempts.failures();
+        if (result.kind() == JobResult.Kind.DEAD
+                || givesUp(dispatcher.reader, delivery.offset, failures)) {
+            giveUp(delivery, attempts, attempt);
             return;
         }
+        FailureRun run = dispatcher.reader.failing.add(delivery.offset, attempt, failures);
         if (failures >= NOTABLE_FAILURES) {
             context.loop
                     .meter()
@@ -213,24 +226,81 @@ final class InFlight {
                             context,
                             describe(delivery) + ", failure " + failures + ": " + reason.label());
         }
-        long backOff =
-                reason == FailureReason.DISCONNECTED
-                        ? options.retry().delayAfter(failures)
-                        : options.backOff(failures);
         dispatcher.retries.releaseAfter(
-                delivery, result.delay() == JobResult.BACK_OFF ? backOff : result.delay());
+                delivery,
+                result.delay() == JobResult.BACK_OFF ? backOff(failures, run) : result.delay());
     }
 
-    private void giveUp(Delivery delivery, int failures, FailureReason reason, JobResult result) {
+    private FailedAttempt attempt(
+            Delivery delivery, Cursor.Attempts attempts, FailureReason reason, JobResult result) {
+        String error =
+                switch (reason) {
+                    case DISCONNECTED -> ErrorText.CONNECTION_LOST;
+                    case ACK_TIMEOUT -> ErrorText.timeout(context.options().retry().ackTimeout());
+                    case REJECTED, SKIPPED ->
+                            result.kind() == JobResult.Kind.TOO_LARGE
+                                    ? ErrorText.TOO_LARGE
+                                    : result.detail();
+                };
+        return new FailedAttempt(
+                attempts.deliveries(),
+                context.loop.clock().wallMillis(),
+                delivery.consumer.consumer.clientId(),
+                reason,
+                error);
+    }
+
+    /** Whether the job is given up if it has failed so often by now. */
+    private boolean givesUp(PartitionReader reader, long offset, int failures) {
+        FailureRun run = reader.failing.run(offset);
+        Clock clock = context.loop.clock();
+        // Setting the clock forward gives no job up.
+        long millis =
+                run.failures() == 0
+                        ? 0
+                        : clock.wallMillis() - run.since() - clock.skippedSince(run.since());
+        return context.options().givesUp(failures, millis);
+    }
+
+    /** Which jobs may run beside this one. */
+    Suspicion suspicion(PartitionReader reader, long offset) {
+        if (!reader.cursor.isSuspect(offset)) {
+            return Suspicion.NONE;
+        }
+        int failures = reader.cursor.attempts(offset).failures();
+        Suspicion byAttempts =
+                Suspicion.of(true, failures, context.options().retry().maximumAttempts());
+        return byAttempts == Suspicion.LAST_ATTEMPT && !givesUp(reader, offset, failures + 1)
+                ? Suspicion.SUSPECT
+                : byAttempts;
+    }
+
+    /**
+     * A job that only {@code retry-for} keeps, and that goes on ending connections, waits longer
+     * than {@code max-retry-delay}: each try takes a worker's other jobs with it.
+     */
+    private long backOff(int failures, FailureRun run) {
+        GroupOptions options = context.options();
+        if (run.losses() == 0) {
+            return options.backOff(failures);
+        }
+        RetryPolicy retry = options.retry();
+        long delay = retry.delayAfter(failures);
+        if (options.get(GroupOption.RETRY_FOR) == 0 || failures < retry.maximumAttempts()) {
+            return delay;
+        }
+        return Math.max(
+                delay,
+                new RetryPolicy(0, retry.maximumAttempts(), MAX_LOSS_DELAY, null)
+                        .delayAfter(run.losses()));
+    }
+
+    private void giveUp(Delivery delivery, Cursor.Attempts attempts, FailedAttempt last) {
         delivery.dispatcher.retries.supersede(delivery.offset);
         deadLetters.giveUp(
                 delivery,
-                new Failure(
-                        failures,
-                        reason,
-                        delivery.consumer.consumer.clientId(),
-                        true,
-                        result.detail()));
+                last,
+                new Failure(attempts.failures(), last.reason(), last.worker(), true, last.error()));
     }
 
     private static String describe(Delivery delivery) {

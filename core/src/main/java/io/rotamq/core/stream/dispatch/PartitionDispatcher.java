@@ -2,6 +2,7 @@ package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.job.SuspectMark;
 import io.rotamq.core.retry.Suspicion;
+import io.rotamq.core.stream.failure.RedrivenJob;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionStatus;
@@ -50,7 +51,7 @@ abstract class PartitionDispatcher {
         this.deliveries = deliveries;
         this.fetched = fetched;
         this.retries = new PendingRetries(this);
-        this.properties = new DeliveryProperties(context.stream(), reader.partition.index());
+        this.properties = new DeliveryProperties(context, reader);
     }
 
     /** Does a bounded amount of work; true if there may be more to do now. */
@@ -127,20 +128,20 @@ abstract class PartitionDispatcher {
                         0,
                         context.remainingExpiry(record),
                         SuspectMark.add(
-                                properties.of(record, attempt), suspicion(record.offset())));
-        DispatchTrace.chose(this, record.offset(), publish.topic(), to.consumer);
+                                properties.of(record, attempt, to.consumer.wantsDetails()),
+                                suspicion(record.offset())));
+
         inFlight++;
         retries.supersede(record.offset());
         Delivery delivery = deliveries.begin(this, record.offset(), to, key);
         delivery.expiry = publish.messageExpiry();
+        delivery.redriven = RedrivenJob.of(record);
+        DispatchTrace.chose(delivery, publish.topic());
         to.consumer.deliver(reader.partition.index(), publish, delivery);
     }
 
     final Suspicion suspicion(long offset) {
-        return Suspicion.of(
-                reader.cursor.isSuspect(offset),
-                reader.cursor.attempts(offset).failures(),
-                context.options().retry().maximumAttempts());
+        return deliveries.suspicion(reader, offset);
     }
 
     /** Suspends the record until {@link #finish} or {@link #release}. */

@@ -1,6 +1,7 @@
 package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.stream.failure.FailingJobs;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
@@ -23,6 +24,7 @@ final class PartitionReader {
     final Partition partition;
     final Cursor cursor;
     final DelayedJobs delays;
+    final FailingJobs failing;
     private final SubscriptionContext context;
 
     private boolean fetching;
@@ -39,7 +41,9 @@ final class PartitionReader {
         this.context = context;
         this.partition = partition;
         this.cursor = cursor;
-        this.delays = new DelayedJobs(context, partition, cursor);
+        this.failing = new FailingJobs(context, partition.log(), cursor::isFinished);
+        this.delays = new DelayedJobs(context, partition, cursor, failing);
+        cursor.onFinished(failing::finished);
     }
 
     /**
@@ -134,6 +138,9 @@ final class PartitionReader {
 
     void tick() {
         delays.tick();
+        if (savedRevision == cursor.revision()) {
+            failing.removeFinished();
+        }
         firstUndelayed = cursor.delayed() == 0 ? 0 : cursor.firstUndelayed();
         if (!saving && savedRevision != cursor.revision() && context.now >= nextSave) {
             nextSave = context.now + cursor.offsetBytes() / SAVED_BYTES_PER_MILLI;
@@ -162,6 +169,7 @@ final class PartitionReader {
                                     saving = false;
                                     then.failed(problem);
                                 }));
+        failing.removeFinished();
     }
 
     long savedPosition() {

@@ -2,6 +2,7 @@ package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.job.JobListener;
 import io.rotamq.core.strategy.KeyFilter;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,12 @@ public interface StreamConsumer {
     }
 
     KeyFilter keys();
+
+    /** Whether it has asked for each job's id, time and publisher. */
+    @Internal
+    default boolean wantsDetails() {
+        return false;
+    }
 
     /**
      * Orders consumers alike on all nodes, lowest first. Equal ones keep their order of arrival.

@@ -4,7 +4,7 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.GroupOptions;
-import io.rotamq.core.port.LogSubject;
+import io.rotamq.core.stream.failure.FailingJobs;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * bound.
  */
 @SuppressWarnings("EnumOrdinal") // indexes an array that is never stored
-final class SubscriptionContext implements LogSubject {
+final class SubscriptionContext implements FailingJobs.Host {
     /** Bound of all read-ahead, in queued offsets: some 12 MB of heap. */
     static final int MAX_READ_AHEAD = 250_000;
 
@@ -46,6 +46,8 @@ final class SubscriptionContext implements LogSubject {
     private long wallNow;
 
     private final String stream;
+    private final long streamId;
+    private final int partitions;
     private final long[] counts = new long[SubscriptionCounter.values().length];
     private final long[] retracted = new long[counts.length];
     private SubscriptionDefinition definition;
@@ -58,6 +60,8 @@ final class SubscriptionContext implements LogSubject {
             Runnable wake) {
         this.group = group;
         this.stream = stream.name();
+        this.streamId = stream.id();
+        this.partitions = stream.partitions();
         this.definition = definition;
         this.loop = loop;
         this.wake = wake;
@@ -66,6 +70,26 @@ final class SubscriptionContext implements LogSubject {
 
     String stream() {
         return stream;
+    }
+
+    /** The stream's own; a record that was stored after a restore has another. */
+    long streamId() {
+        return streamId;
+    }
+
+    @Override
+    public long subscription() {
+        return definition.id();
+    }
+
+    @Override
+    public int partitions() {
+        return partitions;
+    }
+
+    @Override
+    public EventLoop loop() {
+        return loop;
     }
 
     SubscriptionDefinition definition() {
@@ -110,7 +134,8 @@ final class SubscriptionContext implements LogSubject {
         loop.meter().dropRecord(reason, this, traced);
     }
 
-    void storageFailed(StreamException problem) {
+    @Override
+    public void storageFailed(StreamException problem) {
         loop.meter().event(STORAGE_FAILED, this, problem.getMessage());
     }
 

@@ -16,7 +16,11 @@ public enum RowTable {
     /** The state of {@code deduplicate} and {@code sequence}. */
     GATE('g'),
     /** When jobs may be delivered again, by subscription and offset. */
-    JOB_DELAY('j');
+    JOB_DELAY('j'),
+    /** The attempts of failing jobs, by subscription and offset. */
+    FAILING_JOB('f'),
+    /** The keys whose latest job was given up, by subscription. */
+    GIVEN_UP_KEY('k');
 
     private final byte code;
 

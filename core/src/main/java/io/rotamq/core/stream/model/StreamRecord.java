@@ -28,6 +28,8 @@ public final class StreamRecord {
     /** The publisher's name could be the broker's, and {@link #EXEMPT} tells whether it is. */
     private static final int AMBIGUOUS_NAME = 64;
 
+    private static final int REDRIVEN = 128;
+
     private static final int TIME_AT = 2;
     private static final int POSITION_AT = 10;
     private static final int HEADER = 18;
@@ -90,6 +92,17 @@ public final class StreamRecord {
     @Internal
     public static void exempt(byte[] encoded) {
         encoded[1] |= EXEMPT;
+    }
+
+    /** Says of an encoded record that it continues a job which was a dead letter. */
+    @Internal
+    public static void markRedriven(byte[] encoded) {
+        encoded[1] |= (byte) REDRIVEN;
+    }
+
+    @Internal
+    public boolean isRedriven() {
+        return (bytes[1] & REDRIVEN) != 0;
     }
 
     public static void stamp(byte[] encoded, long time, long position) {

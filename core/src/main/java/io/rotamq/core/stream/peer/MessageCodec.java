@@ -155,17 +155,26 @@ final class MessageCodec {
         out.list(members.epochs(), out::number);
         out.list(members.held(), each -> out.number(each.partition()).text(each.key()));
         out.flag(members.backlog()).flag(members.queued()).flag(members.retired());
+        members.consumers().forEach(each -> out.flag(each.wantsDetails()));
     }
 
     private static Members readMembers(Decoder in) {
-        return new Members(
-                in.number(),
-                in.list(() -> new ConsumerInfo(in.number(), in.text(), in.list(in::text))),
-                in.list(in::number),
-                in.list(() -> new HeldKey(in.integer(), in.text())),
-                in.flag(),
-                in.flag(),
-                in.flag());
+        Members members =
+                new Members(
+                        in.number(),
+                        in.list(
+                                () ->
+                                        new ConsumerInfo(
+                                                in.number(), in.text(), in.list(in::text), false)),
+                        in.list(in::number),
+                        in.list(() -> new HeldKey(in.integer(), in.text())),
+                        in.flag(),
+                        in.flag(),
+                        in.flag());
+        // Earlier releases end here.
+        members.consumers()
+                .replaceAll(each -> in.hasMore() && in.flag() ? each.wantingDetails() : each);
+        return members;
     }
 
     private static void writePublish(Encoder out, Publish publish) {

@@ -106,7 +106,11 @@ public sealed interface PeerMessage {
             implements OfSubscription {}
 
     /** One connection; its rank is also its identifier on its node. */
-    record ConsumerInfo(long rank, String clientId, List<String> keyFilters) {}
+    record ConsumerInfo(long rank, String clientId, List<String> keyFilters, boolean wantsDetails) {
+        ConsumerInfo wantingDetails() {
+            return new ConsumerInfo(rank, clientId, keyFilters, true);
+        }
+    }
 
     record HeldKey(int partition, String key) {}
 

@@ -206,7 +206,8 @@ final class LocalConsumers implements ConsumerQueue.Listener {
                                 new ConsumerInfo(
                                         rank,
                                         queue.consumer.clientId(),
-                                        queue.consumer.keys().globs())));
+                                        queue.consumer.keys().globs(),
+                                        queue.consumer.wantsDetails())));
         peers.broadcast(
                 new Members(
                         definition.id(),

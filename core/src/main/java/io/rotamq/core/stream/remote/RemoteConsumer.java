@@ -43,6 +43,7 @@ final class RemoteConsumer implements StreamConsumer {
 
     private KeyFilter keys = KeyFilter.ALL_KEYS;
     private List<Dispatched> batch = new ArrayList<>();
+    private boolean details;
     private int batchBytes;
     private long lastId;
     private long generation;
@@ -78,8 +79,15 @@ final class RemoteConsumer implements StreamConsumer {
         return keys;
     }
 
-    void filter(List<String> globs) {
-        keys = KeyFilter.of(globs);
+    @Override
+    public boolean wantsDetails() {
+        return details;
+    }
+
+    /** The consumer may have subscribed again. */
+    void update(ConsumerInfo announced) {
+        keys = KeyFilter.of(announced.keyFilters());
+        details = announced.wantsDetails();
     }
 
     @Override

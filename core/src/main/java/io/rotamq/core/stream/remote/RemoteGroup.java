@@ -167,7 +167,7 @@ final class RemoteGroup implements ConsumerGroup {
             proxies.computeIfAbsent(
                             info.rank(),
                             _ -> new RemoteConsumer(peers, from, definition.id(), info, loop))
-                    .filter(info.keyFilters());
+                    .update(info);
         }
         proxies.values().removeIf(each -> each.isSettled() && !present.contains(each.rank()));
         nodes.put(from, new NodeView(members, proxies));

@@ -121,7 +121,24 @@ public final class SessionTrace {
         EventBuilder event = tracer.event(type).message(message).client(client).group(group);
         return isFromStream()
                 ? event.position(property("stream"), property("partition"), property("offset"))
+                        .with(Field.JOB, jobId())
                 : event;
+    }
+
+    /** Null if the delivery does not tell it. */
+    private @Nullable String jobId() {
+        if (isBrokers("job-id")) {
+            return property("job-id");
+        }
+        return isBrokers("stream-id")
+                ? property("stream-id") + "-" + property("partition") + "-" + property("offset")
+                : null;
+    }
+
+    private boolean isBrokers(String name) {
+        byte[] properties = message.publish().properties();
+        return UserProperties.lastIndexOf(properties, name.getBytes(UTF_8))
+                > UserProperties.lastIndexOf(properties, "stream".getBytes(UTF_8));
     }
 
     /**

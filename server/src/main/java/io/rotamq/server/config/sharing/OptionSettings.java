@@ -5,7 +5,6 @@ import io.rotamq.core.port.DeliveryRate;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOption.Scope;
 import io.rotamq.core.port.GroupOptions;
-import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.OptionType;
 import io.rotamq.core.port.OrAuto;
@@ -13,7 +12,6 @@ import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.config.parser.AutoType;
 import io.rotamq.server.config.parser.Caveat;
-import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.NumericTypes;
 import io.rotamq.server.config.parser.RateType;
 import io.rotamq.server.config.parser.RoutingKeyType;
@@ -136,15 +134,6 @@ public final class OptionSettings {
                         tree.computeIfAbsent(
                                 key.substring(0, dot), _ -> new LinkedHashMap<String, Object>());
         section.put(key.substring(dot + 1), value);
-    }
-
-    /** Refuses options under which a rejected message would be lost instead of dead-lettered. */
-    static void check(Values values) throws ConfigurationException {
-        if (values.get(of(GroupOption.ON_REJECT)) == OnReject.DEAD_LETTER
-                && values.get(of(GroupOption.DEAD_LETTER_TOPIC)).isEmpty()) {
-            throw values.conflict(
-                    of(GroupOption.ON_REJECT), "dead_letter needs a dead-letter-topic");
-        }
     }
 
     private static boolean hasGeneralSetting(GroupOption<?> option) {

@@ -70,12 +70,10 @@ public final class SharingRules implements GroupRules {
 
     static SharingRules of(Values values, List<RawValue.Entry> entries)
             throws ConfigurationException {
-        OptionSettings.check(values);
+
         List<SharingRule> rules = new ArrayList<>();
         for (RawValue.Entry entry : entries) {
-            SharingRule rule = SharingRule.of(entry);
-            OptionSettings.check(rule.over(values));
-            rules.add(rule);
+            rules.add(SharingRule.of(entry));
         }
         return new SharingRules(values, rules, List.of(), null);
     }
@@ -196,18 +194,6 @@ public final class SharingRules implements GroupRules {
         rules.remove(earlier);
         rules.addFirst(stated);
         return new SharingRules(configured, file, rules, runtimeDefault);
-    }
-
-    /**
-     * Refuses a runtime rule that would leave its groups with options that contradict each other.
-     */
-    public void check(SharingRule rule, boolean merged) throws ConfigurationException {
-        SharingRules next = with(rule, merged);
-        OptionSettings.check(
-                next.values(
-                        rule.isDefault()
-                                ? List.of()
-                                : next.layers(rule.share().pattern(), rule.filter().pattern())));
     }
 
     /**

@@ -3,8 +3,10 @@ package io.rotamq.server.config.sharing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.server.config.Configurations;
 import io.rotamq.server.config.parser.ConfigurationException;
@@ -70,14 +72,11 @@ class RuntimeRulesTest {
     }
 
     @Test
-    void mayNotDeadLetterRejectionsWithoutATopic() throws Exception {
-        SharingRule rule = SharingRule.runtime(Map.of("share", "ab", "on-reject", "dead_letter"));
-        assertThatThrownBy(() -> rules.check(rule, true))
-                .hasMessageContaining("on-reject: dead_letter needs a dead-letter-topic");
+    void mayDeadLetterRejectionsWithoutATopic() throws Exception {
+        set(Map.of("share", "ab", "on-reject", "dead_letter"));
 
-        set(Map.of("share", "a*", "dead-letter-topic", "dead"));
-
-        rules.check(rule, true);
+        assertThat(rules.settingsOf("ab", "t").get(GroupOption.ON_REJECT))
+                .isEqualTo(OnReject.DEAD_LETTER);
     }
 
     @Test
