@@ -210,7 +210,8 @@ public final class OwnedPartitions {
                         added,
                         group.get(),
                         loop,
-                        home.host().deadLetters(loop.index()));
+                        home.host().deadLetters(loop.index()),
+                        home.streams().parking());
         // Known at once, so that retention waits for it.
         loop.execute(() -> subscriptions.put(added.id(), subscription));
         Consumer<Callback<List<Long>>> open =

@@ -20,6 +20,7 @@ import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.parking.ParkingPolicy;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
@@ -46,6 +47,7 @@ public final class Streams {
     private final long seed;
     private final BacklogImports imports = new BacklogImports(this);
     private final DelayedStore delayed = new DelayedStore(this);
+    private final ParkingPolicy parking = new ParkingPolicy(level -> backend().allNodesHave(level));
 
     /** Filled before {@link #index} is set. */
     private final List<StreamShard> shards = new ArrayList<>();
@@ -113,6 +115,11 @@ public final class Streams {
     /** Whether other shards should stop reading until this one has taken their records. */
     public boolean isCongested(int shard) {
         return index != null && shards.get(shard).postedBytes().get() > MAX_POSTED_BYTES;
+    }
+
+    @Internal
+    public ParkingPolicy parking() {
+        return parking;
     }
 
     public Catalog catalog() {

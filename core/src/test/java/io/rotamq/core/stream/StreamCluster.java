@@ -17,6 +17,7 @@ import io.rotamq.core.presence.PresenceSweeper;
 import io.rotamq.core.replica.MemorySlots;
 import io.rotamq.core.stream.cluster.ClusterStreams;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.parking.ParkingPolicy;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +77,9 @@ class StreamCluster extends StreamWorld {
             if (rules != null) {
                 core.regroup(rules);
             }
+            if (parking != null) {
+                core.streams().parking().limit(parking);
+            }
             streams =
                     ClusterStreams.open(
                             core.streams(),
@@ -127,6 +131,12 @@ class StreamCluster extends StreamWorld {
         node = instances.get(name).core;
         turn = List.copyOf(instances.keySet()).indexOf(name);
         return this;
+    }
+
+    @Override
+    void limitParking(ParkingPolicy.Limits limits) {
+        parking = limits;
+        instances.values().forEach(each -> each.core.streams().parking().limit(limits));
     }
 
     void start(String name) {

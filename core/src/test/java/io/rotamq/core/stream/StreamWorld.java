@@ -30,6 +30,7 @@ import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.parking.ParkingPolicy;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -67,6 +68,9 @@ class StreamWorld {
 
     /** Those that a node starts with; null for the defaults. */
     GroupRules rules;
+
+    /** Set by {@link #limitParking}; null for the defaults. */
+    ParkingPolicy.Limits parking;
 
     /** An operation of {@link Streams}. */
     interface Request<T> {
@@ -122,6 +126,9 @@ class StreamWorld {
         if (rules != null) {
             started.regroup(rules);
         }
+        if (parking != null) {
+            started.streams().parking().limit(parking);
+        }
         started.streams()
                 .open(
                         store,
@@ -152,6 +159,12 @@ class StreamWorld {
     /** Called by the constructor. */
     Authenticator authenticator() {
         return Authenticator.ACCEPT_ALL;
+    }
+
+    /** Applies to the running nodes and to later ones. */
+    void limitParking(ParkingPolicy.Limits limits) {
+        parking = limits;
+        node.streams().parking().limit(limits);
     }
 
     long wall() {

@@ -1,6 +1,8 @@
 package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.job.JobRules;
+import io.rotamq.core.stream.pace.Pace;
+import io.rotamq.mqtt.Internal;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,12 @@ public interface ConsumerGroup {
 
     /** The client identifiers of this node's members that settle explicitly. */
     Set<String> explicitConsumers();
+
+    /** The pace that this node shares with other leaders; null if there can be none. */
+    @Internal
+    default @Nullable Pace pace() {
+        return null;
+    }
 
     /** False until every node with consumers has fenced the partition's previous leader. */
     default boolean mayDispatch(int partition) {

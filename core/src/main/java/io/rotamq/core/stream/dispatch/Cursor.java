@@ -1,17 +1,18 @@
 package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.port.Log;
-import io.rotamq.core.stream.log.OffsetSet;
+import io.rotamq.core.stream.log.SparseOffsets;
+import io.rotamq.core.stream.parking.UnfinishedOffsets;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The durable progress of a subscription in one partition: how far it has read, which offsets
- * before that are unacknowledged, and their attempts. After a restart those are read again first.
+ * before that are unacknowledged, and their attempts. After a restart those are read again first. A
+ * parked job counts like any other, but is not stored here.
  */
 final class Cursor {
     private static final byte VERSION = 1;
@@ -19,7 +20,7 @@ final class Cursor {
     /** Beyond so many, only the row of a delayed job has its attempts. */
     private static final int MAX_DELAYED_ATTEMPTS = 1_024;
 
-    private final OffsetSet unacknowledged = new OffsetSet();
+    final UnfinishedOffsets unacknowledged = new UnfinishedOffsets();
     private final TreeMap<Long, Attempts> attempts = new TreeMap<>();
 
     /**
@@ -31,7 +32,10 @@ final class Cursor {
      * The offsets that {@link DelayedJobs} holds back, which stores them. After a crash, some may
      * be beyond {@link #next}.
      */
-    private @Nullable OffsetSet delayed;
+    private final SparseOffsets delayed = new SparseOffsets();
+
+    /** The delayed offsets that are being given up, so that no due time ends their delay. */
+    private final Set<Long> withheld = new HashSet<>();
 
     /** The first offset that was never read. */
     private long next;
@@ -84,6 +88,8 @@ final class Cursor {
     /** Lets a new dispatcher read everything unacknowledged again. */
     void rewind() {
         scan = 0;
+        withheld.forEach(delayed::remove);
+        withheld.clear();
     }
 
     void acknowledge(long offset) {
@@ -92,8 +98,8 @@ final class Cursor {
     }
 
     private void forget(long offset) {
-        if (delayed != null) {
-            delayed.remove(offset);
+        if (delayed.remove(offset)) {
+            withheld.remove(offset);
         }
         if (!attempts.isEmpty()) {
             attempts.remove(offset);
@@ -121,7 +127,6 @@ final class Cursor {
         if (isDelayed(offset) || (offset < next && !isUnacknowledged(offset))) {
             return;
         }
-        delayed = delayed == null ? new OffsetSet() : delayed;
         delayed.add(offset);
         if (attempts.size() > MAX_DELAYED_ATTEMPTS) {
             attempts.remove(offset);
@@ -130,10 +135,9 @@ final class Cursor {
 
     /** False if the offset is not delayed. */
     boolean endDelay(long offset, Attempts stored) {
-        if (delayed == null || !delayed.contains(offset)) {
+        if (isWithheld(offset) || !delayed.remove(offset)) {
             return false;
         }
-        delayed.remove(offset);
         if (stored.deliveries() > attempts(offset).deliveries()) {
             attempts.put(offset, stored);
             revision++;
@@ -141,17 +145,27 @@ final class Cursor {
         return true;
     }
 
+    /** Delays an offset until it is acknowledged. */
+    void withhold(long offset) {
+        delayed.add(offset);
+        withheld.add(offset);
+    }
+
+    boolean isWithheld(long offset) {
+        return withheld.contains(offset);
+    }
+
     boolean isDelayed(long offset) {
-        return delayed != null && delayed.contains(offset);
+        return delayed.contains(offset);
     }
 
     long delayed() {
-        return delayed == null ? 0 : delayed.size();
+        return delayed.size();
     }
 
-    /** The lowest offset that is neither acknowledged nor delayed. */
+    /** The lowest offset that is neither acknowledged, parked nor delayed. */
     long firstUndelayed() {
-        return delayed == null ? position() : unacknowledged.firstNotIn(delayed, next);
+        return unacknowledged.firstInLogBut(delayed, next);
     }
 
     /** Whether the dispatcher has moved past the offset. */
@@ -179,15 +193,15 @@ final class Cursor {
         return now;
     }
 
-    /** Gives up all offsets before {@code start}; returns how many were unacknowledged. */
+    /** Gives up the offsets before {@code start} that are not parked; returns their number. */
     long advanceTo(long start) {
         long removed = 0;
-        for (long first = position(); first < Math.min(start, next); first = position()) {
+        for (long first = logPosition(); first < Math.min(start, next); first = logPosition()) {
             acknowledge(first);
             removed++;
         }
-        while (delayed != null && delayed.ceiling(0, start) < start) {
-            forget(delayed.ceiling(0, start));
+        while (delayed.ceiling(next, start) < start) {
+            forget(delayed.ceiling(next, start));
         }
         if (next < start) {
             removed += start - next;
@@ -206,7 +220,7 @@ final class Cursor {
     }
 
     boolean isUnacknowledged(long offset) {
-        return unacknowledged.ceiling(offset, -1) == offset;
+        return unacknowledged.contains(offset);
     }
 
     /** The encoded size of the unacknowledged offsets. */
@@ -219,13 +233,31 @@ final class Cursor {
         return unacknowledged.ceiling(0, next);
     }
 
+    /** The lowest offset that is needed from the log. */
+    long logPosition() {
+        return unacknowledged.firstInLog(next);
+    }
+
+    /** The first offset that was never read. */
+    long next() {
+        return next;
+    }
+
+    boolean isParked(long offset) {
+        return unacknowledged.isParked(offset);
+    }
+
+    long parked() {
+        return unacknowledged.parked();
+    }
+
     long lag(long end) {
         return unacknowledged.size() + end - next;
     }
 
     /** Rises with every change that is worth saving. */
     long revision() {
-        return revision;
+        return revision + unacknowledged.revision();
     }
 
     byte[] encode() {

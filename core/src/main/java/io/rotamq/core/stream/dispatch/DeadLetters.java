@@ -81,7 +81,7 @@ public final class DeadLetters {
             job.finished().run();
             return;
         }
-        dispatcher.reader.partition.recordAt(
+        dispatcher.reader.recordAt(
                 job.offset(),
                 orRetry(
                         job,

@@ -49,6 +49,9 @@ final class DeferredRecords {
         /** The scan in which it was last refused a record. */
         private long closedIn = -1;
 
+        /** Of a key: how many of its records are known to be in it. */
+        private long known;
+
         private boolean drained;
         private boolean listed;
 
@@ -78,7 +81,31 @@ final class DeferredRecords {
         defer(byKey.computeIfAbsent(key, _ -> new Gap(offset)), offset, inScan);
     }
 
-    /** The same for a consumer's records. */
+    /** The same outside of a scan, for an offset that the running one may have passed. */
+    void reopenKey(String key, long offset) {
+        deferKey(key, offset, true);
+    }
+
+    /** Counts records that have joined a key's own gap, if it has one, or have left it. */
+    void count(String key, long change) {
+        Gap gap = ofKey(key);
+        if (gap != null) {
+            gap.known = Math.max(0, gap.known + change);
+        }
+    }
+
+    /** A lower bound of the key's deferred records. */
+    long known(String key) {
+        Gap gap = ofKey(key);
+        return gap == null ? 0 : gap.known;
+    }
+
+    /** The key's records will be searched for when it {@linkplain #reopenKey returns}. */
+    void forget(String key) {
+        byKey.remove(key);
+    }
+
+    /** Defers a consumer's records, as {@link #deferKey} does a key's. */
     void deferOwner(int owner, long offset, boolean inScan) {
         Gap gap = byOwner[owner + 1];
         if (gap == null) {
@@ -114,6 +141,11 @@ final class DeferredRecords {
 
     /** Keys may have moved, so every consumer gets the earliest gap that any had. */
     void consumersChanged(int consumers) {
+        deferAll(consumers, Long.MAX_VALUE);
+    }
+
+    /** Gives every consumer a gap from the earliest that any had, or from an earlier offset. */
+    void deferAll(int consumers, long offset) {
         if (requester != null) {
             endScan(false);
         }
@@ -121,11 +153,10 @@ final class DeferredRecords {
                 Arrays.stream(byOwner)
                         .filter(Objects::nonNull)
                         .mapToLong(gap -> gap.from)
-                        .min()
-                        .orElse(-1);
+                        .reduce(offset, Math::min);
         byOwner = new Gap[consumers + 1];
         ownerGaps = 0;
-        for (int owner = NO_OWNER; from >= 0 && owner < consumers; owner++) {
+        for (int owner = NO_OWNER; from < Long.MAX_VALUE && owner < consumers; owner++) {
             deferOwner(owner, from, false);
         }
     }
@@ -171,7 +202,9 @@ final class DeferredRecords {
     /** Moves the scan past a record; false if that ends it. */
     boolean advance(long offset) {
         scanPosition = offset + 1;
-        if (++scanned < MAX_SCAN && isOpen(Objects.requireNonNull(requester))) {
+        // Ending takes time in proportion to the gaps, so a scan reads at least as many records.
+        if (++scanned < byKey.size()
+                || (scanned < MAX_SCAN && isOpen(Objects.requireNonNull(requester)))) {
             return true;
         }
         endScan(false);

@@ -12,6 +12,8 @@ import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.parking.ParkedJobs;
+import io.rotamq.core.stream.parking.ParkingPolicy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -53,8 +55,10 @@ public final class DurableSubscription {
             SubscriptionDefinition definition,
             ConsumerGroup group,
             EventLoop loop,
-            DeadLetterSink sink) {
-        this.context = new SubscriptionContext(stream, definition, group, loop, this::wake);
+            DeadLetterSink sink,
+            ParkingPolicy parking) {
+        this.context =
+                new SubscriptionContext(stream, definition, group, loop, parking, this::wake);
         this.byPartition = new PartitionDispatcher[stream.partitions()];
         this.group = group;
         this.streamId = stream.id();
@@ -74,6 +78,7 @@ public final class DurableSubscription {
      */
     public void open(Partition partition, Position start, Callback<Long> then) {
         group.onChange(context.wake);
+        context.configurePace();
         Runnable retry = () -> open(partition, start, Callback.of(_ -> {}, context::storageFailed));
         Callback<PartitionReader> loaded =
                 Callback.of(
@@ -97,7 +102,9 @@ public final class DurableSubscription {
                         cursor -> {
                             PartitionReader reader =
                                     new PartitionReader(context, partition, cursor);
-                            reader.delays.load(loaded.after(_ -> loaded.done(reader)));
+                            Callback<Boolean> done = loaded.after(_ -> loaded.done(reader));
+                            reader.parked.load(
+                                    cursor.next(), done.after(_ -> reader.delays.load(done)));
                         }));
     }
 
@@ -161,6 +168,7 @@ public final class DurableSubscription {
     public void update(SubscriptionDefinition definition) {
         boolean retyped = definition.type() != context.definition().type();
         context.define(definition);
+        context.configurePace();
         group.configure(JobRules.of(streamId, definition));
         if (retyped) {
             for (PartitionDispatcher old : List.copyOf(dispatchers)) {
@@ -176,28 +184,37 @@ public final class DurableSubscription {
      * Moves the cursors of some partitions; the result is the saved position in every partition.
      */
     public void seek(List<Partition> chosen, Position position, Callback<List<Long>> then) {
+        StreamException stopped = StreamException.unavailable("the subscription is not running");
+        if (chosen.stream().anyMatch(each -> find(each) == null)) {
+            then.failed(stopped);
+            return;
+        }
         Callback.<Partition, Long>all(
                 chosen,
-                (partition, resolved) -> partition.resolve(position, resolved),
+                (partition, resolved) -> readerOf(partition).resolve(position, resolved),
                 then.after(
                         offsets -> {
                             if (chosen.stream().anyMatch(each -> find(each) == null)) {
-                                then.failed(
-                                        StreamException.unavailable(
-                                                "the subscription is not running"));
+                                then.failed(stopped);
                                 return;
                             }
                             for (int i = 0; i < chosen.size(); i++) {
-                                Partition partition = chosen.get(i);
-                                PartitionReader reader =
-                                        new PartitionReader(
-                                                context, partition, new Cursor(offsets.get(i)));
-                                reader.delays.replace(
-                                        Objects.requireNonNull(find(partition)).reader.delays);
-                                install(reader);
+                                restart(readerOf(chosen.get(i)), offsets.get(i));
                             }
                             save(then);
                         }));
+    }
+
+    private PartitionReader readerOf(Partition partition) {
+        return Objects.requireNonNull(find(partition)).reader;
+    }
+
+    private void restart(PartitionReader earlier, long from) {
+        long next = Math.max(from, earlier.partition.start());
+        PartitionReader reader = new PartitionReader(context, earlier.partition, new Cursor(next));
+        reader.parked.replace(earlier.parked, from, next);
+        reader.delays.replace(earlier.delays);
+        install(reader);
     }
 
     /** Asks for a round of dispatching; any thread. */
@@ -215,6 +232,7 @@ public final class DurableSubscription {
         refreshConsumers();
         awaitsBacklog = group.hasBacklog();
         if (dispatchers.isEmpty() || context.definition().paused() || awaitsBacklog) {
+            context.pace.roundEnded();
             return;
         }
         context.readClocks();
@@ -237,7 +255,9 @@ public final class DurableSubscription {
                 firstTurn = next.reader.partition.index() + 1;
             }
         }
-        if (!turns.isEmpty()) {
+        if (turns.isEmpty()) {
+            context.pace.roundEnded();
+        } else {
             turns.clear();
             wake();
         }
@@ -249,11 +269,19 @@ public final class DurableSubscription {
         }
     }
 
-    /** Saves changed cursors, and ends the delays that are due. */
+    /** Saves changed cursors, ends the delays that are due, and parks jobs. */
     public void tick() {
         context.readClocks();
         dispatchers.forEach(each -> each.retries.sweep());
         dispatchers.forEach(each -> each.reader.tick());
+        long room = context.parking.limits().parkedJobs();
+        for (PartitionDispatcher each : dispatchers) {
+            room -= each.reader.cursor.parked();
+        }
+        for (PartitionDispatcher each : dispatchers) {
+            each.reader.parkIfDue(room);
+            each.tick();
+        }
         if (awaitsBacklog) {
             wake();
         }
@@ -277,7 +305,7 @@ public final class DurableSubscription {
         }
     }
 
-    /** Everything before this offset is durably acknowledged. */
+    /** Everything before this offset is durably acknowledged or parked. */
     public long acknowledged(Partition partition) {
         PartitionDispatcher dispatcher = find(partition);
         return dispatcher == null ? 0 : dispatcher.reader.savedPosition();
@@ -325,15 +353,16 @@ public final class DurableSubscription {
     }
 
     public void delete(List<Partition> partitions, Callback<List<Long>> then) {
+        dispatchers.forEach(each -> each.reader.parked.close());
         close();
         String name = context.definition().cursorName();
-        List<Log.RowChange> delays = DelayedJobs.deletions(context.definition().id());
+        long id = context.definition().id();
+        List<Log.RowChange> rows = new ArrayList<>(ParkedJobs.deletion(id));
+        rows.addAll(DelayedJobs.deletions(id));
         Callback.<Partition, Long>all(
                 partitions,
                 (partition, deleted) -> {
-                    partition
-                            .log()
-                            .changeRows(delays, Callback.of(_ -> {}, context::storageFailed));
+                    partition.log().changeRows(rows, Callback.of(_ -> {}, context::storageFailed));
                     partition.log().deleteCursor(name, deleted);
                 },
                 then);

@@ -1,15 +1,22 @@
 package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.stream.model.JobStatus;
+import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.model.SubscriptionType;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Describes the jobs of a subscription in this node's partitions. */
 final class JobStatistics {
+    private static final int LISTED_KEYS = 10;
 
     private JobStatistics() {}
 
@@ -52,6 +59,50 @@ final class JobStatistics {
                                             explicit.contains(clientId));
                                 })
                         .toList());
+    }
+
+    /**
+     * @param evicted further blocked keys, which cannot be listed
+     */
+    static SubscriptionStatus.BlockedKeys blockedKeys(Collection<KeyQueue> keys, long evicted) {
+        PriorityQueue<KeyQueue> oldest = new PriorityQueue<>(KeyQueue.OLDEST_FIRST.reversed());
+        int blocked = 0;
+        for (KeyQueue queue : keys) {
+            if (!queue.obstacle().isEmpty()) {
+                oldest.add(queue);
+                if (++blocked > LISTED_KEYS) {
+                    oldest.remove();
+                }
+            }
+        }
+        return new SubscriptionStatus.BlockedKeys(
+                Math.clamp(blocked + evicted, 0, Integer.MAX_VALUE),
+                oldest.stream()
+                        .sorted(KeyQueue.OLDEST_FIRST)
+                        .map(
+                                queue ->
+                                        new SubscriptionStatus.BlockedKey(
+                                                queue.key,
+                                                queue.head(),
+                                                queue.queued(),
+                                                queue.obstacle()))
+                        .toList());
+    }
+
+    /** How many keys but those are among the cached records from the next unread one to an end. */
+    static int unreadKeys(PartitionDispatcher dispatcher, long end, Set<String> read) {
+        Set<String> found = new HashSet<>();
+        SubscriptionDefinition definition = dispatcher.context.definition();
+        for (long offset = dispatcher.reader.cursor.peek(); offset < end; offset++) {
+            StreamRecord record = dispatcher.reader.partition.cached(offset);
+            if (record != null
+                    && record.isFor(definition.id())
+                    && definition.filter().matches(record.topic())
+                    && !read.contains(record.key())) {
+                found.add(record.key());
+            }
+        }
+        return found.size();
     }
 
     private static JobStatus.RunningJob describe(Delivery delivery, long now) {

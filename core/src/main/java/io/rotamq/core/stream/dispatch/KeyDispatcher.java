@@ -1,19 +1,14 @@
 package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.port.DropReason;
-import io.rotamq.core.port.GroupOption;
-import io.rotamq.core.port.GroupSettings.UnmatchedKeys;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.PriorityQueue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -24,45 +19,28 @@ import org.jspecify.annotations.Nullable;
  * have enough queued are deferred.
  */
 final class KeyDispatcher extends PartitionDispatcher {
-    private static final int LISTED_KEYS = 10;
-
-    /** What a key may have queued once half of the read-ahead is used, and at three quarters. */
-    private static final int KEY_QUOTA = 256;
-
-    private static final int LOW_KEY_QUOTA = 8;
-
-    /** The same for the available keys of a consumer. */
-    private static final int OWNER_QUOTA = 1_024;
-
-    private static final int LOW_OWNER_QUOTA = 32;
-
-    /** Bounds the deferred records: 8 million at the least, in 10 MB of heap. */
-    private static final int MAX_CURSOR_BYTES = 2 << 20;
+    /** With so many retries available, due jobs stay on disk. */
+    private static final int MAX_DUE = 1_024;
 
     /** Unread records that are searched for more keys, to advise on scale. */
     private static final int SAMPLED_RECORDS = 2_048;
 
-    /** So many delayed keys of a subscription hold up no other key: some 25 MB of heap. */
-    private static final int MAX_EXEMPT_KEYS = 100_000;
-
-    /** What a key and the gap of its deferred records count for. */
-    private static final int DELAYED_KEY_WEIGHT = 2 * ENTRY_WEIGHT;
-
     private final Map<String, KeyQueue> keys = new HashMap<>();
+    private final DelayedKeys delayed = new DelayedKeys(this);
 
-    /** The keys whose head is delayed, by its offset. */
-    private final Map<Long, KeyQueue> delayed = new HashMap<>();
-
-    private int exemptKeys;
-
-    /** The available keys of each consumer, by its index. */
-    private final List<PriorityQueue<KeyQueue>> available = new ArrayList<>();
+    /** By the index of their consumer. */
+    private final List<AvailableKeys> available = new ArrayList<>();
 
     private Set<String> held = Set.of();
     private final DeferredRecords deferred = new DeferredRecords();
     private List<ConsumerState> owners = List.of();
     private int deferredKeys;
     private int sampledKeys;
+
+    /** The consumer that is served first, so that scarce deliveries rotate. */
+    private int firstServed;
+
+    private long lastRank;
 
     KeyDispatcher(
             SubscriptionContext context,
@@ -75,13 +53,14 @@ final class KeyDispatcher extends PartitionDispatcher {
     @Override
     boolean dispatch() {
         List<ConsumerState> consumers = context.consumers.all();
-        boolean more = false;
+        boolean more = delayed.due() > 0 && restoreDue();
         boolean idle = false;
         DeferredRecords.Gap wanted =
-                skipsUnowned() ? deferred.ofOwner(DeferredRecords.NO_OWNER) : null;
-        for (int i = 0; i < consumers.size(); i++) {
-            more |= serve(consumers.get(i), available.get(i));
-            if (available.get(i).isEmpty() && consumers.get(i).hasCredit()) {
+                context.skipsUnowned() ? deferred.ofOwner(DeferredRecords.NO_OWNER) : null;
+        for (int n = 0, first = firstServed; n < consumers.size(); n++) {
+            int i = (first + n) % consumers.size();
+            more |= serve(i, consumers.get(i));
+            if (wantsKeys(available.get(i), consumers.get(i))) {
                 idle |= deferred.ofOwner(i) == null;
                 wanted = wanted == null ? deferred.ofOwner(i) : wanted;
             }
@@ -90,20 +69,33 @@ final class KeyDispatcher extends PartitionDispatcher {
         return (idle && readOn()) || more;
     }
 
-    private boolean serve(ConsumerState consumer, PriorityQueue<KeyQueue> queues) {
-        for (int i = 0; i < QUANTUM; i++) {
-            StreamRecord record =
-                    queues.isEmpty() || !consumer.hasCredit()
-                            ? null
-                            : load(queues.element().head());
+    /** Retries must not keep new keys unread, nor may a few keys use up a limited pace. */
+    private boolean wantsKeys(AvailableKeys keysOf, ConsumerState consumer) {
+        boolean few = context.pace.isLimited() && !context.isHalfFull();
+        return keysOf.size() < (few ? context.ownerQuota() : 1)
+                && (consumer.hasCredit() || keysOf.retries() > 0);
+    }
+
+    private boolean serve(int index, ConsumerState consumer) {
+        AvailableKeys queues = available.get(index);
+        boolean paced = context.pace.isLimited();
+        for (int i = 0; i < (paced ? 1 : QUANTUM); i++) {
+            KeyQueue queue = queues.peek();
+            if (queue == null || !consumer.hasCredit() || !context.pace.admits()) {
+                return false;
+            }
+            StreamRecord record = load(queue.head());
             if (record == null) {
                 return false;
             }
             if (reader.dropIfExpired(record)) {
                 reader.cursor.acknowledge(record.offset());
-                next(queues.remove());
+                queues.take(queue);
+                next(queue);
             } else if (consumer.claim()) {
-                sendHead(queues.remove(), record, consumer);
+                queues.take(queue);
+                firstServed = paced ? index + 1 : 0;
+                sendHead(queue, record, consumer);
             } else {
                 return false;
             }
@@ -112,20 +104,36 @@ final class KeyDispatcher extends PartitionDispatcher {
     }
 
     private boolean readOn() {
+        int maxCursorBytes = context.parking.limits().cursorBytes();
         for (int i = 0; i < QUANTUM; i++) {
-            StreamRecord record = reader.cursor.offsetBytes() < MAX_CURSOR_BYTES ? peek() : null;
-            if (record == null) {
-                return false;
+            // What a restart reads again is in the cursor already.
+            boolean room =
+                    reader.cursor.offsetBytes() < maxCursorBytes
+                            || reader.cursor.peek() < reader.cursor.next();
+            StreamRecord record = room ? peek() : null;
+            if (record == null || !admit(record)) {
+                return i > 0 && context.pace.isLimited(); // Then nothing was sent as it was read.
             }
-            reader.cursor.take();
-            String key = record.key();
-            KeyQueue queue = keys.get(key);
-            boolean tight =
-                    !deferred.isEmpty()
-                            || context.readAhead >= SubscriptionContext.MAX_READ_AHEAD / 2;
-            if (!tight || (gapOf(key) == null && !defer(key, queue, record.offset(), false))) {
-                enqueue(key, queue, record);
-            }
+        }
+        return true;
+    }
+
+    /** Takes the next unread record; false if its key has to be looked up first. */
+    private boolean admit(StreamRecord record) {
+        String key = record.key();
+        KeyQueue queue = keys.get(key);
+        if (queue == null && !delayed.knows(key, record.offset())) {
+            return false;
+        }
+        reader.cursor.take();
+        if (queue == null && delayed.isEvicted(key)) {
+            return true;
+        }
+        boolean tight = !deferred.isEmpty() || context.isHalfFull();
+        if (!tight || (gapOf(key) == null && !defer(key, queue, record.offset(), false))) {
+            enqueue(key, queue, record);
+        } else {
+            deferred.count(key, 1);
         }
         return true;
     }
@@ -140,10 +148,9 @@ final class KeyDispatcher extends PartitionDispatcher {
                 break;
             }
             StreamRecord record = load(offset);
-            if (record == null) {
+            if (record == null || !readmit(record)) {
                 return false;
             }
-            readmit(record);
             if (!deferred.advance(offset)) {
                 break;
             }
@@ -152,7 +159,8 @@ final class KeyDispatcher extends PartitionDispatcher {
         return true;
     }
 
-    private void readmit(StreamRecord record) {
+    /** False if the key has to be looked up first. */
+    private boolean readmit(StreamRecord record) {
         String key = record.key();
         KeyQueue queue = keys.get(key);
         DeferredRecords.Gap gap = gapOf(key);
@@ -160,14 +168,23 @@ final class KeyDispatcher extends PartitionDispatcher {
         if (gap == null
                 || !deferred.admits(gap, offset)
                 || (queue != null && offset <= queue.tail())) {
-            return;
+            return true;
+        }
+        if (queue == null && !delayed.knows(key, offset)) {
+            return false;
+        }
+        if (queue == null && delayed.isEvicted(key)) {
+            return true;
         }
         if (reader.dropIfExpired(record)) {
             reader.cursor.acknowledge(offset);
+            deferred.count(key, -1);
         } else if (!defer(key, queue, offset, true)) {
             deferred.drained(key, false);
+            deferred.count(key, -1);
             enqueue(key, queue, record);
         }
+        return true;
     }
 
     private DeferredRecords.@Nullable Gap gapOf(String key) {
@@ -177,14 +194,13 @@ final class KeyDispatcher extends PartitionDispatcher {
 
     /** Defers the record if its key or its consumer has enough queued. */
     private boolean defer(String key, @Nullable KeyQueue queue, long offset, boolean inScan) {
-        if (context.readAhead < SubscriptionContext.MAX_READ_AHEAD / 2) {
+        if (!context.isHalfFull()) {
             return false;
         }
-        boolean low = context.readAhead >= SubscriptionContext.MAX_READ_AHEAD / 4 * 3;
         boolean hot =
                 queue != null
                         && (queue.state == KeyQueue.State.DELAYED
-                                || queue.queued() >= (low ? LOW_KEY_QUOTA : KEY_QUOTA));
+                                || queue.queued() >= context.keyQuota());
         boolean ownGap = deferred.ofKey(key) != null;
         if (hot || (ownGap && queue != null && isFull())) {
             deferred.deferKey(key, offset, inScan);
@@ -194,8 +210,8 @@ final class KeyDispatcher extends PartitionDispatcher {
         int owner = context.consumers.ownerOf(key);
         boolean saturated =
                 owner < 0
-                        ? !skipsUnowned()
-                        : available.get(owner).size() >= (low ? LOW_OWNER_QUOTA : OWNER_QUOTA);
+                        ? !context.skipsUnowned()
+                        : available.get(owner).size() >= context.ownerQuota();
         if (ownGap || !(saturated || isFull())) {
             return false;
         }
@@ -217,20 +233,15 @@ final class KeyDispatcher extends PartitionDispatcher {
         }
     }
 
-    private boolean skipsUnowned() {
-        return !context.consumers.all().isEmpty()
-                && !context.definition().paused()
-                && context.options().get(GroupOption.UNMATCHED_KEYS) == UnmatchedKeys.SKIP;
-    }
-
     private void begin(KeyQueue queue, StreamRecord record) {
         keys.put(queue.key, queue);
         charge(ENTRY_WEIGHT);
         int owner = context.consumers.ownerOf(queue.key);
         if (owner >= 0
-                && !isHeld(queue)
+                && !isHeld(queue.key)
                 && !reader.cursor.isDelayed(queue.head())
-                && available.get(owner).isEmpty()
+                && available.get(owner).size() == 0
+                && !context.pace.isLimited()
                 && context.consumers.all().get(owner).claim()) {
             sendHead(queue, record, context.consumers.all().get(owner));
         } else {
@@ -243,19 +254,26 @@ final class KeyDispatcher extends PartitionDispatcher {
         send(record, consumer, queue);
     }
 
-    private boolean isHeld(KeyQueue queue) {
-        return !held.isEmpty() && held.contains(queue.key);
+    private boolean isHeld(String key) {
+        return !held.isEmpty() && held.contains(key);
     }
 
     private void assign(KeyQueue queue, int owner) {
         if (reader.cursor.isDelayed(queue.head())) {
             holdBack(queue);
-        } else if (isHeld(queue)) {
+        } else if (isHeld(queue.key)) {
             queue.state = KeyQueue.State.HELD;
         } else if (owner >= 0) {
             queue.state = KeyQueue.State.AVAILABLE;
-            available.get(owner).add(queue);
-        } else if (!skipsUnowned()) {
+            if (failsRepeatedly(queue.head())) {
+                available.get(owner).addRetry(queue);
+            } else {
+                // At a limited pace the keys take turns, or one with a backlog would have it all.
+                available
+                        .get(owner)
+                        .add(queue, context.pace.isLimited() ? ++lastRank : queue.head());
+            }
+        } else if (!context.skipsUnowned()) {
             queue.state = KeyQueue.State.UNOWNED;
         } else {
             context.drop(SubscriptionCounter.SKIPPED, DropReason.KEY_FILTERED, 1L + queue.queued());
@@ -265,9 +283,9 @@ final class KeyDispatcher extends PartitionDispatcher {
         }
     }
 
-    /** Makes the oldest retained record of the key available. */
+    /** Makes the oldest unfinished record of the key available. */
     private void offer(KeyQueue queue) {
-        while (!isRetained(queue.head())) {
+        while (!reader.cursor.isUnacknowledged(queue.head())) {
             if (!advance(queue)) {
                 return;
             }
@@ -298,11 +316,13 @@ final class KeyDispatcher extends PartitionDispatcher {
             owners = context.consumers.all();
             deferred.consumersChanged(owners.size());
         }
+        long orphaned = delayed.followTrim();
+        if (orphaned >= 0) {
+            deferred.deferAll(owners.size(), orphaned);
+        }
         held = context.group.heldKeys(reader.partition.index());
         available.clear();
-        context.consumers
-                .all()
-                .forEach(_ -> available.add(new PriorityQueue<>(KeyQueue.OLDEST_FIRST)));
+        owners.forEach(_ -> available.add(new AvailableKeys()));
         for (KeyQueue queue : List.copyOf(keys.values())) {
             if (queue.state == KeyQueue.State.DELAYED) {
                 if (!isRetained(queue.head())) {
@@ -331,32 +351,94 @@ final class KeyDispatcher extends PartitionDispatcher {
         holdBack(Objects.requireNonNull(delivery.key));
     }
 
-    private void holdBack(KeyQueue queue) {
-        queue.state = KeyQueue.State.DELAYED;
-        delayed.put(queue.head(), queue);
-        if (context.exemptKeys < MAX_EXEMPT_KEYS) {
-            exempt(1);
+    @Override
+    boolean holdBack(StreamRecord record) {
+        KeyQueue queue = keys.get(record.key());
+        if (queue == null || queue.head() != record.offset()) {
+            return true;
         }
+        if (queue.state == KeyQueue.State.IN_FLIGHT || queue.state == KeyQueue.State.SUSPENDED) {
+            return false;
+        }
+        available.forEach(each -> each.remove(queue));
+        holdBack(queue);
+        return true;
+    }
+
+    /** When the read-ahead is short, what is queued behind a delayed head is deferred again. */
+    private void holdBack(KeyQueue queue) {
+        int queued = queue.queued();
+        if (queued > 0 && context.isHalfFull()) {
+            deferred.reopenKey(queue.key, queue.truncate());
+            deferred.count(queue.key, queued);
+            charge(-queued);
+            chargeDeferredKeys();
+        }
+        delayed.add(queue);
     }
 
     @Override
     void delayEnded(long offset) {
-        KeyQueue queue = delayed.remove(offset);
+        KeyQueue queue = delayed.end(offset);
         if (queue != null) {
-            exempt(Math.min(0, delayed.size() - exemptKeys));
             offer(queue);
         }
     }
 
-    private void exempt(int change) {
-        exemptKeys += change;
-        context.exemptKeys += change;
-        charge(-change * DELAYED_KEY_WEIGHT);
+    @Override
+    void removed(StreamRecord record) {
+        if (!restore(record)) {
+            delayEnded(record.offset());
+        }
+    }
+
+    @Override
+    boolean takesDueJobs() {
+        boolean few = available.stream().mapToInt(AvailableKeys::retries).sum() < MAX_DUE;
+        boolean starved = available.stream().anyMatch(each -> each.retries() == 0);
+        return delayed.due() < MAX_DUE && (few || (starved && !context.isHalfFull()));
+    }
+
+    /** Drops all that is known of a key that has been evicted. */
+    void forget(KeyQueue queue) {
+        keys.remove(queue.key);
+        deferred.forget(queue.key);
+        charge(-ENTRY_WEIGHT - queue.queued());
+        chargeDeferredKeys();
+    }
+
+    private boolean restoreDue() {
+        for (int i = 0; i < QUANTUM; i++) {
+            StreamRecord head = isFull() ? null : delayed.nextDue();
+            if (head == null || !restore(head)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Takes back the evicted key that waits for this record; its later ones count as deferred. */
+    private boolean restore(StreamRecord head) {
+        if (!delayed.restore(head)) {
+            return false;
+        }
+        KeyQueue queue = new KeyQueue(head.key(), head.offset());
+        keys.put(queue.key, queue);
+        charge(ENTRY_WEIGHT);
+        deferred.reopenKey(queue.key, head.offset() + 1);
+        chargeDeferredKeys();
+        offer(queue);
+        return true;
+    }
+
+    @Override
+    void tick() {
+        delayed.tick();
     }
 
     @Override
     void close() {
-        exempt(-exemptKeys);
+        delayed.close();
         super.close();
     }
 
@@ -367,28 +449,15 @@ final class KeyDispatcher extends PartitionDispatcher {
 
     @Override
     SubscriptionStatus.BlockedKeys blockedKeys() {
-        PriorityQueue<KeyQueue> oldest = new PriorityQueue<>(KeyQueue.OLDEST_FIRST.reversed());
-        int blocked = 0;
-        for (KeyQueue queue : keys.values()) {
-            if (!obstacle(queue).isEmpty()) {
-                oldest.add(queue);
-                if (++blocked > LISTED_KEYS) {
-                    oldest.remove();
-                }
-            }
-        }
-        return new SubscriptionStatus.BlockedKeys(
-                blocked,
-                oldest.stream()
-                        .sorted(KeyQueue.OLDEST_FIRST)
-                        .map(
-                                queue ->
-                                        new SubscriptionStatus.BlockedKey(
-                                                queue.key,
-                                                queue.head(),
-                                                queue.queued(),
-                                                obstacle(queue)))
-                        .toList());
+        return JobStatistics.blockedKeys(keys.values(), delayed.evicted());
+    }
+
+    @Override
+    long behind(StreamRecord record) {
+        KeyQueue queue = keys.get(record.key());
+        return queue == null || queue.head() != record.offset()
+                ? 0
+                : queue.queued() + deferred.known(queue.key);
     }
 
     @Override
@@ -409,40 +478,18 @@ final class KeyDispatcher extends PartitionDispatcher {
     long runnable() {
         long unread = reader.cursor.peek();
         long end = Math.min(reader.partition.end(), unread + SAMPLED_RECORDS);
-        if (unread < end && load(unread) == null) {
-            return Math.max(
-                    keys.isEmpty() ? 1 : 0,
-                    keys.size() - suspended() + sampledKeys); // until it is fetched
-        }
-        Set<String> found = new HashSet<>();
-        SubscriptionDefinition definition = context.definition();
-        for (long offset = unread; offset < end; offset++) {
-            StreamRecord record = reader.partition.cached(offset);
-            if (record != null
-                    && record.isFor(definition.id())
-                    && definition.filter().matches(record.topic())
-                    && !keys.containsKey(record.key())) {
-                found.add(record.key());
-            }
-        }
-        sampledKeys = found.size();
-        return Math.max(0, keys.size() - suspended() + sampledKeys);
-    }
-
-    private static String obstacle(KeyQueue queue) {
-        return switch (queue.state) {
-            case AVAILABLE -> "";
-            case IN_FLIGHT -> queue.queued() > 0 ? "unacknowledged" : "";
-            case HELD -> "unacknowledged";
-            case SUSPENDED, DELAYED -> "retry";
-            case UNOWNED -> "no_consumer";
-        };
+        boolean fetching = unread < end && load(unread) == null;
+        sampledKeys = fetching ? sampledKeys : JobStatistics.unreadKeys(this, end, keys.keySet());
+        return Math.max(
+                fetching && keys.isEmpty() ? 1 : 0,
+                keys.size() + delayed.evicted() - suspended() + sampledKeys);
     }
 
     @Override
     boolean blocks(String key) {
         return keys.containsKey(key)
-                || held.contains(key)
+                || isHeld(key)
+                || delayed.isEvicted(key)
                 || (!deferred.isEmpty() && gapOf(key) != null);
     }
 }

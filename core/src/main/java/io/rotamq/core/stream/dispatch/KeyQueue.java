@@ -12,6 +12,9 @@ final class KeyQueue {
     final String key;
     State state = State.AVAILABLE;
 
+    /** Orders the available keys of a consumer. */
+    long rank;
+
     private long head;
 
     /** The offsets behind the head, from {@link #from} to before {@link #to}. */
@@ -67,6 +70,26 @@ final class KeyQueue {
             resize();
         }
         return true;
+    }
+
+    /** Drops the offsets behind the head, of which there must be one, and returns the first. */
+    long truncate() {
+        long first = rest[from];
+        rest = NONE;
+        from = 0;
+        to = 0;
+        return first;
+    }
+
+    /** Why its jobs cannot be sent whatever the credit; empty if they can. */
+    String obstacle() {
+        return switch (state) {
+            case AVAILABLE -> "";
+            case IN_FLIGHT -> queued() > 0 ? "unacknowledged" : "";
+            case HELD -> "unacknowledged";
+            case SUSPENDED, DELAYED -> "retry";
+            case UNOWNED -> "no_consumer";
+        };
     }
 
     private void resize() {

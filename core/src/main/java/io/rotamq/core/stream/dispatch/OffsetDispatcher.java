@@ -2,6 +2,7 @@ package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.pace.RetryRotation;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
@@ -23,6 +24,9 @@ final class OffsetDispatcher extends PartitionDispatcher {
 
     private final PriorityQueue<Retry> failed =
             new PriorityQueue<>(Comparator.comparingLong(Retry::offset));
+
+    /** Only with {@code shared}; the other types keep the order. */
+    private final RetryRotation<Retry> rotation = new RetryRotation<>();
 
     private final TreeMap<Long, ConsumerState> delayedBy = new TreeMap<>();
 
@@ -46,15 +50,24 @@ final class OffsetDispatcher extends PartitionDispatcher {
     @Override
     boolean dispatch() {
         long head = failed.isEmpty() ? reader.cursor.peek() : failed.element().offset;
-        if (head == waiting && !canSend(failed.isEmpty() ? null : failed.element().consumer)) {
+        boolean rotates = failed.isEmpty() && !rotation.isEmpty();
+        if ((head == waiting || rotates)
+                && !maySend(failed.isEmpty() ? null : failed.element().consumer)) {
             return false;
         }
         for (int i = 0; i < QUANTUM; i++) {
-            if (!(failed.isEmpty() ? sendNext() : resend(failed.element()))) {
+            if (!(failed.isEmpty() ? sendInTurn() : resend(failed.element()))) {
                 return false;
             }
         }
         return true;
+    }
+
+    private boolean sendInTurn() {
+        if (rotation.hasTurn()) {
+            return resend(rotation.peek()) || sendNext();
+        }
+        return sendNext() || (!rotation.isEmpty() && resend(rotation.peek()));
     }
 
     private boolean sendNext() {
@@ -73,7 +86,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
             return false;
         }
         reader.cursor.take();
-
+        rotation.otherTaken();
         send(record, consumer, null);
         return true;
     }
@@ -84,7 +97,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
             return false;
         }
         if (reader.dropIfExpired(record)) {
-            removeRetry();
+            take(last);
             reader.cursor.acknowledge(last.offset);
             return true;
         }
@@ -93,18 +106,22 @@ final class OffsetDispatcher extends PartitionDispatcher {
             waiting = record.offset();
             return false;
         }
-        removeRetry();
-
+        take(last);
         send(record, consumer, null);
         return true;
     }
 
-    private void removeRetry() {
-        failed.remove();
+    private void take(Retry next) {
+        if (failed.poll() == null) {
+            rotation.take(next.offset);
+        }
         charge(-ENTRY_WEIGHT);
     }
 
     private @Nullable ConsumerState claim(@Nullable ConsumerState previous) {
+        if (context.pace.isLimited() && !maySend(previous)) {
+            return null;
+        }
         return context.definition().type() == SubscriptionType.SHARED
                 ? claimAny(previous)
                 : claimActive();
@@ -145,6 +162,10 @@ final class OffsetDispatcher extends PartitionDispatcher {
         return previous.silent && context.consumers.all().stream().anyMatch(each -> !each.silent);
     }
 
+    private boolean maySend(@Nullable ConsumerState previous) {
+        return canSend(previous) && context.pace.admits();
+    }
+
     private boolean canSend(@Nullable ConsumerState previous) {
         if (context.definition().type() == SubscriptionType.SHARED) {
             return context.consumers.anyHasCredit(
@@ -166,10 +187,15 @@ final class OffsetDispatcher extends PartitionDispatcher {
     @Override
     void rebalance() {
         held = !context.group.heldKeys(reader.partition.index()).isEmpty();
-        while (!failed.isEmpty() && !isRetained(failed.element().offset)) {
-            removeRetry();
-        }
-        delayedBy.headMap(reader.partition.start()).clear();
+        int before = retrying();
+        failed.removeIf(each -> !isRetained(each.offset));
+        rotation.removeIf(offset -> !isRetained(offset));
+        charge((retrying() - before) * ENTRY_WEIGHT);
+        delayedBy.keySet().removeIf(offset -> !isRetained(offset));
+    }
+
+    private int retrying() {
+        return failed.size() + rotation.size();
     }
 
     @Override
@@ -178,7 +204,12 @@ final class OffsetDispatcher extends PartitionDispatcher {
     }
 
     private void requeue(long offset, @Nullable ConsumerState previous) {
-        failed.add(new Retry(offset, previous));
+        Retry retry = new Retry(offset, previous);
+        if (context.definition().type() == SubscriptionType.SHARED && failsRepeatedly(offset)) {
+            rotation.add(offset, retry);
+        } else {
+            failed.add(retry);
+        }
         charge(ENTRY_WEIGHT);
     }
 
@@ -192,7 +223,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
     @Override
     void delayEnded(long offset) {
         ConsumerState previous = delayedBy.remove(offset);
-        if (reader.cursor.isRead(offset)) {
+        if (reader.cursor.isRead(offset) && reader.cursor.isUnacknowledged(offset)) {
             requeue(offset, previous);
         }
     }
@@ -200,14 +231,34 @@ final class OffsetDispatcher extends PartitionDispatcher {
     /** Where order is kept, nothing leaves before the last delay has ended. */
     @Override
     boolean takesDueJobs() {
-        return failed.size() < MAX_DUE || context.definition().type() != SubscriptionType.SHARED;
+        return retrying() < MAX_DUE || context.definition().type() != SubscriptionType.SHARED;
     }
 
     @Override
     boolean withdraw(Delivery delivery) {
-        boolean found = failed.removeIf(each -> each.offset == delivery.offset);
+        return withdraw(delivery.offset);
+    }
+
+    @Override
+    boolean holdBack(StreamRecord record) {
+        return withdraw(record.offset());
+    }
+
+    private boolean withdraw(long offset) {
+        boolean found = rotation.remove(offset) || failed.removeIf(each -> each.offset == offset);
         charge(found ? -ENTRY_WEIGHT : 0);
         return found;
+    }
+
+    @Override
+    long behind(StreamRecord record) {
+        return context.definition().type() == SubscriptionType.SHARED
+                ? -1
+                : Math.max(
+                        0,
+                        reader.cursor.lag(reader.partition.end())
+                                - inFlight()
+                                - Math.max(1, suspended()));
     }
 
     @Override
@@ -221,6 +272,6 @@ final class OffsetDispatcher extends PartitionDispatcher {
 
     @Override
     boolean blocks(String key) {
-        return !failed.isEmpty() || reader.cursor.peek() < reader.partition.end() || !canSend(null);
+        return retrying() > 0 || reader.cursor.peek() < reader.partition.end() || !canSend(null);
     }
 }

@@ -6,6 +6,7 @@ import io.rotamq.core.stream.failure.RedrivenJob;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionStatus;
+import io.rotamq.core.stream.pace.RetryRotation;
 import io.rotamq.mqtt.Publish;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +32,7 @@ abstract class PartitionDispatcher {
     final PendingRetries retries;
     private final InFlight deliveries;
     private final DeliveryProperties properties;
-    private final Runnable fetched;
+    final Runnable fetched;
 
     private int inFlight;
     private int suspended;
@@ -74,6 +75,23 @@ abstract class PartitionDispatcher {
 
     /** The record is available again. It may not have been read since a restart. */
     abstract void delayEnded(long offset);
+
+    /**
+     * Makes a record that is unfinished and not delayed wait like a delayed one; false if it is in
+     * flight or suspended.
+     */
+    abstract boolean holdBack(StreamRecord record);
+
+    /** How many jobs are known to wait for this one; -1 if the type keeps none back. */
+    abstract long behind(StreamRecord record);
+
+    /** A record that was {@linkplain #takeOut taken out} has been acknowledged. */
+    void removed(StreamRecord record) {
+        delayEnded(record.offset());
+    }
+
+    /** Tries again what has failed. */
+    void tick() {}
 
     /** Whether there is room for more records whose delay has ended. */
     boolean takesDueJobs() {
@@ -132,6 +150,7 @@ abstract class PartitionDispatcher {
                                 suspicion(record.offset())));
 
         inFlight++;
+        context.pace.started();
         retries.supersede(record.offset());
         Delivery delivery = deliveries.begin(this, record.offset(), to, key);
         delivery.expiry = publish.messageExpiry();
@@ -147,6 +166,7 @@ abstract class PartitionDispatcher {
     /** Suspends the record until {@link #finish} or {@link #release}. */
     void attemptEnded(Delivery delivery) {
         inFlight--;
+        context.pace.ended();
         suspended++;
         charge(ENTRY_WEIGHT);
     }
@@ -192,6 +212,41 @@ abstract class PartitionDispatcher {
         return true;
     }
 
+    /**
+     * Keeps a job from being sent until {@link #finishTakenOut}; it still holds up what it did.
+     * False if it is running, being given up or finished.
+     */
+    final boolean takeOut(StreamRecord record) {
+        Cursor cursor = reader.cursor;
+        long offset = record.offset();
+        if (closed || !cursor.isUnacknowledged(offset) || cursor.isWithheld(offset)) {
+            return false;
+        }
+        Delivery backingOff = retries.cancelBackOff(offset);
+        if (backingOff != null) {
+            resume();
+            delayBegan(backingOff);
+        } else if (!cursor.isDelayed(offset) && cursor.isRead(offset) && !holdBack(record)) {
+            return false;
+        }
+        cursor.withhold(offset);
+        retries.supersede(offset);
+        return true;
+    }
+
+    final void finishTakenOut(StreamRecord record) {
+        if (!closed && reader.cursor.isWithheld(record.offset())) {
+            reader.cursor.acknowledge(record.offset());
+            removed(record);
+            context.wake.run();
+        }
+    }
+
+    /** Whether an available record goes to a {@link RetryRotation}. */
+    final boolean failsRepeatedly(long offset) {
+        return reader.cursor.attempts(offset).failures() >= RetryRotation.FROM_FAILURES;
+    }
+
     private boolean resume() {
         suspended--;
         charge(-ENTRY_WEIGHT);
@@ -207,7 +262,7 @@ abstract class PartitionDispatcher {
     }
 
     final boolean isRetained(long offset) {
-        return offset >= reader.partition.start();
+        return offset >= reader.partition.start() || reader.cursor.isParked(offset);
     }
 
     final int inFlight() {

@@ -4,10 +4,15 @@ import io.rotamq.core.port.DropReason;
 import io.rotamq.core.stream.failure.FailingJobs;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.parking.JobParker;
+import io.rotamq.core.stream.parking.ParkedJobs;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +30,15 @@ final class PartitionReader {
     final Cursor cursor;
     final DelayedJobs delays;
     final FailingJobs failing;
+    final ParkedJobs parked;
+    private final JobParker parker;
     private final SubscriptionContext context;
 
     private boolean fetching;
     private boolean saving;
     private long savedRevision = -1;
     private long savedPosition;
+    private long savedNext;
     private long nextSave = Long.MIN_VALUE;
     private long firstUndelayed;
     private boolean dating;
@@ -44,6 +52,8 @@ final class PartitionReader {
         this.failing = new FailingJobs(context, partition.log(), cursor::isFinished);
         this.delays = new DelayedJobs(context, partition, cursor, failing);
         cursor.onFinished(failing::finished);
+        this.parked = new ParkedJobs(partition, context.definition().id(), cursor.unacknowledged);
+        this.parker = new JobParker(parked, context.parking, context.loop, context::storageFailed);
     }
 
     /**
@@ -86,25 +96,98 @@ final class PartitionReader {
                         context.storageFailed(problem);
                         context.after(RETRY_MILLIS, resume);
                     };
-            partition.fetch(
-                    offset,
+            boolean wasParked = cursor.isParked(offset);
+            Callback<Integer> ended =
                     Callback.of(
                             _ -> {
-                                if (offset < partition.start()
-                                        || partition.cached(offset) != null) {
+                                boolean gone =
+                                        wasParked
+                                                ? !cursor.isParked(offset)
+                                                : offset < partition.start();
+                                if (gone || partition.cached(offset) != null) {
                                     resume.run();
                                 } else {
-                                    retry.accept(
-                                            StreamException.unavailable(
-                                                    "offset "
-                                                            + offset
-                                                            + " is missing from partition "
-                                                            + partition.index()));
+                                    retry.accept(missing(offset));
                                 }
                             },
-                            retry));
+                            retry);
+            if (wasParked) {
+                parked.fetch(offset, ended);
+            } else {
+                partition.fetch(offset, ended);
+            }
         }
         return record;
+    }
+
+    private StreamException missing(long offset) {
+        return StreamException.unavailable(
+                "offset " + offset + " is missing from partition " + partition.index());
+    }
+
+    /** As {@link Partition#read}, but parked jobs are found too. */
+    void read(long from, int max, Callback<List<StreamRecord>> then) {
+        if (!isInRows(from)) {
+            partition.read(
+                    from, max, then.after(found -> readAgainIfParked(from, max, found, then)));
+            return;
+        }
+        parked.read(
+                from,
+                max,
+                then.after(
+                        found -> {
+                            if (found.isEmpty()) {
+                                partition.read(from, max, then);
+                            } else {
+                                then.done(found);
+                            }
+                        }));
+    }
+
+    private boolean isInRows(long from) {
+        return cursor.isParked(from) || (from < partition.start() && parked.next(from) >= 0);
+    }
+
+    /** Jobs may have been parked, and their records removed, during the read. */
+    private void readAgainIfParked(
+            long from, int max, List<StreamRecord> found, Callback<List<StreamRecord>> then) {
+        if (isInRows(from)) {
+            read(from, max, then);
+        } else {
+            then.done(found);
+        }
+    }
+
+    /** As {@link Partition#recordAt}, but parked jobs are found too. */
+    void recordAt(long offset, Callback<Optional<StreamRecord>> then) {
+        StreamRecord known = partition.cached(offset);
+        if (known != null || offset >= partition.end()) {
+            then.done(Optional.ofNullable(known));
+        } else {
+            read(offset, 1, then.after(records -> then.done(records.stream().findFirst())));
+        }
+    }
+
+    /** As {@link Partition#resolve}, but parked jobs before the start of the log count too. */
+    void resolve(Position position, Callback<Long> then) {
+        Position absolute = Position.absolute(position, context.loop.clock().wallMillis());
+        partition.resolve(
+                absolute,
+                then.after(
+                        offset -> {
+                            if (offset > partition.start()) {
+                                then.done(offset);
+                                return;
+                            }
+                            switch (absolute) {
+                                case Position.Earliest() -> then.done(0L);
+                                case Position.Offset(long at) ->
+                                        then.done(Math.clamp(at, 0, offset));
+                                case Position.Time(long at) -> parked.search(at, offset, then);
+                                case Position.Latest _, Position.Ago _ -> then.done(offset);
+                            }
+                        }));
     }
 
     /** Counts the record if its Message Expiry Interval has passed [MQTT-3.3.2-5]. */
@@ -133,7 +216,7 @@ final class PartitionReader {
 
     /** The first offset that may be read soon. */
     long neededFrom() {
-        return Math.max(cursor.position(), firstUndelayed);
+        return Math.max(cursor.logPosition(), firstUndelayed);
     }
 
     void tick() {
@@ -142,36 +225,73 @@ final class PartitionReader {
             failing.removeFinished();
         }
         firstUndelayed = cursor.delayed() == 0 ? 0 : cursor.firstUndelayed();
-        if (!saving && savedRevision != cursor.revision() && context.now >= nextSave) {
+        // Only jobs that the saved cursor has read can be parked.
+        boolean changed =
+                savedRevision != cursor.revision()
+                        || (cursor.delayed() > 0 && savedNext != cursor.next());
+        boolean due = context.now >= nextSave || parked.needsSave();
+        if (!saving && changed && due) {
             nextSave = context.now + cursor.offsetBytes() / SAVED_BYTES_PER_MILLI;
             save(Callback.of(_ -> {}, context::storageFailed));
         }
     }
 
+    /**
+     * Parks the oldest jobs if they hold the log.
+     *
+     * @param room how many more the subscription may park
+     */
+    void parkIfDue(long room) {
+        long oldest = cursor.logPosition();
+        parker.tick(
+                savedNext,
+                cursor.isDelayed(oldest) || cursor.attempts(oldest).failures() > 0,
+                room);
+    }
+
+    /** The result is the position. */
     void save(Callback<Long> then) {
         delays.flush();
-        long revision = cursor.revision();
         saving = true;
-        partition
-                .log()
-                .saveCursor(
-                        context.definition().cursorName(),
-                        cursor.position(),
-                        cursor.encode(),
-                        Callback.of(
-                                position -> {
-                                    saving = false;
-                                    savedRevision = revision;
-                                    savedPosition = position;
-                                    then.done(position);
-                                },
-                                problem -> {
-                                    saving = false;
-                                    then.failed(problem);
-                                }));
+        Callback<Long> ended =
+                Callback.of(
+                        position -> {
+                            saving = false;
+                            then.done(position);
+                        },
+                        problem -> {
+                            saving = false;
+                            then.failed(problem);
+                        });
+        if (parked.isClosed()) {
+            ended.done(cursor.position());
+        } else if (parked.hasExcess()) {
+            parked.deleteAhead(ended.after(_ -> save(then)));
+        } else {
+            saveCursor(ended);
+        }
+    }
+
+    private void saveCursor(Callback<Long> then) {
+        long revision = cursor.revision();
+        long position = cursor.position();
+        long logPosition = cursor.logPosition();
+        long next = cursor.next();
+        parked.save(
+                context.definition().cursorName(),
+                logPosition,
+                cursor.encode(),
+                then.after(
+                        _ -> {
+                            savedRevision = revision;
+                            savedPosition = logPosition;
+                            savedNext = next;
+                            then.done(position);
+                        }));
         failing.removeFinished();
     }
 
+    /** The log is not needed before this offset. */
     long savedPosition() {
         return savedPosition;
     }
@@ -188,7 +308,7 @@ final class PartitionReader {
         }
         if (position != datedOffset && !dating) {
             dating = true;
-            partition.recordAt(
+            recordAt(
                     position,
                     Callback.of(
                             found -> {

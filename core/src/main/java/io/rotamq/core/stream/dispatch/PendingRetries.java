@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The failed deliveries of one partition that are in a short back-off, or may yet get a late
@@ -54,10 +55,27 @@ final class PendingRetries {
         return backingOff.remove(delivery.offset, delivery);
     }
 
+    /** Null if the record is not in a short back-off; otherwise it stays suspended. */
+    @Nullable Delivery cancelBackOff(long offset) {
+        return backingOff.remove(offset);
+    }
+
+    /** Makes a record available now; false if it is not in a short back-off. */
+    boolean endBackOff(long offset) {
+        Delivery delivery = cancelBackOff(offset);
+        if (delivery != null) {
+            dispatcher.release(delivery);
+        }
+        return delivery != null;
+    }
+
     /** Ends the back-off of the records that retention has removed. */
     void trimmed() {
-        while (!backingOff.isEmpty() && !dispatcher.isRetained(backingOff.firstKey())) {
-            dispatcher.finish(backingOff.pollFirstEntry().getValue());
+        long start = dispatcher.reader.partition.start();
+        for (Delivery delivery : List.copyOf(backingOff.headMap(start).values())) {
+            if (!dispatcher.isRetained(delivery.offset) && cancelBackOff(delivery)) {
+                dispatcher.finish(delivery);
+            }
         }
     }
 

@@ -3,16 +3,22 @@ package io.rotamq.core.stream.dispatch;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.EventType;
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
+import io.rotamq.core.port.GroupSettings.UnmatchedKeys;
 import io.rotamq.core.stream.failure.FailingJobs;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.pace.LocalPace;
+import io.rotamq.core.stream.pace.Pace;
+import io.rotamq.core.stream.parking.ParkingPolicy;
 import io.rotamq.core.trace.EventBuilder;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -25,11 +31,23 @@ final class SubscriptionContext implements FailingJobs.Host {
     /** Bound of all read-ahead, in queued offsets: some 12 MB of heap. */
     static final int MAX_READ_AHEAD = 250_000;
 
+    /** What a key may have queued once half of the read-ahead is used, and at three quarters. */
+    private static final int KEY_QUOTA = 256;
+
+    private static final int LOW_KEY_QUOTA = 8;
+
+    /** The same for the available keys of a consumer. */
+    private static final int OWNER_QUOTA = 1_024;
+
+    private static final int LOW_OWNER_QUOTA = 32;
+
     private static final EventType STORAGE_FAILED = EventType.warning("stream_storage_failed");
 
     final EventLoop loop;
     final ConsumerGroup group;
     final Consumers consumers;
+    final ParkingPolicy parking;
+    final Pace pace;
 
     /** Asks for a round of dispatching. */
     final Runnable wake;
@@ -57,6 +75,7 @@ final class SubscriptionContext implements FailingJobs.Host {
             SubscriptionDefinition definition,
             ConsumerGroup group,
             EventLoop loop,
+            ParkingPolicy parking,
             Runnable wake) {
         this.group = group;
         this.stream = stream.name();
@@ -66,6 +85,8 @@ final class SubscriptionContext implements FailingJobs.Host {
         this.loop = loop;
         this.wake = wake;
         this.consumers = new Consumers(stream.partitions());
+        this.parking = parking;
+        this.pace = Objects.requireNonNullElseGet(group.pace(), () -> new LocalPace(loop));
     }
 
     String stream() {
@@ -100,8 +121,34 @@ final class SubscriptionContext implements FailingJobs.Host {
         definition = next;
     }
 
+    /** Applies the limits of the definition; on the stream's shard. */
+    void configurePace() {
+        pace.configure(
+                options().get(GroupOption.MAX_RATE), options().get(GroupOption.MAX_RUNNING), wake);
+    }
+
     GroupOptions options() {
         return definition.options();
+    }
+
+    /** From then on, the records of keys and consumers that have their quota are deferred. */
+    boolean isHalfFull() {
+        return readAhead >= MAX_READ_AHEAD / 2;
+    }
+
+    int keyQuota() {
+        return readAhead >= MAX_READ_AHEAD / 4 * 3 ? LOW_KEY_QUOTA : KEY_QUOTA;
+    }
+
+    int ownerQuota() {
+        return readAhead >= MAX_READ_AHEAD / 4 * 3 ? LOW_OWNER_QUOTA : OWNER_QUOTA;
+    }
+
+    /** Whether the records of a key that no consumer takes are dropped now. */
+    boolean skipsUnowned() {
+        return !consumers.all().isEmpty()
+                && !definition.paused()
+                && options().get(GroupOption.UNMATCHED_KEYS) == UnmatchedKeys.SKIP;
     }
 
     void readClocks() {

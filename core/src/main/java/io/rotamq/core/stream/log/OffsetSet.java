@@ -84,6 +84,12 @@ public final class OffsetSet {
         return none;
     }
 
+    /** The 64 aligned offsets around this one, a bit each. */
+    public long word(long offset) {
+        Word word = find(offset);
+        return word == null ? 0 : word.bits;
+    }
+
     public int encodedSize() {
         return Integer.BYTES + 2 * Long.BYTES * words.size();
     }

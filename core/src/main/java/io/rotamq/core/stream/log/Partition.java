@@ -338,6 +338,12 @@ public final class Partition implements PartitionWriter {
                         }));
     }
 
+    /** Caches records of this partition that were read from elsewhere than its log. */
+    @Internal
+    public void cacheCopies(List<StreamRecord> records) {
+        cache.put(this, records);
+    }
+
     /** Drops what nobody needs early, so that the garbage collector does not copy a full cache. */
     private void cache(long first, List<byte[]> records) {
         long needed = listener.neededFrom(this);

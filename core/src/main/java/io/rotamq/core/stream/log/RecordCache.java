@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.log;
 
+import io.rotamq.core.stream.model.StreamRecord;
 import java.util.LinkedHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -46,24 +47,38 @@ public final class RecordCache {
 
     /** Evicts first, so that whoever asked for these records finds them, however large they are. */
     void put(Partition partition, long first, List<byte[]> records) {
+        makeRoom();
+        long offset = first;
+        for (byte[] record : records) {
+            put(partition, offset++, record);
+        }
+    }
+
+    /** The same for records whose offsets are not consecutive. */
+    void put(Partition partition, List<StreamRecord> records) {
+        makeRoom();
+        records.forEach(record -> put(partition, record.offset(), record.encoded()));
+    }
+
+    private void makeRoom() {
         while (bytes > capacity) {
             bytes -= blocks.pollFirstEntry().getValue().bytes;
             recent = null;
         }
-        long offset = first;
-        for (byte[] record : records) {
-            Block block = find(partition, offset / BLOCK);
-            if (block == null) {
-                block = new Block(new BlockId(partition, offset / BLOCK));
-                blocks.put(block.id, block);
-                bytes += block.bytes;
-            }
-            int slot = (int) (offset++ % BLOCK);
-            if (block.records[slot] == null) {
-                block.records[slot] = record;
-                block.bytes += RECORD_OVERHEAD + record.length;
-                bytes += RECORD_OVERHEAD + record.length;
-            }
+    }
+
+    private void put(Partition partition, long offset, byte[] record) {
+        Block block = find(partition, offset / BLOCK);
+        if (block == null) {
+            block = new Block(new BlockId(partition, offset / BLOCK));
+            blocks.put(block.id, block);
+            bytes += block.bytes;
+        }
+        int slot = (int) (offset % BLOCK);
+        if (block.records[slot] == null) {
+            block.records[slot] = record;
+            block.bytes += RECORD_OVERHEAD + record.length;
+            bytes += RECORD_OVERHEAD + record.length;
         }
     }
 

@@ -13,6 +13,12 @@ public enum RowTable {
     DELAYED_TOTALS('t'),
     /** From which offsets on the records were stored after a restore. */
     RESTORE(Log.Restore.TABLE),
+    /** The records of parked jobs, by subscription and offset. */
+    PARKED_RECORD('p'),
+    /** The offsets of parked jobs, by subscription. */
+    PARKED_OFFSET('q'),
+    /** The waiting keys that a subscription has no memory for. */
+    EVICTED_KEY('e'),
     /** The state of {@code deduplicate} and {@code sequence}. */
     GATE('g'),
     /** When jobs may be delivered again, by subscription and offset. */

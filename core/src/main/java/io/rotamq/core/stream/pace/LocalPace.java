@@ -1,0 +1,29 @@
+package io.rotamq.core.stream.pace;
+
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.mqtt.Internal;
+
+/** The pace of a subscription whose partitions are all on this node. */
+@Internal
+public final class LocalPace extends Pace {
+    private final DeliveryBucket bucket;
+
+    public LocalPace(EventLoop loop) {
+        bucket = new DeliveryBucket(loop, () -> wake.run());
+    }
+
+    @Override
+    void limitsChanged() {
+        bucket.restart(rate);
+    }
+
+    @Override
+    boolean hasPermit() {
+        return (maxRunning == 0 || running < maxRunning) && bucket.hasToken();
+    }
+
+    @Override
+    void usePermit() {
+        bucket.take();
+    }
+}

@@ -1,0 +1,48 @@
+package io.rotamq.core.stream.parking;
+
+import io.rotamq.mqtt.Internal;
+import java.util.function.IntPredicate;
+
+/** Whether and when the subscriptions of a node park jobs. Any thread. */
+@Internal
+public final class ParkingPolicy {
+    /** An older node would take a parked job for a finished one. */
+    private static final int FEATURE_LEVEL = 3;
+
+    private final IntPredicate allNodesHave;
+    private volatile Limits limits = Limits.DEFAULTS;
+
+    /**
+     * The thresholds of one subscription.
+     *
+     * @param finishedBehind so many finished records behind an unfinished job get it parked
+     * @param cursorBytes bounds the unfinished offsets in a partition's cursor
+     * @param residentKeys the keys that wait for a delay in memory; further ones are evicted
+     * @param parkedJobs beyond so many, jobs stay in the log
+     */
+    @Internal
+    public record Limits(long finishedBehind, int cursorBytes, int residentKeys, long parkedJobs) {
+        /** In heap, the last three are at most some 10, 25 and 40 MB. */
+        public static final Limits DEFAULTS = new Limits(10_000, 2 << 20, 100_000, 16_000_000);
+    }
+
+    /**
+     * @param allNodesHave tests a feature level
+     */
+    public ParkingPolicy(IntPredicate allNodesHave) {
+        this.allNodesHave = allNodesHave;
+    }
+
+    public boolean isAllowed() {
+        return allNodesHave.test(FEATURE_LEVEL);
+    }
+
+    public Limits limits() {
+        return limits;
+    }
+
+    /** Lets a simulation reach with a few jobs what otherwise takes millions. */
+    public void limit(Limits next) {
+        limits = next;
+    }
+}
