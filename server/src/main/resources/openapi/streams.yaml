@@ -1,4 +1,13 @@
 paths:
+  /api/v1/stream-options:
+    get:
+      operationId: listStreamOptions
+      summary: Describe the options of streams, as a form needs them
+      x-answer:
+        type: object
+        required: [options]
+        properties:
+          options: {type: array, items: {$ref: "#/components/schemas/StreamOptionField"}}
   /api/v1/streams:
     get:
       operationId: listStreams
@@ -192,42 +201,32 @@ paths:
       x-answer: {$ref: "#/components/schemas/DeadLettersDecided"}
 components:
   schemas:
+    # StreamOption declares the properties of these four.
     Retention:
       type: object
-      properties:
-        max-age: {type: string}
-        max-bytes: {type: string}
-        max-messages: {type: integer}
-        until-acknowledged: {type: boolean}
     Deduplicate:
       description: Absent while it is off. A request removes it with null, or with the id none.
       type: [object, "null"]
-      properties:
-        id: {type: string, description: "user-property:NAME, topic-level:N or json:FIELD"}
-        window: {type: string}
     Sequence:
       description: Absent while it is off. A request removes it with null, or with the number none.
       type: [object, "null"]
-      properties:
-        number: {type: string, description: "user-property:NAME, topic-level:N or json:FIELD"}
-        generation: {type: string}
-        first: {type: [string, integer], description: any or a number}
-        gap-timeout: {type: string}
-        on-gap: {type: string, enum: [skip, stop]}
-        max-parked: {type: integer}
-        rejected-topic: {type: string}
     StreamOptions:
       type: object
+    StreamOptionField:
+      type: object
+      required: [key, section, label, help, type, default, allowed, fixed, required]
       properties:
-        name: {type: string}
-        topics: {type: array, items: {type: string}}
-        partitions: {type: integer}
-        slots: {type: integer, description: Over how many slots of a cluster the partitions are spread. A change moves them.}
-        key: {type: string}
-        retention: {$ref: "#/components/schemas/Retention"}
-        client-subscriptions: {type: boolean}
-        deduplicate: {$ref: "#/components/schemas/Deduplicate"}
-        sequence: {$ref: "#/components/schemas/Sequence"}
+        key: {type: string, description: "With a dot after its section, as a request may give it."}
+        section: {type: string}
+        label: {type: string}
+        help: {type: string}
+        type: {type: string, enum: [text, filters, integer, duration, size, flag, choice, key, source]}
+        default: {type: string}
+        allowed: {type: string}
+        choices: {type: array, items: {type: string}}
+        fixed: {type: boolean, description: Only a new stream can be given it.}
+        required: {type: boolean}
+        needs: {type: string, description: The option without which it has no effect.}
     Stream:
       allOf: [{$ref: "#/components/schemas/StreamOptions"}]
       type: object
@@ -290,6 +289,13 @@ components:
         user-properties: {type: array, items: {$ref: "#/components/schemas/UserProperty"}}
         payload: {type: string}
         payload-base64: {type: string}
+        rejected:
+          description: Only for a message that a stream's sequence has rejected, or the notice of a gap.
+          type: object
+          required: [reason, key]
+          properties:
+            reason: {type: string, description: "late, conflict, unreadable or gap"}
+            key: {type: string, description: "The key of the original, which names its device."}
     DurableSubscriptionOptions:
       allOf: [{$ref: "#/components/schemas/RetryOptions"}, {$ref: "#/components/schemas/DurableOptions"}]
       type: object

@@ -4,12 +4,15 @@ import io.rotamq.server.api.ApiJson;
 import io.rotamq.server.api.ApiModule;
 import io.rotamq.server.api.Role;
 import io.rotamq.server.api.Route;
+import io.rotamq.server.config.settings.StreamOptionViews;
 import io.rotamq.server.config.sharing.OptionHelp;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,13 +39,14 @@ final class OpenApiDocument {
     synchronized JsonNode json() throws IOException {
         if (document == null) {
             ObjectNode merged = read("/openapi/base.yaml");
-            OptionHelp.schemas()
-                    .forEach(
-                            (name, properties) ->
-                                    merge(
-                                            merged.withObject(
-                                                    "/components/schemas/" + name + "/properties"),
-                                            ApiJson.MAPPER.valueToTree(properties)));
+            Map<String, Map<String, Object>> declared = new TreeMap<>(OptionHelp.schemas());
+            declared.putAll(StreamOptionViews.schemas());
+            declared.forEach(
+                    (name, properties) ->
+                            merge(
+                                    merged.withObject(
+                                            "/components/schemas/" + name + "/properties"),
+                                    ApiJson.MAPPER.valueToTree(properties)));
             for (ApiModule module : modules) {
                 String part = module.openApi();
                 if (part != null) {

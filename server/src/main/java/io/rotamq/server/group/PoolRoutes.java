@@ -9,8 +9,7 @@ import io.rotamq.server.api.ApiModule;
 import io.rotamq.server.api.ApiRequest;
 import io.rotamq.server.api.Route;
 import io.rotamq.server.api.resource.Refusals;
-import io.rotamq.server.config.parser.Setting;
-import io.rotamq.server.config.settings.GateSettings;
+import io.rotamq.server.config.settings.StreamOption;
 import io.rotamq.server.config.settings.StreamOptions;
 import io.rotamq.server.stream.Pools;
 import java.io.IOException;
@@ -29,7 +28,7 @@ public final class PoolRoutes implements ApiModule {
                             Stream.of("share", "filter", "type", "start", "stream", "partitions"),
                             Stream.concat(
                                     GroupOption.ALL.stream().map(GroupOption::key),
-                                    GateSettings.ALL.stream().map(Setting::key)))
+                                    StreamOption.OF_GATE.stream().map(StreamOption::key)))
                     .toArray(String[]::new);
 
     private final GroupDirectory groups;

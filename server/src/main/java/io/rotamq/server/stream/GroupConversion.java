@@ -11,6 +11,7 @@ import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.server.config.settings.StreamOption;
 import io.rotamq.server.config.settings.StreamOptions;
 import io.rotamq.server.text.Tokens;
 import java.util.ArrayList;
@@ -23,9 +24,6 @@ import org.jspecify.annotations.Nullable;
 /** Plans how a plain group becomes durable: in which stream, and with which options. */
 @Internal
 public final class GroupConversion {
-    private static final List<String> STREAM_OPTIONS =
-            List.of("partitions", "key", "retention", "deduplicate", "sequence");
-
     private final SubscriptionFilter group;
     private final GroupSettings settings;
     private final Map<String, @Nullable Object> streamOptions = new LinkedHashMap<>();
@@ -74,7 +72,7 @@ public final class GroupConversion {
         } else if (List.of("share", "filter", "start").contains(key)) {
             throw StreamException.invalid(
                     key + ": cannot be given; the group keeps its name, and goes on where it is");
-        } else if (STREAM_OPTIONS.contains(key.split("\\.", 2)[0])) {
+        } else if (StreamOption.isOfNewStream(key)) {
             streamOptions.put(key, value);
         } else {
             subscriptionOptions.put(key, value);
@@ -239,7 +237,7 @@ public final class GroupConversion {
         options.put("name", name);
         options.put("topics", List.of(group.filter().toString()));
         options.put("key", StreamOptions.describe(defaultKey()));
-        options.put("retention.until-acknowledged", forPool);
+        options.put(StreamOption.UNTIL_ACKNOWLEDGED.key(), forPool);
         return StreamOptions.stream(options, streamOptions);
     }
 

@@ -11,6 +11,7 @@ import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.server.config.settings.StreamOption;
 import io.rotamq.server.config.settings.StreamOptions;
 import io.rotamq.server.config.sharing.OptionSettings;
 import java.util.ArrayList;
@@ -198,7 +199,7 @@ public record Pools(Streams streams, StreamService service) {
                     switch (option.getKey().split("\\.", 2)[0]) {
                         case START -> true; // as in the file, it counts only at creation
                         case "stream" -> option.getValue().strip().equals(stream.name());
-                        case KEY, "partitions", "retention", "deduplicate", "sequence" ->
+                        case String key when StreamOption.isOfNewStream(key) ->
                                 StreamOptions.describe(
                                                 StreamOptions.stream(
                                                         StreamOptions.describe(stream), one))

@@ -19,6 +19,8 @@ import io.rotamq.server.api.resource.Refusals;
 import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.config.lint.DeadLetterProblems;
 import io.rotamq.server.config.lint.Problem;
+import io.rotamq.server.config.settings.StreamOption;
+import io.rotamq.server.config.settings.StreamOptionViews;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -50,6 +52,13 @@ public final class StreamRoutes implements ApiModule {
     public StreamRoutes(StreamService streams) {
         this.streams = streams;
 
+        on(
+                "GET",
+                "/api/v1/stream-options",
+                _ ->
+                        Map.of(
+                                "options",
+                                StreamOption.ALL.stream().map(StreamOptionViews::field).toList()));
         on("GET", STREAMS, this::list);
         on("POST", STREAMS, r -> view(streams.create(body(r))));
         on("GET", STREAM, r -> view(streams.status(name(r))));

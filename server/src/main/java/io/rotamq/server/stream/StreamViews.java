@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.rotamq.core.stream.deadletter.StoredDeadLetter;
 import io.rotamq.core.stream.dispatch.DeadLetters;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionStatus;
@@ -15,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -62,7 +64,22 @@ public final class StreamViews {
         view.put("key", record.key());
         view.put("publisher", record.publisher());
         view.put("qos", record.qos());
-        return withContent(view, record.properties(), record);
+        withContent(view, record.properties(), record);
+        if (record.isExempt() && record.publisher().equals(GateOptions.REJECTING_CLIENT)) {
+            view.put("rejected", rejection(record));
+        }
+        return view;
+    }
+
+    /** The gate's properties follow the publisher's, so the last of a name counts. */
+    private static Map<String, Object> rejection(StreamRecord record) {
+        Map<String, String> added = new HashMap<>();
+        UserProperties.decode(record.properties())
+                .forEach(each -> added.put(each.name(), each.value()));
+        Map<String, Object> view = new LinkedHashMap<>();
+        view.put("reason", added.getOrDefault("rejected-reason", ""));
+        view.put("key", added.getOrDefault(Catalog.ORIGINAL_KEY, ""));
+        return view;
     }
 
     /** A dead letter with the topic, publisher and properties of its original. */

@@ -101,6 +101,22 @@ class StreamGateTest {
     }
 
     @Test
+    void readShowsTheDeviceAndTheReasonOfARejectedMessage() {
+        rotamq(
+                "streams create wraps --topic wraps/# --key topic-level:2 --sequence json:n"
+                    + " --sequence-modulus 256");
+        publish(api.client("gateway"), "wraps/m7", 255, 0, 200, 256);
+        api.awaitValue("/streams/wraps-rejected", "/messages", 2);
+
+        assertThat(rotamq("streams read wraps-rejected").lines())
+                .map(line -> line.substring(line.indexOf("rejected/")))
+                .containsExactly(
+                        "rejected/wraps [late, key m7] {\"n\":200}",
+                        "rejected/wraps [unreadable, key m7] {\"n\":256}");
+        assertThat(api.get("/streams/wraps").path("messages").asInt()).isEqualTo(2);
+    }
+
+    @Test
     void anOperatorSeesAStoppedKeyAndSkipsItsGap() {
         String create =
                 "groups create billing stop/# --key topic-level:2 --sequence json:n"

@@ -3,6 +3,7 @@ package io.rotamq.core.stream.gate;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.GateOptions.Reason;
 import io.rotamq.core.stream.model.GateOptions.Sequence;
 import io.rotamq.core.stream.model.StreamRecord;
@@ -12,9 +13,6 @@ import io.rotamq.mqtt.topic.TopicName;
 
 /** The records that a gate passes by, changes or makes. */
 final class GateRecords {
-    /** The client identifier under which messages are published to the rejected topic. */
-    static final String CLIENT_ID = "$rejected";
-
     private static final String GAP = "gap";
     private static final String REASON = "rejected-reason";
     private static final String ORIGINAL_STREAM = "original-stream";
@@ -115,7 +113,8 @@ final class GateRecords {
     }
 
     private static byte[] encode(TopicName topic, byte[] payload, byte[] properties) {
-        return StreamRecord.encode(publish(topic, payload, properties), CLIENT_ID, "", 0);
+        return StreamRecord.encode(
+                publish(topic, payload, properties), GateOptions.REJECTING_CLIENT, "", 0);
     }
 
     static Publish publish(TopicName topic, byte[] payload, byte[] properties) {

@@ -5,6 +5,7 @@ import io.rotamq.core.port.Log;
 import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.GateFigure;
+import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.GateOptions.Reason;
 import io.rotamq.core.stream.model.GateOptions.Sequence;
 import io.rotamq.core.stream.model.StreamRecord;
@@ -100,7 +101,7 @@ final class Rejections {
         sink.get()
                 .route(
                         GateRecords.publish(topic, record.payload(), record.properties()),
-                        GateRecords.CLIENT_ID,
+                        GateOptions.REJECTING_CLIENT,
                         outcome -> {
                             // The option was removed, and then the stream of its rejections.
                             boolean unwanted =

@@ -21,6 +21,9 @@ public record GateOptions(@Nullable Deduplicate deduplicate, @Nullable Sequence 
     /** An older leader would store every message as it comes. */
     public static final int FEATURE_LEVEL = 2;
 
+    /** The client identifier under which messages are published to the rejected topic. */
+    public static final String REJECTING_CLIENT = "$rejected";
+
     private static final String DEDUPLICATE = "deduplicate";
     private static final String SEQUENCE = "sequence";
 

@@ -3,8 +3,7 @@ package io.rotamq.server.cli.remote;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.OptionType;
-import io.rotamq.server.config.parser.Setting;
-import io.rotamq.server.config.settings.GateSettings;
+import io.rotamq.server.config.settings.StreamOption;
 import io.rotamq.server.config.sharing.OptionHelp;
 import io.rotamq.server.config.sharing.OptionSettings;
 import java.util.List;
@@ -48,19 +47,61 @@ final class OptionFlags {
 
     /** Adds the flags of a stream's options {@code deduplicate} and {@code sequence}. */
     static CommandSpec addGate(CommandSpec spec) {
-        for (GateSettings.Flag flag : GateSettings.FLAGS) {
-            Setting<?> setting = flag.setting();
-            String help =
-                    setting.doc()
-                            + (flag.label().equals("SOURCE")
-                                    ? " user-property:NAME, topic-level:N, json:FIELD or none."
-                                    : "")
-                            + (setting.defaultText().isEmpty()
-                                    ? ""
-                                    : " Default: " + setting.defaultText() + ".");
-            spec.addOption(flag(flag.name(), setting.key(), flag.label(), help));
-        }
+        return addOfStream(spec, StreamOption.OF_GATE);
+    }
+
+    /** Adds the flags of some of a stream's options. */
+    static CommandSpec addOfStream(CommandSpec spec, List<StreamOption<?>> options) {
+        options.stream()
+                .filter(each -> !each.flags().isEmpty())
+                .forEach(each -> spec.addOption(flag(each)));
         return spec;
+    }
+
+    /** As {@link #given}, with a stream's lists and switches. */
+    static Map<String, Object> givenOfStream(CommandSpec spec) {
+        Map<String, Object> values = new TreeMap<>();
+        for (OptionSpec flag : spec.options()) {
+            Object value = flag.getValue();
+            if (flag.userObject() instanceof String key && value != null) {
+                values.put(key, value);
+            }
+        }
+        return values;
+    }
+
+    private static OptionSpec flag(StreamOption<?> option) {
+        String standard = option.setting().defaultText();
+        OptionSpec.Builder flag =
+                OptionSpec.builder(
+                                option.flags().stream()
+                                        .map(name -> "--" + name)
+                                        .toArray(String[]::new))
+                        .userObject(option.key())
+                        .description(
+                                option.help()
+                                        + (standard.matches("|0s?|false")
+                                                ? ""
+                                                : " Default: " + standard + "."));
+        return switch (option.kind()) {
+            case FLAG -> flag.type(Boolean.class).negatable(true).build();
+            case FILTERS ->
+                    flag.type(List.class)
+                            .auxiliaryTypes(String.class)
+                            .paramLabel("FILTER")
+                            .description(option.help() + " Repeatable.")
+                            .build();
+            default -> flag.type(String.class).paramLabel(label(option)).build();
+        };
+    }
+
+    private static String label(StreamOption<?> option) {
+        return switch (option.kind()) {
+            case INTEGER, NUMBER_OR_WORD -> "N";
+            case DURATION -> "TIME";
+            case CHOICE -> String.join("|", option.choices());
+            default -> option.kind().name();
+        };
     }
 
     /** The flags that were given, by the keys of a request. */

@@ -7,10 +7,10 @@ import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.cli.terminal.StreamTables;
 import io.rotamq.server.cli.terminal.Table;
+import io.rotamq.server.config.settings.StreamOption;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
@@ -21,6 +21,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 /** Declares, shows and reads the streams of a running broker. */
@@ -39,10 +40,13 @@ final class StreamsCommand extends RemoteCommand.WithUsage {
     static CommandLine commandLine(CommandContext context) {
         StreamsCommand command = new StreamsCommand(context);
         return command.withSubcommands(
-                OptionFlags.addGate(CommandSpec.forAnnotatedObject(command.method("create"))),
+                OptionFlags.addOfStream(
+                        CommandSpec.forAnnotatedObject(command.method("create")), StreamOption.ALL),
                 "list",
                 "show",
-                OptionFlags.addGate(CommandSpec.forAnnotatedObject(command.method("update"))),
+                OptionFlags.addOfStream(
+                        CommandSpec.forAnnotatedObject(command.method("update")),
+                        StreamOption.ALL.stream().filter(each -> !each.isFixed()).toList()),
                 "delete",
                 new Read(context),
                 new StreamFindCommand(context),
@@ -75,89 +79,24 @@ final class StreamsCommand extends RemoteCommand.WithUsage {
         }
     }
 
-    /**
-     * The options that can be changed later. The broker checks them, as it does those of the API.
-     */
+    /** The broker checks the values, as it does those of the API. */
+    @Command
     static final class StreamFlags {
-        @Option(
-                names = {"--topic", "--topics"},
-                paramLabel = "FILTER",
-                description = "A topic filter to capture; repeatable.")
-        private @Nullable List<String> topics;
-
-        @Option(
-                names = "--max-age",
-                paramLabel = "TIME",
-                description = "Remove older messages, e.g. 7d; 0 for no limit.")
-        private @Nullable String maxAge;
-
-        @Option(
-                names = "--max-bytes",
-                paramLabel = "SIZE",
-                description = "Keep at most this much, e.g. 50GiB; 0 for no limit.")
-        private @Nullable String maxBytes;
-
-        @Option(
-                names = "--max-messages",
-                paramLabel = "N",
-                description = "Keep at most this many; 0 for no limit.")
-        private @Nullable String maxMessages;
-
-        @Option(
-                names = "--until-acknowledged",
-                negatable = true,
-                description = "Remove what every subscription has acknowledged.")
-        private @Nullable Boolean untilAcknowledged;
-
-        @Option(
-                names = "--client-subscriptions",
-                negatable = true,
-                description = "Let SUBSCRIBE declare durable subscriptions.")
-        private @Nullable Boolean clientSubscriptions;
-
-        @Option(
-                names = "--slots",
-                paramLabel = "N",
-                description =
-                        "In a cluster, spread the partitions over this many leaders. A new stream"
-                                + " has 1.")
-        private @Nullable String slots;
+        @Spec(Spec.Target.MIXEE)
+        private CommandSpec command = CommandSpec.create();
 
         Map<String, Object> request() {
-            Map<String, Object> request = new LinkedHashMap<>();
-            put(request, "topics", topics);
-            put(request, "retention.max-age", maxAge);
-            put(request, "retention.max-bytes", maxBytes);
-            put(request, "retention.max-messages", maxMessages);
-            put(request, "retention.until-acknowledged", untilAcknowledged);
-            put(request, "client-subscriptions", clientSubscriptions);
-            put(request, "slots", slots);
-            return request;
+            return OptionFlags.givenOfStream(command);
         }
     }
 
     @Command(name = "create", description = "Creates a stream.")
-    int create(
-            @Mixin JsonOptions api,
-            @Mixin StreamArguments stream,
-            @Mixin StreamFlags flags,
-            @Option(names = "--partitions", paramLabel = "N", description = "Default: 1.")
-                    @Nullable String partitions,
-            @Option(
-                            names = "--key",
-                            paramLabel = "RULE",
-                            description =
-                                    "client-id (default), topic, topic-level:N or"
-                                            + " user-property:NAME.")
-                    @Nullable String key) {
+    int create(@Mixin JsonOptions api, @Mixin StreamArguments stream, @Mixin StreamFlags flags) {
         return run(
                 api,
                 broker -> {
                     Map<String, Object> request = flags.request();
-                    request.putAll(api.groupOptions());
                     put(request, "name", stream.name);
-                    put(request, "partitions", partitions);
-                    put(request, "key", key);
                     return broker.post(StreamArguments.STREAMS, request);
                 },
                 _ -> printLine("Created stream " + stream.name + "."));
@@ -176,9 +115,8 @@ final class StreamsCommand extends RemoteCommand.WithUsage {
                 api,
                 broker -> {
                     Map<String, Object> request = flags.request();
-                    request.putAll(api.groupOptions());
                     JsonNode answer = broker.patch(stream.path(), request);
-                    return flags.slots == null || noWait
+                    return !request.containsKey(StreamOption.SLOTS.key()) || noWait
                             ? answer
                             : awaitMoves(broker, stream.path(), answer);
                 },
@@ -246,8 +184,8 @@ final class StreamsCommand extends RemoteCommand.WithUsage {
             name = "read",
             description = {
                 "Prints stored messages without consuming them, partition by partition.",
-                "Each line has partition, offset, time, topic and payload; --json prints an object"
-                        + " each."
+                "Each line has partition, offset, time, topic and payload, and a rejected message"
+                        + " also its reason and key; --json prints an object each."
             })
     static final class Read extends GroupsCommand.JsonApiCommand {
         private static final long PAGE = 1_000;

@@ -152,7 +152,13 @@ public final class StreamTables {
                 message.has("payload")
                         ? message.path("payload").asString()
                         : "base64:" + text(message, "payload-base64");
+        String rejection =
+                message.has("rejected")
+                        ? "[%s, key %s] "
+                                .formatted(cells(message.path("rejected"), "reason", "key"))
+                        : "";
         return "%s %s %s %s ".formatted(cells(message, "partition", "offset", "time", "topic"))
+                + rejection
                 + payload;
     }
 

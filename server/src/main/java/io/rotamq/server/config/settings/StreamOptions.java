@@ -3,6 +3,10 @@ package io.rotamq.server.config.settings;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.stream.model.FieldSource;
+import io.rotamq.core.stream.model.GateOptions;
+import io.rotamq.core.stream.model.GateOptions.Deduplicate;
+import io.rotamq.core.stream.model.GateOptions.Sequence;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SlotMap;
@@ -14,26 +18,21 @@ import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.EntryListType;
-import io.rotamq.server.config.parser.NumericTypes;
 import io.rotamq.server.config.parser.Origin;
 import io.rotamq.server.config.parser.RawValue;
-import io.rotamq.server.config.parser.RoutingKeyType;
 import io.rotamq.server.config.parser.Schema;
 import io.rotamq.server.config.parser.Setting;
 import io.rotamq.server.config.parser.ValueType;
 import io.rotamq.server.config.parser.ValueType.InvalidValue;
 import io.rotamq.server.config.parser.ValueTypes;
 import io.rotamq.server.config.parser.Values;
-import io.rotamq.server.config.parser.YamlText;
 import io.rotamq.server.config.sharing.OptionSettings;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,9 +41,6 @@ import java.util.stream.Stream;
  * API.
  */
 public final class StreamOptions {
-    /** Joins topic filters, which may contain commas. */
-    private static final String SEPARATOR = "\0";
-
     private static final Setting<String> SHARE =
             Setting.of("share", ValueTypes.text(), "", "Required. The share name.")
                     .with(Caveat.NOT_A_LIST);
@@ -76,72 +72,6 @@ public final class StreamOptions {
                                     OptionSettings.of(GroupOption.OF_SUBSCRIPTIONS).stream())
                             .toList());
 
-    private static final Setting<String> NAME =
-            Setting.of(
-                    "name",
-                    ValueTypes.text(),
-                    "",
-                    "Required. Letters, digits, dots, dashes and underscores.");
-    private static final Setting<List<TopicFilter>> TOPICS =
-            Setting.of(
-                            "topics",
-                            new FilterList(),
-                            "",
-                            "Required. The topic filters that the stream captures. Other streams"
-                                    + " may capture them too.")
-                    .with(Caveat.NOT_A_LIST);
-    private static final Setting<Integer> PARTITIONS =
-            Setting.of(
-                    "partitions",
-                    NumericTypes.integer(1, StreamDefinition.MAX_PARTITIONS),
-                    "1",
-                    "Cannot be changed later.");
-    private static final Setting<Integer> SLOTS =
-            Setting.of(
-                    "slots",
-                    NumericTypes.integer(0, StreamDefinition.MAX_PARTITIONS),
-                    "0",
-                    "Over how many [slots](../operations/sizing.md#slots) of a cluster the"
-                        + " partitions are spread. A change moves them. 0: one for a new stream,"
-                        + " otherwise as it is.");
-    private static final Setting<RoutingKey> KEY =
-            Setting.of(
-                    "key",
-                    new RoutingKeyType(),
-                    "client-id",
-                    "Chooses the partition and keeps order. Cannot be changed later.");
-    private static final Setting<Duration> MAX_AGE =
-            Setting.of(
-                            "retention.max-age",
-                            NumericTypes.duration(Duration.ZERO, Duration.ofDays(36_500)),
-                            "0s",
-                            "Older messages are removed. 0: no limit.")
-                    .with(Caveat.BARE_SECONDS);
-    private static final Setting<Long> MAX_BYTES =
-            Setting.of(
-                            "retention.max-bytes",
-                            NumericTypes.size(0, 1_000_000 * NumericTypes.GIB),
-                            "0",
-                            "For all partitions together, before compression. 0: no limit.")
-                    .with(Caveat.BARE_BYTES);
-    private static final Setting<Integer> MAX_MESSAGES =
-            Setting.of(
-                    "retention.max-messages",
-                    NumericTypes.integer(0, 2_000_000_000),
-                    "0",
-                    "For all partitions together. 0: no limit.");
-    private static final Setting<Boolean> UNTIL_ACKNOWLEDGED =
-            Setting.of(
-                    "retention.until-acknowledged",
-                    ValueTypes.flag(),
-                    "false",
-                    "Also remove the messages that every subscription has acknowledged.");
-    private static final Setting<Boolean> CLIENT_SUBSCRIPTIONS =
-            Setting.of(
-                    "client-subscriptions",
-                    ValueTypes.flag(),
-                    "false",
-                    "Whether SUBSCRIBE may declare durable subscriptions.");
     private static final Setting<List<RawValue.Entry>> SUBSCRIPTIONS =
             Setting.of(
                     "subscriptions",
@@ -151,21 +81,9 @@ public final class StreamOptions {
 
     static final Schema STREAM =
             Schema.of(
-                    Stream.of(
-                                    List.<Setting<?>>of(
-                                            NAME,
-                                            TOPICS,
-                                            PARTITIONS,
-                                            SLOTS,
-                                            KEY,
-                                            MAX_AGE,
-                                            MAX_BYTES,
-                                            MAX_MESSAGES,
-                                            UNTIL_ACKNOWLEDGED,
-                                            CLIENT_SUBSCRIPTIONS),
-                                    GateSettings.ALL,
-                                    List.<Setting<?>>of(SUBSCRIPTIONS))
-                            .flatMap(List::stream)
+                    Stream.<Setting<?>>concat(
+                                    StreamOption.ALL.stream().map(StreamOption::setting),
+                                    Stream.of(SUBSCRIPTIONS))
                             .toList());
 
     private StreamOptions() {}
@@ -184,35 +102,79 @@ public final class StreamOptions {
     }
 
     static StreamDefinition stream(RawValue.Entry entry) throws ConfigurationException {
-        Values values = require(entry, NAME, TOPICS);
+        Values values = require(entry, StreamOption.NAME.setting(), StreamOption.TOPICS.setting());
         List<SubscriptionDefinition> subscriptions = new ArrayList<>();
         for (RawValue.Entry each : values.get(SUBSCRIPTIONS)) {
             subscriptions.add(subscription(each));
         }
         Retention retention =
                 new Retention(
-                        values.get(MAX_AGE).toMillis(),
-                        values.get(MAX_BYTES),
-                        values.get(MAX_MESSAGES),
-                        values.get(UNTIL_ACKNOWLEDGED));
-        if (retention.maxMessages() > 0 && retention.maxMessages() < values.get(PARTITIONS)) {
-            throw values.conflict(MAX_MESSAGES, "is less than the number of partitions");
-        }
-        if (values.get(SLOTS) > values.get(PARTITIONS)) {
+                        StreamOption.MAX_AGE.in(values).toMillis(),
+                        StreamOption.MAX_BYTES.in(values),
+                        StreamOption.MAX_MESSAGES.in(values),
+                        StreamOption.UNTIL_ACKNOWLEDGED.in(values));
+        if (retention.maxMessages() > 0
+                && retention.maxMessages() < StreamOption.PARTITIONS.in(values)) {
             throw values.conflict(
-                    SLOTS, "is more than the number of partitions, each of which is in one slot");
+                    StreamOption.MAX_MESSAGES.setting(), "is less than the number of partitions");
+        }
+        if (StreamOption.SLOTS.in(values) > StreamOption.PARTITIONS.in(values)) {
+            throw values.conflict(
+                    StreamOption.SLOTS.setting(),
+                    "is more than the number of partitions, each of which is in one slot");
         }
         return new StreamDefinition(
                 0,
-                values.get(NAME).strip(),
-                values.get(TOPICS),
-                values.get(PARTITIONS),
-                values.get(KEY),
+                StreamOption.NAME.in(values).strip(),
+                StreamOption.TOPICS.in(values),
+                StreamOption.PARTITIONS.in(values),
+                StreamOption.KEY.in(values),
                 retention,
-                values.get(CLIENT_SUBSCRIPTIONS),
+                StreamOption.CLIENT_SUBSCRIPTIONS.in(values),
                 subscriptions,
-                GateSettings.read(values, values.get(NAME).strip()),
-                new SlotMap(values.get(SLOTS), List.of()));
+                gate(values),
+                new SlotMap(StreamOption.SLOTS.in(values), List.of()));
+    }
+
+    /** A source that is set to none removes the options that depend on it. */
+    private static GateOptions gate(Values values) throws ConfigurationException {
+        for (StreamOption<?> option : StreamOption.OF_GATE) {
+            StreamOption<?> source = option.needs();
+            if (source != null
+                    && !values.isSet(source.setting())
+                    && !values.isDefault(option.setting())) {
+                throw values.conflict(option.setting(), "needs " + source.key());
+            }
+        }
+        FieldSource id = StreamOption.ID.in(values).orElse(null);
+        FieldSource number = StreamOption.NUMBER.in(values).orElse(null);
+        return new GateOptions(
+                id == null ? null : new Deduplicate(id, StreamOption.WINDOW.in(values).toMillis()),
+                number == null ? null : sequence(number, values));
+    }
+
+    private static Sequence sequence(FieldSource number, Values values)
+            throws ConfigurationException {
+        if (StreamOption.GENERATION.in(values).equals(Optional.of(number))) {
+            throw values.conflict(
+                    StreamOption.GENERATION.setting(),
+                    "must differ from " + StreamOption.NUMBER.key());
+        }
+        if (StreamOption.MODULUS.in(values) > 0
+                && StreamOption.FIRST.in(values) >= StreamOption.MODULUS.in(values)) {
+            throw values.conflict(
+                    StreamOption.FIRST.setting(), "must be below " + StreamOption.MODULUS.key());
+        }
+        String rejected = StreamOption.REJECTED_TOPIC.in(values);
+        return new Sequence(
+                number,
+                StreamOption.GENERATION.in(values).orElse(null),
+                StreamOption.FIRST.in(values),
+                StreamOption.GAP_TIMEOUT.in(values).toMillis(),
+                StreamOption.ON_GAP.in(values),
+                StreamOption.MAX_PARKED.in(values),
+                rejected.isEmpty() ? "rejected/" + StreamOption.NAME.in(values).strip() : rejected,
+                StreamOption.MODULUS.in(values));
     }
 
     /** Reads a subscription from a request, which overrides the options in {@code base}. */
@@ -245,23 +207,19 @@ public final class StreamOptions {
 
     /** The options of a stream, without its subscriptions, in the form of a request. */
     public static Map<String, Object> describe(StreamDefinition stream) {
-        Map<String, Object> retention = new LinkedHashMap<>();
-        retention.put(
-                "max-age", MAX_AGE.type().show(Duration.ofMillis(stream.retention().maxAge())));
-        retention.put("max-bytes", MAX_BYTES.type().show(stream.retention().maxBytes()));
-        retention.put("max-messages", stream.retention().maxMessages());
-        retention.put("until-acknowledged", stream.retention().untilAcknowledged());
         Map<String, Object> options = new LinkedHashMap<>();
-        options.put(NAME.key(), stream.name());
-        options.put(TOPICS.key(), stream.topics().stream().map(TopicFilter::toString).toList());
-        options.put(PARTITIONS.key(), stream.partitions());
-        if (stream.slots().wanted() > 0) {
-            options.put(SLOTS.key(), stream.slots().wanted());
+        Map<String, Map<String, Object>> sections = new HashMap<>();
+        for (StreamOption<?> option : StreamOption.ALL) {
+            Object value = option.describe(stream);
+            if (value != null && option.section().isEmpty()) {
+                options.put(option.key(), value);
+            } else if (value != null) {
+                Map<String, Object> section =
+                        sections.computeIfAbsent(option.section(), _ -> new LinkedHashMap<>());
+                section.put(option.leaf(), value);
+                options.put(option.section(), section);
+            }
         }
-        options.put(KEY.key(), KEY.type().show(stream.key()));
-        options.put("retention", retention);
-        options.put(CLIENT_SUBSCRIPTIONS.key(), stream.clientSubscriptions());
-        options.putAll(GateSettings.describe(stream.gate()));
         return options;
     }
 
@@ -283,7 +241,7 @@ public final class StreamOptions {
 
     /** A key rule as a request gives it. */
     public static String describe(RoutingKey key) {
-        return KEY.type().show(key);
+        return StreamOption.KEY.setting().type().show(key);
     }
 
     private static Values require(RawValue.Entry entry, Setting<?>... required)
@@ -350,7 +308,9 @@ public final class StreamOptions {
                 && items.stream().allMatch(String.class::isInstance)) {
             return new RawValue.Scalar(
                     key,
-                    items.stream().map(String::valueOf).collect(Collectors.joining(SEPARATOR)),
+                    items.stream()
+                            .map(String::valueOf)
+                            .collect(Collectors.joining(type.separator())),
                     Origin.request());
         }
         if (type instanceof EntryListType || value instanceof List || value instanceof Map) {
@@ -369,47 +329,5 @@ public final class StreamOptions {
         return Position.parse(text)
                 .orElseThrow(
                         () -> new InvalidValue(ValueTypes.quoted(text) + " is not a position"));
-    }
-
-    private record FilterList() implements ValueType<List<TopicFilter>> {
-        private static final int MAX_FILTERS = 100;
-
-        @Override
-        public List<TopicFilter> parse(String text, Path base) throws InvalidValue {
-            Set<TopicFilter> filters = new LinkedHashSet<>();
-            for (String item : text.isEmpty() ? new String[0] : text.split(SEPARATOR, -1)) {
-                TopicFilter filter = TopicFilter.parse(item);
-                if (filter == null) {
-                    throw new InvalidValue(ValueTypes.quoted(item) + " is not a topic filter");
-                }
-                filters.add(filter);
-            }
-            if (filters.size() > MAX_FILTERS) {
-                throw new InvalidValue("has " + filters.size() + " filters");
-            }
-            return List.copyOf(filters);
-        }
-
-        @Override
-        public String allowed() {
-            return "a list of up to " + MAX_FILTERS + " topic filters";
-        }
-
-        @Override
-        public String yaml(List<TopicFilter> value) {
-            return value.stream()
-                    .map(each -> YamlText.scalar(each.toString()))
-                    .collect(Collectors.joining(", ", "[", "]"));
-        }
-
-        @Override
-        public boolean list() {
-            return true;
-        }
-
-        @Override
-        public String separator() {
-            return SEPARATOR;
-        }
     }
 }
