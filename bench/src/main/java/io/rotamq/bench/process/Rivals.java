@@ -5,13 +5,11 @@ import static java.util.Objects.requireNonNull;
 import io.rotamq.launcher.Child;
 import io.rotamq.launcher.Commands;
 import io.rotamq.launcher.FreePort;
-import io.rotamq.launcher.Wait;
+import io.rotamq.launcher.KafkaProcess;
 import io.rotamq.launcher.Workspace;
 import io.rotamq.tools.client.BrokerAddress;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -145,25 +143,6 @@ public final class Rivals {
 
     /** One KRaft node that is both broker and controller. */
     public Rival kafka() throws IOException {
-        BrokerAddress address = freeAddress();
-        Path data = newDirectory();
-        Path file =
-                Files.writeString(
-                        data.resolve("server.properties"),
-                        """
-                        process.roles=broker,controller
-                        node.id=1
-                        listeners=PLAINTEXT://%1$s,CONTROLLER://%2$s
-                        controller.listener.names=CONTROLLER
-                        controller.quorum.voters=1@%2$s
-                        log.dirs=%3$s/log
-                        offsets.topic.replication.factor=1
-                        offsets.topic.num.partitions=1
-                        share.coordinator.state.topic.replication.factor=1
-                        share.coordinator.state.topic.min.isr=1
-                        share.coordinator.state.topic.num.partitions=4
-                        """
-                                .formatted(address, freeAddress(), data));
         List<String> java =
                 Commands.java(
                         "-Xms1g",
@@ -171,22 +150,20 @@ public final class Rivals {
                         FIXED_COMPILER_THREADS,
                         "-cp",
                         classPath("Kafka", "KafkaLoad"));
-        workspace.run(
-                Commands.of(
+        KafkaProcess kafka =
+                new KafkaProcess(
+                        workspace,
                         java,
-                        Commands.words(
-                                "kafka.tools.StorageTool format -t bWVhc3VyZS1zdHJlYW1zAA -c"),
-                        file));
-        Child process = workspace.spawn("kafka", Commands.of(java, "kafka.Kafka", file));
-        Wait.until(
-                "Kafka to listen",
-                () -> {
-                    try (Socket socket =
-                            new Socket(InetAddress.getLoopbackAddress(), address.port())) {
-                        return socket.isConnected();
-                    }
-                });
-        return new Rival("Kafka share group", address, List.of(process), true);
+                        List.of(),
+                        List.of(
+                                "share.coordinator.state.topic.replication.factor=1",
+                                "share.coordinator.state.topic.min.isr=1",
+                                "share.coordinator.state.topic.num.partitions=4"));
+        return new Rival(
+                "Kafka share group",
+                BrokerAddress.parse(kafka.address(), 0),
+                List.of(kafka.process()),
+                true);
     }
 
     /** Starts the load of Nats or Kafka, which uses that broker's own client library. */

@@ -15,6 +15,7 @@ import io.rotamq.bench.table.stream.DurableTable;
 import io.rotamq.bench.table.stream.FailoverTable;
 import io.rotamq.bench.table.stream.GateTables;
 import io.rotamq.bench.table.stream.IdleClusterTable;
+import io.rotamq.bench.table.stream.KafkaOutputTable;
 import io.rotamq.bench.table.stream.MakeDurableTable;
 import io.rotamq.bench.table.stream.PartitionsTable;
 import io.rotamq.bench.table.stream.ReplicatedFleetTable;
@@ -71,6 +72,7 @@ final class Tables implements Iterable<String> {
         add("gate", GateTables::cpu, Plan.of(12, 6));
         add("gate-keys", GateTables::keys, USUAL);
         add("delayed", new DelayedTable(), USUAL);
+        add("kafka-output", new KafkaOutputTable(), USUAL);
         add("make-durable", new MakeDurableTable(), USUAL);
         add("slow-member", new SlowMemberTable(), USUAL);
         add("settlement", new SettlementTable(), USUAL);

@@ -42,6 +42,12 @@ public final class Pool {
         }
     }
 
+    /** Makes a plain one durable, with these options of {@code rotamq groups create}. */
+    public Pool create(Object... options) {
+        rotamq("groups", "create", name, name + "/#", Commands.of(options));
+        return this;
+    }
+
     public void set(String... options) {
         rotamq("groups", "set", "--share", name, List.of(options));
     }
@@ -60,6 +66,28 @@ public final class Pool {
     public void publish(List<String> jobs) {
         try (RawClient publisher = broker.client(ConnectPacket.v5(name))) {
             jobs.forEach(job -> publisher.publish(name + "/a", job, 1));
+        }
+    }
+
+    /** To so many topics in turn, whose second level is their number. */
+    public void publishInTurn(int topics, List<String> jobs) {
+        try (RawClient publisher = broker.client(ConnectPacket.v5(name))) {
+            for (int i = 0; i < jobs.size(); i++) {
+                publisher.publish(name + "/" + i % topics, jobs.get(i), 1);
+            }
+        }
+    }
+
+    /** Does not wait for it to join. */
+    public RunningWork workByName(Object... arguments) {
+        return new RunningWork(broker.port(), "--group=" + name, arguments);
+    }
+
+    /** Runs a runner until the group is empty, and returns its log. */
+    public String drain(Object... arguments) {
+        try (RunningWork work = workByName("--until-empty", Commands.of(arguments))) {
+            assertThat(work.exitStatus()).as(work::log).isZero();
+            return work.log();
         }
     }
 

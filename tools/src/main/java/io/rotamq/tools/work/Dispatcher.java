@@ -241,7 +241,7 @@ final class Dispatcher {
         runningJobs -= run.deliveries.size();
         run.deliveries.forEach(each -> each.run = null);
         if (run.deliveries.size() > 1 && isRefusal(run, outcome)) {
-            halve(run, outcome);
+            halve(run);
         } else {
             for (int i = 0; i < run.deliveries.size(); i++) {
                 finished(
@@ -268,7 +268,7 @@ final class Dispatcher {
                         && !(status.draining && isSignalled(run, outcome));
     }
 
-    private void halve(Run run, Outcome outcome) {
+    private void halve(Run run) {
         status.splits.incrementAndGet();
         List<Delivery> left = run.deliveries.stream().filter(each -> !each.released).toList();
         Object[] halves = {new Object(), new Object()};
@@ -276,21 +276,7 @@ final class Dispatcher {
             left.get(i).half = halves[2 * i / left.size()];
         }
         run.deliveries.stream().filter(each -> each.released).forEach(held::remove);
-        long delay = Math.min(requestedMillis(outcome), MAX_REQUESTED_PAUSE_MILLIS);
-        if (delay == 0) {
-            left.reversed().forEach(held::makeReady);
-        } else {
-            later(left.reversed(), delay);
-        }
-    }
-
-    /** What an endpoint has asked for with Retry-After; 0 for nothing. */
-    private static long requestedMillis(Outcome outcome) {
-        return switch (outcome) {
-            case Outcome.Ambiguous failure -> requestedMillis(failure.ifJobsFault());
-            case Outcome.Retry(_, Duration asked, _) when asked != null -> asked.toMillis();
-            default -> 0;
-        };
+        left.reversed().forEach(held::makeReady);
     }
 
     private void finished(Delivery delivery, Run run, Outcome outcome) {
@@ -301,6 +287,11 @@ final class Dispatcher {
         } else if (outcome instanceof Outcome.Unavailable(String cause)) {
             held.makeReady(delivery);
             pause.beginUnreachable(cause);
+        } else if (outcome instanceof Outcome.Busy(String cause, Duration delay)) {
+            held.makeReady(delivery);
+            pause.begin(
+                    cause,
+                    delay == null ? 0 : Math.min(delay.toMillis(), MAX_REQUESTED_PAUSE_MILLIS));
         } else if (outcome instanceof Outcome.Ambiguous failure) {
             if (suspects.failed(delivery.fingerprint(), run.number, failure)) {
                 judged(delivery, run, failure.ifJobsFault());
@@ -368,24 +359,22 @@ final class Dispatcher {
     private void retryLater(Delivery delivery, @Nullable Duration delay) {
         long backOff =
                 1000 * Math.min(MAX_BACK_OFF_SECONDS, 1L << Math.min(delivery.failures - 1, 30));
-        later(
-                List.of(delivery),
-                delay == null ? backOff : Math.max(delay.toMillis(), Pause.FIRST_MILLIS));
-    }
-
-    private void later(List<Delivery> deliveries, long millis) {
         loop.schedule(
                 () -> {
-                    deliveries.forEach(held::makeReady);
+                    held.makeReady(delivery);
                     startJobs();
                 },
-                millis,
+                delay == null ? backOff : Math.max(delay.toMillis(), Pause.FIRST_MILLIS),
                 MILLISECONDS);
     }
 
     /** Lets other jobs show who is at fault, and pauses if they fail too or none comes. */
     private void setAside(Delivery delivery, Outcome.Ambiguous failure) {
-        long requested = requestedMillis(failure);
+        long requested =
+                failure.ifJobsFault() instanceof Outcome.Retry(_, Duration asked, _)
+                                && asked != null
+                        ? asked.toMillis()
+                        : 0;
         int doublings = Math.min(suspects.failures(delivery.fingerprint()) - 1, 10);
         long backOff = Math.min(Pause.FIRST_MILLIS << doublings, Pause.MAX_MILLIS);
         Duration delay = Duration.ofMillis(Math.max(requested, backOff));

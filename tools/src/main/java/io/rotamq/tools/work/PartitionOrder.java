@@ -23,25 +23,23 @@ final class PartitionOrder {
 
     private long returns;
 
-    void returned(Delivery delivery) {
-        returned.computeIfAbsent(delivery.partition(), _ -> new TreeMap<>())
-                .put(delivery.offset(), ++returns);
+    void returned(int partition, long offset) {
+        returned.computeIfAbsent(partition, _ -> new TreeMap<>()).put(offset, ++returns);
     }
 
     /** Whether a delivery may run; if not, it must go back. */
-    boolean admits(Delivery delivery) {
-        NavigableMap<Long, Long> awaited =
-                returned.isEmpty() ? null : returned.get(delivery.partition());
+    boolean admits(int partition, long offset) {
+        NavigableMap<Long, Long> awaited = returned.isEmpty() ? null : returned.get(partition);
         if (awaited == null) {
             return true;
         }
-        Long place = awaited.remove(delivery.offset());
-        Map<Long, Long> earlier = awaited.headMap(delivery.offset());
+        Long place = awaited.remove(offset);
+        Map<Long, Long> earlier = awaited.headMap(offset);
         if (place != null) {
             earlier.values().removeIf(each -> each < place);
         }
         if (awaited.isEmpty()) {
-            returned.remove(delivery.partition());
+            returned.remove(partition);
         }
         return earlier.isEmpty();
     }

@@ -102,7 +102,7 @@ final class Settlements {
         if (delivery.packetId != 0) {
             unacknowledged.add(delivery);
         }
-        if (delivery.partitionOrdered && !order.admits(delivery)) {
+        if (delivery.partitionOrdered && !order.admits(delivery.partition(), delivery.offset())) {
             returnForOrder(delivery);
             return;
         }
@@ -124,7 +124,7 @@ final class Settlements {
             case Outcome.Retry(String cause, Duration delay, _) -> {
                 fail(delivery, delay == null ? "retry" : "retry " + delay.toMillis() + "ms", cause);
                 if (delivery.partitionOrdered) {
-                    order.returned(delivery);
+                    order.returned(delivery.partition(), delivery.offset());
                     dispatcher.withdrawSuccessors(delivery).forEach(this::returnForOrder);
                 }
             }
@@ -140,7 +140,7 @@ final class Settlements {
 
     private void returnForOrder(Delivery delivery) {
         status.returned.incrementAndGet();
-        order.returned(delivery);
+        order.returned(delivery.partition(), delivery.offset());
         handBack(delivery, PartitionOrder.RETURN_DELAY);
     }
 

@@ -64,8 +64,9 @@ final class WorkOptions {
             names = "--routing-key",
             paramLabel = "KEY",
             description =
-                    "The same for the key of key_shared: topic, topic-level:N, client-id or"
-                            + " user-property:NAME (default for a new group: user-property:key).")
+                    "The same for the key of key_shared: topic, topic-level:N, client-id,"
+                            + " json:FIELD or user-property:NAME (default for a new group:"
+                            + " user-property:key).")
     private @Nullable String routingKey;
 
     @Option(

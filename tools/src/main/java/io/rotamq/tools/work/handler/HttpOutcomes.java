@@ -32,6 +32,9 @@ final class HttpOutcomes {
         String cause =
                 ("HTTP " + status + " " + body).replaceAll("[\\s\\p{Cc}\\p{Cf}]+", " ").strip();
         Duration delay = RetryAfter.parse(answer.retryAfter(), Instant.now());
+        if (job.metadata().containsKey(JsonLines.BATCH_SIZE) && (status == 429 || status == 503)) {
+            return new Outcome.Busy(cause, delay); // halving would only send more requests
+        }
         return switch (status) {
             case 404, 405, 414, 426, 431 ->
                     new Outcome.Ambiguous(cause, new Outcome.Dead(cause), false);

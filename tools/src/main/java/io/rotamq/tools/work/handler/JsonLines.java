@@ -13,6 +13,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Gives a command or an endpoint a batch as one job, whose payload has a line of JSON for each. */
 public final class JsonLines {
+    static final String BATCH_SIZE = "batch-size";
+
     private static final JsonMapper JSON = JsonMapper.shared();
 
     private JsonLines() {}
@@ -27,7 +29,7 @@ public final class JsonLines {
                 Map.of(
                         "content-type",
                         "application/x-ndjson",
-                        "batch-size",
+                        BATCH_SIZE,
                         Integer.toString(batch.size())),
                 null,
                 0);

@@ -37,6 +37,14 @@ public sealed interface Outcome {
     /** The job did not reach the handler, so it is not at fault. */
     record Unavailable(String cause) implements Outcome {}
 
+    /**
+     * The handler has declined a batch for no fault of its jobs. Only another try shows when that
+     * ends.
+     *
+     * @param delay how long it has asked to be left alone; null if it has not
+     */
+    record Busy(String cause, @Nullable Duration delay) implements Outcome {}
+
     /** The runner's set-up is wrong in a way that no waiting will mend, so it exits with 2. */
     record Misconfigured(String cause) implements Outcome {}
 
