@@ -78,7 +78,8 @@ public final class DurableSubscription {
      */
     public void open(Partition partition, Position start, Callback<Long> then) {
         group.onChange(context.wake);
-        context.configurePace();
+        context.pace.onPermit(context.wake);
+        context.pace.configure(context.options());
         Runnable retry = () -> open(partition, start, Callback.of(_ -> {}, context::storageFailed));
         Callback<PartitionReader> loaded =
                 Callback.of(
@@ -168,7 +169,7 @@ public final class DurableSubscription {
     public void update(SubscriptionDefinition definition) {
         boolean retyped = definition.type() != context.definition().type();
         context.define(definition);
-        context.configurePace();
+        context.pace.configure(context.options());
         group.configure(JobRules.of(streamId, definition));
         if (retyped) {
             for (PartitionDispatcher old : List.copyOf(dispatchers)) {
@@ -232,7 +233,7 @@ public final class DurableSubscription {
         refreshConsumers();
         awaitsBacklog = group.hasBacklog();
         if (dispatchers.isEmpty() || context.definition().paused() || awaitsBacklog) {
-            context.pace.roundEnded();
+            context.pace.roundEnded(true);
             return;
         }
         context.readClocks();
@@ -255,9 +256,8 @@ public final class DurableSubscription {
                 firstTurn = next.reader.partition.index() + 1;
             }
         }
-        if (turns.isEmpty()) {
-            context.pace.roundEnded();
-        } else {
+        context.pace.roundEnded(turns.isEmpty());
+        if (!turns.isEmpty()) {
             turns.clear();
             wake();
         }

@@ -242,11 +242,7 @@ final class PartitionReader {
      * @param room how many more the subscription may park
      */
     void parkIfDue(long room) {
-        long oldest = cursor.logPosition();
-        parker.tick(
-                savedNext,
-                cursor.isDelayed(oldest) || cursor.attempts(oldest).failures() > 0,
-                room);
+        parker.tick(savedNext, cursor.delayed() > 0 || failing.size() > 0, room);
     }
 
     /** The result is the position. */

@@ -121,12 +121,6 @@ final class SubscriptionContext implements FailingJobs.Host {
         definition = next;
     }
 
-    /** Applies the limits of the definition; on the stream's shard. */
-    void configurePace() {
-        pace.configure(
-                options().get(GroupOption.MAX_RATE), options().get(GroupOption.MAX_RUNNING), wake);
-    }
-
     GroupOptions options() {
         return definition.options();
     }

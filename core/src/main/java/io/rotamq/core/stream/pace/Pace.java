@@ -1,6 +1,8 @@
 package io.rotamq.core.stream.pace;
 
 import io.rotamq.core.port.DeliveryRate;
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.mqtt.Internal;
 
 /**
@@ -23,13 +25,15 @@ public abstract class Pace {
 
     Pace() {}
 
-    /**
-     * Sets the limits.
-     *
-     * @param dispatch run when a delivery that was refused may be admitted
-     */
-    public final void configure(DeliveryRate nextRate, int nextMaxRunning, Runnable dispatch) {
+    /** Sets what to run when a delivery that was refused may be admitted. */
+    public final void onPermit(Runnable dispatch) {
         wake = dispatch;
+    }
+
+    /** Applies a subscription's limits. */
+    public final void configure(GroupOptions options) {
+        DeliveryRate nextRate = options.get(GroupOption.MAX_RATE);
+        int nextMaxRunning = options.get(GroupOption.MAX_RUNNING);
         if (!nextRate.equals(rate) || nextMaxRunning != maxRunning) {
             rate = nextRate;
             maxRunning = nextMaxRunning;
@@ -60,8 +64,12 @@ public abstract class Pace {
         running--;
     }
 
-    /** All that could be sent for now has been. */
-    public void roundEnded() {}
+    /**
+     * Follows each round of dispatching.
+     *
+     * @param complete all that could be sent for now has been
+     */
+    public void roundEnded(boolean complete) {}
 
     abstract void limitsChanged();
 

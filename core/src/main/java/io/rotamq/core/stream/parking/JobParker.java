@@ -13,12 +13,12 @@ import java.util.function.Consumer;
 
 /**
  * Decides when the oldest unfinished jobs of a partition are parked, and copies them in order. It
- * acts only while the oldest one fails or is stuck, and only if that frees more records than it
- * copies or the cursor is running out of room.
+ * acts only while some job fails or the oldest is stuck, and only if that frees more records than
+ * it copies or the cursor is running out of room.
  */
 @Internal
 public final class JobParker {
-    /** A job that has not failed is parked once it has been the oldest for so long. */
+    /** While none fails, a job is parked once it has been the oldest for so long. */
     private static final long STUCK_MILLIS = 10_000;
 
     /** Looking for a gain takes time in proportion to the cursor. */
@@ -63,7 +63,7 @@ public final class JobParker {
      * Begins to park if that is due.
      *
      * @param end the first offset that the saved cursor has not read
-     * @param failing whether the oldest job in the log has failed or is delayed
+     * @param failing whether any job of the partition is failing or delayed
      * @param room how many more jobs the subscription may park
      */
     public void tick(long end, boolean failing, long room) {

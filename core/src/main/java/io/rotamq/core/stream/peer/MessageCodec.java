@@ -16,6 +16,8 @@ import io.rotamq.core.stream.peer.PeerMessage.Evict;
 import io.rotamq.core.stream.peer.PeerMessage.Feedback;
 import io.rotamq.core.stream.peer.PeerMessage.HeldKey;
 import io.rotamq.core.stream.peer.PeerMessage.Members;
+import io.rotamq.core.stream.peer.PeerMessage.PermitDemand;
+import io.rotamq.core.stream.peer.PeerMessage.PermitGrant;
 import io.rotamq.core.stream.peer.PeerMessage.Purged;
 import io.rotamq.core.stream.peer.PeerMessage.Refusal;
 import io.rotamq.core.stream.peer.PeerMessage.Reply;
@@ -95,6 +97,9 @@ final class MessageCodec {
             case Feedback m -> FeedbackCodec.write(out.number('d'), m);
             case Superseded m ->
                     out.number('U').number(m.subscription()).number(m.consumer()).number(m.id());
+            case PermitDemand m -> writeDemand(out.number('w'), m);
+            case PermitGrant m ->
+                    out.number('g').number(m.subscription()).number(m.term()).number(m.permits());
             case Evict m ->
                     out.number('E').number(m.subscription()).number(m.consumer()).text(m.reason());
         }
@@ -139,9 +144,28 @@ final class MessageCodec {
                             in.list(() -> new Dispatched(in.integer(), readPublish(in))));
             case 'd' -> FeedbackCodec.read(in);
             case 'U' -> new Superseded(in.number(), in.number(), in.number());
+            case 'w' -> readDemand(in);
+            case 'g' -> new PermitGrant(in.number(), in.number(), in.integer());
             case 'E' -> new Evict(in.number(), in.number(), in.text());
             default -> null;
         };
+    }
+
+    private static void writeDemand(Encoder out, PermitDemand demand) {
+        out.number(demand.subscription()).number(demand.term()).list(demand.epochs(), out::number);
+        out.number(demand.received()).number(demand.unused());
+        out.number(demand.held()).number(demand.wanted());
+    }
+
+    private static PermitDemand readDemand(Decoder in) {
+        return new PermitDemand(
+                in.number(),
+                in.number(),
+                in.list(in::number),
+                in.number(),
+                in.number(),
+                in.integer(),
+                in.integer());
     }
 
     private static void writeMembers(Encoder out, Members members) {

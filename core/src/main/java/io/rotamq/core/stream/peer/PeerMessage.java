@@ -4,6 +4,7 @@ import io.rotamq.core.job.JobResult;
 import io.rotamq.core.stream.model.RecordRange;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import java.util.List;
 
@@ -149,6 +150,39 @@ public sealed interface PeerMessage {
      * @param limit of unsettled deliveries
      */
     record Allowance(long consumer, long generation, long lastSent, int limit) {}
+
+    /**
+     * A node's report to the coordinator of {@code max-rate} and {@code max-running}.
+     *
+     * @param term rises when the sender turns to another coordinator
+     * @param epochs by partition, that of the leader that the sender knows
+     * @param received permits, in this term
+     * @param unused those of them that it has given back
+     * @param held its running jobs and the permits that it still has
+     */
+    @Internal
+    record PermitDemand(
+            long subscription,
+            long term,
+            List<Long> epochs,
+            long received,
+            long unused,
+            int held,
+            int wanted)
+            implements OfSubscription {
+        /** The sender reports to another node from now on. */
+        public static PermitDemand withdrawal(long subscription) {
+            return new PermitDemand(subscription, 0, List.of(), 0, 0, 0, 0);
+        }
+
+        public boolean isWithdrawal() {
+            return term == 0;
+        }
+    }
+
+    /** Each permit lets one delivery begin. */
+    @Internal
+    record PermitGrant(long subscription, long term, int permits) implements OfSubscription {}
 
     record Evict(long subscription, long consumer, String reason) implements OfSubscription {}
 

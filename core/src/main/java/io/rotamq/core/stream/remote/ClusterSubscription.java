@@ -4,6 +4,7 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.stream.GroupBinding;
 import io.rotamq.core.stream.dispatch.ConsumerGroup;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.pace.SharedPace;
 import io.rotamq.core.stream.peer.Peer;
 import io.rotamq.core.stream.peer.PeerMessage.Assignment;
 import io.rotamq.core.stream.peer.PeerMessage.Deliveries;
@@ -11,6 +12,8 @@ import io.rotamq.core.stream.peer.PeerMessage.Evict;
 import io.rotamq.core.stream.peer.PeerMessage.Feedback;
 import io.rotamq.core.stream.peer.PeerMessage.Members;
 import io.rotamq.core.stream.peer.PeerMessage.OfSubscription;
+import io.rotamq.core.stream.peer.PeerMessage.PermitDemand;
+import io.rotamq.core.stream.peer.PeerMessage.PermitGrant;
 import io.rotamq.core.stream.peer.PeerMessage.Superseded;
 import io.rotamq.core.stream.peer.StreamPeers;
 import java.util.List;
@@ -19,19 +22,28 @@ import java.util.List;
 public final class ClusterSubscription {
     private final RemoteGroup leaderSide;
     private final LocalConsumers consumerSide;
+    private final SharedPace pace;
+    private final SubscriptionDefinition initial;
 
     public ClusterSubscription(
             SubscriptionDefinition definition,
             StreamPeers peers,
             GroupBinding members,
             EventLoop loop) {
-        leaderSide = new RemoteGroup(definition, peers, members, loop);
+        initial = definition;
+        pace = new SharedPace(definition.id(), peers, loop, this::untracked);
+        leaderSide = new RemoteGroup(definition, peers, members, loop, pace);
         consumerSide = new LocalConsumers(definition, peers, members, loop, leaderSide);
+    }
+
+    private int untracked() {
+        return consumerSide.untracked();
     }
 
     /** Announces this node's consumers, and returns those of all nodes. */
     public ConsumerGroup start() {
         consumerSide.start();
+        pace.configure(initial.options());
         return leaderSide;
     }
 
@@ -48,17 +60,20 @@ public final class ClusterSubscription {
     public void update(SubscriptionDefinition next) {
         leaderSide.update(next);
         consumerSide.update(next);
+        pace.configure(next.options());
     }
 
     /** A session or a partition's leader has changed. */
     public void peersChanged() {
         leaderSide.peersChanged();
         consumerSide.peersChanged();
+        pace.peersChanged();
     }
 
     public void tick(long now) {
         leaderSide.tick();
         consumerSide.tick(now);
+        pace.tick();
     }
 
     public void receive(Peer from, OfSubscription message) {
@@ -66,6 +81,8 @@ public final class ClusterSubscription {
             case Members members -> leaderSide.receive(from, members);
             case Assignment assignment -> leaderSide.receive(from, assignment);
             case Feedback feedback -> leaderSide.receive(from, feedback);
+            case PermitDemand demand -> pace.receive(from, demand);
+            case PermitGrant grant -> pace.receive(from, grant);
             case Deliveries batch -> consumerSide.receive(from, batch);
             case Evict evict -> consumerSide.evict(evict);
             case Superseded superseded -> consumerSide.receive(from, superseded);

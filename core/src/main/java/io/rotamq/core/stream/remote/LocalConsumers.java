@@ -94,6 +94,11 @@ final class LocalConsumers implements ConsumerQueue.Listener {
         flush.request();
     }
 
+    /** The unanswered deliveries that no current leader knows of. */
+    int untracked() {
+        return (int) inFlight.stream().filter(ConsumerQueue.Item::isUntracked).count();
+    }
+
     void receive(Peer from, Deliveries batch) {
         // Those for a departed consumer have been recalled.
         ConsumerQueue queue = queues.get(batch.consumer());

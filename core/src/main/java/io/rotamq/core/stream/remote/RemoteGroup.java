@@ -6,6 +6,7 @@ import io.rotamq.core.stream.dispatch.ConsumerGroup;
 import io.rotamq.core.stream.dispatch.StreamConsumer;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.pace.Pace;
 import io.rotamq.core.stream.peer.Peer;
 import io.rotamq.core.stream.peer.PeerMessage.Allowance;
 import io.rotamq.core.stream.peer.PeerMessage.Assignment;
@@ -34,6 +35,7 @@ final class RemoteGroup implements ConsumerGroup {
     private final StreamPeers peers;
     private final ConsumerGroup local;
     private final EventLoop loop;
+    private final Pace pace;
     private final Map<Peer, NodeView> nodes = new LinkedHashMap<>();
     private final long[] acceptedEpochs;
     private SubscriptionDefinition definition;
@@ -54,7 +56,9 @@ final class RemoteGroup implements ConsumerGroup {
             SubscriptionDefinition definition,
             StreamPeers peers,
             ConsumerGroup local,
-            EventLoop loop) {
+            EventLoop loop,
+            Pace pace) {
+        this.pace = pace;
         this.local = local;
         this.definition = definition;
         this.peers = peers;
@@ -85,6 +89,11 @@ final class RemoteGroup implements ConsumerGroup {
     @Override
     public Set<String> explicitConsumers() {
         return local.explicitConsumers();
+    }
+
+    @Override
+    public Pace pace() {
+        return pace;
     }
 
     @Override
