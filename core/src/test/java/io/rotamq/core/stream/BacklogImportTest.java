@@ -10,6 +10,7 @@ import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
@@ -18,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -176,6 +178,49 @@ class BacklogImportTest {
         StreamClient worker = world.worker("new");
         world.pass(1_000);
         assertThat(worker.payloads()).containsExactly("k:0", "k:1", "k:2", "k:3", "k:4");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void twoGroupsImportIntoTwoStreamsOfOneTopicAndGetEachMessageOnce(boolean cluster)
+            throws StreamException {
+        start(cluster ? new StreamCluster() : new StreamWorld(), StrategyName.KEY_SHARED);
+        StreamClient other = world.connect("other", 1, 3_600);
+        other.subscribe("$share/audit/orders/#", 1);
+        world.pass(1_000);
+        other.kill();
+        world.publish(300, KEYS);
+        StreamDefinition second =
+                new StreamDefinition(
+                        0,
+                        "audit",
+                        List.of(StreamWorld.filter("#")),
+                        1,
+                        new RoutingKey.TopicLevel(2),
+                        Retention.FOREVER,
+                        false,
+                        List.of(
+                                StreamWorld.subscription(
+                                        "audit",
+                                        SubscriptionType.KEY_SHARED,
+                                        GroupOptions.DEFAULTS)));
+
+        requestConversion();
+        world.node.streams().change(catalog -> catalog.with(second), Callback.of(_ -> {}, _ -> {}));
+        Random random = new Random(1);
+        for (int i = 0; i < 20; i++) {
+            world.publishWithoutWaiting(KEYS);
+            IntStream.range(0, 20).forEach(_ -> world.step(random, ""));
+        }
+        awaitDone();
+
+        StreamClient auditor = world.connect("auditor", 10, 0).work();
+        auditor.subscribe("$share/audit/orders/#", 1);
+        for (StreamClient each : List.of(auditor, world.worker("new"))) {
+            world.pass(5_000);
+            assertThat(each.seen).hasSize(320 * KEYS.length);
+            assertInOrder(each, List.of());
+        }
     }
 
     @Test

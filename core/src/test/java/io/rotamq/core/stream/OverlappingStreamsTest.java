@@ -64,6 +64,37 @@ class OverlappingStreamsTest {
     }
 
     @Test
+    void aPublishThatOneStreamIsKnownToRefuseIsWrittenToNone() {
+        StreamCluster cluster = new StreamCluster();
+        world = cluster;
+        world.declare(SubscriptionType.SHARED, 1);
+        world.declare(stream("archive", "#"));
+        cluster.electEverywhere("n3");
+        cluster.slots.elect(definition("archive").slots().places().getFirst().slot(), "n1");
+        cluster.slots.tellDeposed();
+        StreamClient device = cluster.at("n1").connect("device", 1, 0);
+        cluster.isolate("n3");
+
+        device.publish("orders/a", "a:0", 1, -1);
+        world.pass(12_000);
+        device.publish("orders/a", "a:0", 1, -1);
+        world.settle();
+
+        assertThat(device.refused).containsExactly("a:0", "a:0");
+        assertThat(cluster.at("n1").read("archive", 0)).as("only the first try").hasSize(1);
+    }
+
+    @Test
+    void matchingOneStreamAllocatesNoResult() {
+        world.declare(stream("orders", "orders/#", "orders/+"));
+        StreamMatcher matcher = new StreamMatcher(world.node.streams());
+
+        assertThat(matcher.matchAll(TopicName.of("orders/a")))
+                .hasSize(1)
+                .isSameAs(matcher.matchAll(TopicName.of("orders/b/c")));
+    }
+
+    @Test
     void anArchiveGetsEachDeadLetterOnceButIsNotWhereTheyAreKept() {
         world.declare(stream("archive", "#"));
         world.declare(SubscriptionType.SHARED, 1, StreamWorld.policy(5_000, 1));

@@ -1,5 +1,7 @@
 package io.rotamq.server.stream;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.RoutingKey;
@@ -11,6 +13,7 @@ import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.config.settings.StreamOption;
 import io.rotamq.server.config.settings.StreamOptions;
 import io.rotamq.server.text.Tokens;
@@ -136,7 +139,7 @@ public final class GroupConversion {
         }
         List<StreamDefinition> fitting = new ArrayList<>();
         for (StreamDefinition each : catalog.allCovering(group.filter())) {
-            if (hasStatedOptions(each) && hasWantedKey(each)) {
+            if (hasStatedOptions(each) && hasWantedKey(each) && !wouldLoop(each)) {
                 fitting.add(each);
             }
         }
@@ -156,6 +159,16 @@ public final class GroupConversion {
     private boolean hasStatedOptions(StreamDefinition stream) throws StreamException {
         Map<String, Object> inForce = StreamOptions.describe(stream);
         return StreamOptions.describe(StreamOptions.stream(inForce, streamOptions)).equals(inForce);
+    }
+
+    /** Whether the stream would capture the group's own dead letters. */
+    private boolean wouldLoop(StreamDefinition stream) {
+        Object stated = subscriptionOptions.get(GroupOption.DEAD_LETTER_TOPIC.key());
+        TopicName topic =
+                stated == null
+                        ? settings.retry().deadLetterTopic()
+                        : TopicName.parse(stated.toString().getBytes(UTF_8));
+        return topic != null && stream.captures(topic);
     }
 
     /** A key that the request states is among its options. */

@@ -255,6 +255,24 @@ class CreateGroupTest {
     }
 
     @Test
+    void besideAnArchiveAPoolHasItsDeadLettersListedOnceAndRedrivenToItAlone() {
+        succeed("create @-archive @/#");
+        assertThat(succeed("create @ @/a --max-attempts 1 --dead-letter-topic @/dead").out())
+                .contains(named("new stream @."));
+        publish("bad");
+        RawClient worker = api.worker(name, named("$share/@/@/a"));
+        worker.send("4003%04x80".formatted(worker.delivery().packetId()));
+        api.awaitValue("/group/dead-letters?share=" + name, "/total", 1);
+
+        api.call("POST", "/group/dead-letters/redrive?share=" + name, "{'all':true}");
+
+        finish(worker, "bad");
+        assertThat(api.get(named("/streams/@-archive/messages")).findValuesAsString("topic"))
+                .containsExactly(name + "/a", name + "/dead");
+        assertThat(api.get(named("/streams/@-dead")).path("messages").asInt()).isOne();
+    }
+
+    @Test
     void aKeySharedPoolWithoutAKeyReadsAStreamThatWasDeclaredWithOne() {
         api.call("POST", "/streams", named("{'name':'@','topics':['@/#'],'key':'topic-level:2'}"));
 

@@ -100,11 +100,33 @@ class StreamGateTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    --sequence-modulus 256 | needs sequence.number
+                    --sequence json:n --sequence-modulus 3 | from 4 to 4294967296
+                    --sequence json:n --sequence-modulus 4294967297 | from 4 to 4294967296
+                    --sequence json:n --sequence-modulus 256 --sequence-first 256 | must be below sequence.modulus
+                    """)
+    void refusesAModulusThatCannotWork(String flags, String cause) {
+        assertThat(
+                        Cli.run(
+                                        ("streams create bad --topic bad --admin "
+                                                        + api.url()
+                                                        + " "
+                                                        + flags)
+                                                .split(" "))
+                                .err())
+                .contains(cause);
+    }
+
     @Test
     void readShowsTheDeviceAndTheReasonOfARejectedMessage() {
         rotamq(
                 "streams create wraps --topic wraps/# --key topic-level:2 --sequence json:n"
-                    + " --sequence-modulus 256");
+                        + " --sequence-modulus 256");
         publish(api.client("gateway"), "wraps/m7", 255, 0, 200, 256);
         api.awaitValue("/streams/wraps-rejected", "/messages", 2);
 

@@ -19,6 +19,7 @@ import io.rotamq.storage.RocksDbStore;
 import io.rotamq.storage.StorageSettings;
 import io.rotamq.storage.Sync;
 import io.rotamq.storage.integrity.DurableFiles;
+import io.rotamq.storage.layout.RestoreMark;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -211,6 +212,7 @@ final class ReplicationNodes implements AutoCloseable {
     static List<String> keys(Store store) {
         List<String> keys = new ArrayList<>();
         store.forEach(Store.Kind.META, (key, value) -> keys.add(new String(key, UTF_8)));
+        keys.remove(new String(RestoreMark.key(), UTF_8));
         return keys;
     }
 

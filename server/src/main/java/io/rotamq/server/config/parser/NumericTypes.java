@@ -36,6 +36,16 @@ public final class NumericTypes {
                 (text, _) -> (int) inRange(text, read(Numbers::whole, text), min, max));
     }
 
+    /** A count within a range, or 0 for none. */
+    public static ValueType<Long> countOrZero(long min, long max) {
+        return ValueType.of(
+                "a whole number from " + min + " to " + max + ", or 0",
+                (text, _) -> {
+                    BigInteger value = read(Numbers::whole, text);
+                    return value.signum() == 0 ? 0 : inRange(text, value, min, max);
+                });
+    }
+
     /** A port to listen on; 0 lets the system pick a free one. */
     public static ValueType<Integer> port() {
         return integer(0, 65_535);

@@ -222,7 +222,7 @@ public record StreamOption<T>(
             declare(
                     Setting.of(
                             "sequence.modulus",
-                            StreamValueTypes.MODULUS,
+                            NumericTypes.countOrZero(4, 1L << Integer.SIZE),
                             "0",
                             "At which number the counter begins again with 0, such as 256 for one"
                                     + " byte. 0: it never does."),

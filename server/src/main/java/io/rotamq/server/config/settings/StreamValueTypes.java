@@ -28,9 +28,6 @@ final class StreamValueTypes {
                     "any, or a whole number from 0",
                     (text, _) -> parseFirst(text),
                     first -> first == Sequence.ANY ? StreamValueTypes.ANY : first.toString());
-    static final ValueType<Long> MODULUS =
-            ValueType.of(
-                    "a whole number from 4 to 4294967296, or 0", (text, _) -> parseModulus(text));
     static final ValueType<String> REJECTED_TOPIC =
             ValueType.of(
                     "a topic name without wildcards, whose last level may be {reason}",
@@ -38,11 +35,6 @@ final class StreamValueTypes {
 
     private static final String ANY = "any";
     private static final int MAX_TOPIC_LENGTH = 1_000;
-
-    /** Below it, half of the range leaves no number for a repeat. */
-    private static final long MIN_MODULUS = 4;
-
-    private static final long MAX_MODULUS = 1L << Integer.SIZE;
 
     private StreamValueTypes() {}
 
@@ -78,14 +70,6 @@ final class StreamValueTypes {
         } catch (IllegalArgumentException e) {
             throw new InvalidValue(ValueTypes.quoted(text) + " is not a topic name");
         }
-    }
-
-    private static long parseModulus(String text) throws InvalidValue {
-        long modulus = text.strip().matches("[0-9]{1,10}") ? Long.parseLong(text.strip()) : -1;
-        if (modulus != 0 && (modulus < MIN_MODULUS || modulus > MAX_MODULUS)) {
-            throw new InvalidValue(ValueTypes.quoted(text) + " is not a modulus");
-        }
-        return modulus;
     }
 
     private record FilterList() implements ValueType<List<TopicFilter>> {
