@@ -219,12 +219,12 @@ final class StreamClient implements Connection {
 
     /** Gives a result in a negative PUBACK. */
     void reject(Seen delivery, String result) {
+        reject(delivery, new Details(null, List.of(new UserProperty("rotamq-settle", result))));
+    }
+
+    void reject(Seen delivery, Details details) {
         unanswered.remove(delivery);
-        client.receive(
-                new Puback(
-                        delivery.packetId(),
-                        ReasonCode.UNSPECIFIED_ERROR,
-                        new Details(null, List.of(new UserProperty("rotamq-settle", result)))));
+        client.receive(new Puback(delivery.packetId(), ReasonCode.UNSPECIFIED_ERROR, details));
     }
 
     void cut() {

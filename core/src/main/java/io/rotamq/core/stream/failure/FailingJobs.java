@@ -7,8 +7,8 @@ import io.rotamq.core.port.Log.RowChange;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.retry.FailedAttempt;
 import io.rotamq.core.retry.JobHistory;
-import io.rotamq.core.stream.log.OffsetSet;
 import io.rotamq.core.stream.log.OwnedLog;
+import io.rotamq.core.stream.log.SparseOffsets;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.mqtt.Internal;
@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The jobs of one subscription and partition that have failed and are not finished. Their attempts
- * are rows of the log, so a job that waits for a stored delay takes a bit of heap and no more.
- * Owned by the stream's shard.
+ * are rows of the log, so a job that waits for a stored delay takes two bytes of heap. Owned by the
+ * stream's shard.
  *
  * <p>A job's rows are deleted only after the cursor that has it finished was saved. Those that a
  * crash leaves behind are found when the partition is opened.
@@ -32,7 +32,7 @@ public final class FailingJobs {
     private static final EventType KEYS_FORGOTTEN = EventType.warning("dead_letter_keys_forgotten");
 
     /** Bounds the work of one tick, since retention can finish a million jobs at once. */
-    private static final int REMOVED_AT_ONCE = 4_096;
+    private static final int JOBS_AT_ONCE = 4_096;
 
     private static final long REFRESH_MILLIS = 1_000;
 
@@ -41,11 +41,11 @@ public final class FailingJobs {
     private final HistoryRows rows;
     private final RowWriter writer;
     private final GivenUpKeys givenUp;
-    private final OffsetSet failing = new OffsetSet();
+    private final SparseOffsets failing = new SparseOffsets();
     private final RecentFailures recent = new RecentFailures();
 
     /** Finished jobs that still have rows. */
-    private final OffsetSet finished = new OffsetSet();
+    private final SparseOffsets finished = new SparseOffsets();
 
     /** Of the failing jobs that have no stored delay. */
     private final Map<Long, FailureRun> runs = new HashMap<>();
@@ -173,7 +173,9 @@ public final class FailingJobs {
         FailureRun run = run(offset).plus(attempt);
         runs.put(offset, run);
         update(offset, new FailureSummary(run, 0, attempt.number(), failures));
-        writer.add(rows.attempt(offset, run.failures(), attempt));
+        if (!writer.isBacklogged()) {
+            writer.add(rows.attempt(offset, run.failures(), attempt));
+        }
         return run;
     }
 
@@ -195,7 +197,7 @@ public final class FailingJobs {
     private void update(long offset, FailureSummary summary) {
         include(offset, summary.run());
         unwritten.put(offset, summary);
-        if (unwritten.size() >= REMOVED_AT_ONCE) {
+        if (unwritten.size() >= JOBS_AT_ONCE && !writer.isBacklogged()) {
             flush();
         }
     }
@@ -210,8 +212,7 @@ public final class FailingJobs {
     /** The job has ended for good, in whatever way. */
     public void finished(long offset) {
         givenUp.finished(offset);
-        if (failing.contains(offset)) {
-            failing.remove(offset);
+        if (failing.remove(offset)) {
             recent.offsets.remove(offset);
             runs.remove(offset);
             unwritten.remove(offset);
@@ -255,7 +256,7 @@ public final class FailingJobs {
     }
 
     public void flush() {
-        if (!unwritten.isEmpty()) {
+        if (!unwritten.isEmpty() && !writer.isBacklogged()) {
             unwritten.forEach(
                     (offset, summary) ->
                             writer.add(new Log.Row(rows.summaryKey(offset), summary.encode())));
@@ -267,7 +268,7 @@ public final class FailingJobs {
     /** Call when the cursor has been submitted for saving, or is saved already. */
     public void removeFinished() {
         givenUp.removeEnded();
-        for (int i = 0; i < REMOVED_AT_ONCE && finished.size() > 0; i++) {
+        for (int i = 0; i < JOBS_AT_ONCE && finished.size() > 0 && !writer.isBacklogged(); i++) {
             long offset = finished.ceiling(0, -1);
             finished.remove(offset);
             rows.keys(offset).forEach(key -> writer.add(new RowChange.Delete(key)));
@@ -291,7 +292,7 @@ public final class FailingJobs {
 
     private void refresh() {
         recent.removeOld(host.loop().clock().wallMillis());
-        long offset = failing.firstNotIn(recent.offsets, next(0));
+        long offset = longFailing() == 0 ? next(0) : recent.firstOlder(failing);
         refreshing = true;
         refreshAt = host.loop().now() + REFRESH_MILLIS;
         read(

@@ -18,6 +18,7 @@ import java.util.function.Consumer;
  */
 final class RowWriter {
     private static final int BATCH_BYTES = 512 << 10;
+    private static final int MAX_BATCHES = 8;
     private static final int PAGE_ROWS = 8_192;
 
     /** What a change counts for besides its value. */
@@ -59,6 +60,11 @@ final class RowWriter {
 
     boolean isIdle() {
         return batches.isEmpty();
+    }
+
+    /** Whether the log has failed, or is so slow that what can be spared should not be added. */
+    boolean isBacklogged() {
+        return batches.size() > MAX_BATCHES;
     }
 
     /** Forgets the changes that have not been submitted. */
