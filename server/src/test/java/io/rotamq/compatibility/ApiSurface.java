@@ -14,6 +14,7 @@ final class ApiSurface {
             """
             POST /api/v1/streams {"name":"s","topics":["s/#"],"retention":{"max-age":"1d"}}
             POST /api/v1/streams {"name":"overlapping","topics":["s/1"]}
+            DELETE /api/v1/streams/overlapping
             POST /api/v1/streams {}
             POST /api/v1/streams/s/subscriptions {"share":"d","filter":"s/#","type":"key_shared"}
             POST /api/v1/traces {"filter":"t"}

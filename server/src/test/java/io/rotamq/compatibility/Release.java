@@ -19,9 +19,15 @@ enum Release {
     THIRD("fac5a5a9"),
     FOURTH("244088a5");
 
-    /** Usage errors that have become commands, with what must hold instead. */
+    /** Requests that were refused and are now served, with what must hold instead. */
     private static final Map<String, String> NOW_ACCEPTED =
-            Map.of("exit 2 groups show g --admin=URL", "exit 0 groups show g --admin=URL");
+            Map.of(
+                    "exit 2 groups show g --admin=URL",
+                    "exit 0 groups show g --admin=URL",
+                    "route POST /api/v1/streams {\"name\":\"overlapping\",\"topics\":[\"s/1\"]} ->"
+                            + " 409",
+                    "route POST /api/v1/streams {\"name\":\"overlapping\",\"topics\":[\"s/1\"]} ->"
+                            + " 200");
 
     private final String commit;
 
