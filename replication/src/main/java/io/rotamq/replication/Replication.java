@@ -41,6 +41,7 @@ public final class Replication implements AutoCloseable {
     private final ReplicatedNodeStores stores;
     private final Coordinator coordinator;
     private volatile boolean cancelled;
+    private volatile String awaited = "";
 
     private Replication(LocalPeer local, ControlLoop loop, Set<String> founders)
             throws IOException {
@@ -115,12 +116,19 @@ public final class Replication implements AutoCloseable {
             checkCluster();
             RocksDbStore store = ready ? stores.tryOpenOwn() : null;
             if (store != null) {
+                awaited = "";
                 return store;
             }
-
-            LOG.warn("{}", StartupAdvice.waiting(local, coordinator.unregistered(), problem()));
+            awaited = StartupAdvice.waiting(local, coordinator.unregistered(), problem());
+            LOG.warn("{}", awaited);
         }
         throw new IOException("stopped while waiting for a majority");
+    }
+
+    /** What {@link #openOwnStore} has been waiting for, for the operator; empty if nothing. */
+    @Internal
+    public String awaited() {
+        return awaited;
     }
 
     /**

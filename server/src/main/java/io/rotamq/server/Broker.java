@@ -128,6 +128,9 @@ public final class Broker implements RunningBroker {
         try {
             // Early, so that liveness probes succeed during a long recovery.
             admin = AdminWiring.listen(configuration);
+            if (admin != null) {
+                admin.whileStarting(services::problem);
+            }
             Broker broker = start(configuration, clock, security, access, opener, admin);
             broker.services = services;
             return broker;
@@ -157,7 +160,9 @@ public final class Broker implements RunningBroker {
             @Nullable AdminServer admin)
             throws StartException {
         int shards = Shards.count(configuration);
-        StorageWiring storage = StorageWiring.open(configuration, opener);
+        StorageWiring storage =
+                StorageWiring.open(
+                        configuration, opener, admin == null ? _ -> {} : admin::whileStarting);
         ClusterMembership membership = storage.membership();
         EventLoops loops = EventLoops.create(shards);
         RateLimitedEventLog events = RateLimitedEventLog.start();

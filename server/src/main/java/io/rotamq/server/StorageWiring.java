@@ -3,11 +3,13 @@ package io.rotamq.server;
 import io.rotamq.core.Node;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
+import io.rotamq.replication.Replication;
 import io.rotamq.server.api.ApiModule;
 import io.rotamq.server.api.Nodes;
 import io.rotamq.server.backup.ClusterBackup;
 import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.config.sharing.SharingRules;
+import io.rotamq.server.folder.NodeServices;
 import io.rotamq.server.replication.ClusterReplication;
 import io.rotamq.server.sharing.NodeSharing;
 import io.rotamq.server.sharing.StoredRules;
@@ -15,6 +17,10 @@ import io.rotamq.server.stream.StreamLifecycle;
 import io.rotamq.server.stream.StreamService;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,17 +34,31 @@ record StorageWiring(
         @Nullable DataStore data,
         @Nullable ClusterMembership membership) {
 
-    static StorageWiring open(Configuration configuration, StoreOpener opener)
+    /**
+     * @param waiting is told how to find out what the opening waits for
+     */
+    static StorageWiring open(
+            Configuration configuration, StoreOpener opener, Consumer<Supplier<String>> waiting)
             throws StartException {
         String version = Broker.class.getPackage().getImplementationVersion();
         ClusterMembership membership =
                 ClusterMembership.open(configuration, version == null ? "development" : version);
+        ClusterReplication replication = membership == null ? null : membership.replication();
+        if (replication != null) {
+            NodeServices services = NodeServices.of(configuration);
+            waiting.accept(
+                    () ->
+                            Stream.of(
+                                            replication
+                                                    .running()
+                                                    .map(Replication::awaited)
+                                                    .orElse(""),
+                                            services.problem())
+                                    .filter(text -> !text.isEmpty())
+                                    .collect(Collectors.joining("; ")));
+        }
         try {
-            DataStore data =
-                    DataStore.open(
-                            configuration,
-                            opener,
-                            membership == null ? null : membership.replication());
+            DataStore data = DataStore.open(configuration, opener, replication);
             return new StorageWiring(configuration, data, membership);
         } catch (StartException e) {
             if (membership != null) {

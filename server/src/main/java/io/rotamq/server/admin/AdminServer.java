@@ -12,6 +12,7 @@ import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
 import io.helidon.webserver.http1.Http1Config;
 import io.rotamq.core.port.EventLog;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiModule;
 import io.rotamq.server.api.Route;
@@ -52,6 +53,7 @@ public final class AdminServer {
     private final @Nullable AdminTls tls;
     private volatile AccessPolicy access;
     private volatile @Nullable Serving serving;
+    private volatile Supplier<String> awaited = () -> "";
 
     private record Serving(Router router, EventLog events) {}
 
@@ -103,6 +105,12 @@ public final class AdminServer {
     public static AdminServer listen(Listener listener, AdminAccess settings) throws IOException {
         probe(listener);
         return new AdminServer(listener, settings);
+    }
+
+    /** Until {@link #serve}, refusals say what the start waits for, unless that is empty. */
+    @Internal
+    public void whileStarting(Supplier<String> obstacle) {
+        awaited = obstacle;
     }
 
     /** Serves the built-in routes and those of the given modules from now on. */
@@ -159,13 +167,18 @@ public final class AdminServer {
         switch (request.prologue().uriPath().path()) {
             case "/health/live" -> response.send("live\n");
             case "/health/ready", "/health/caught-up" ->
-                    response.status(Status.SERVICE_UNAVAILABLE_503).send("starting\n");
+                    response.status(Status.SERVICE_UNAVAILABLE_503).send(starting() + "\n");
             default ->
                     Router.refuse(
                             request,
                             response.header("Retry-After", "1"),
-                            ApiException.unavailable("the broker is starting"));
+                            ApiException.unavailable("the broker is " + starting()));
         }
+    }
+
+    private String starting() {
+        String obstacle = awaited.get();
+        return obstacle.isEmpty() ? "starting" : "starting: " + obstacle;
     }
 
     /** The port that was bound. */
