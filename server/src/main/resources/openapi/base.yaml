@@ -45,6 +45,16 @@ paths:
           directory: {type: string}
           stores: {type: array, items: {type: string}, description: Only in a cluster.}
           warnings: {type: array, items: {type: string}, description: Why a cluster's backup may lack acknowledged messages.}
+  /api/v1/backup/archive:
+    post:
+      operationId: downloadBackup
+      summary: Take a backup of the broker or its cluster, and send it as one archive
+      responses:
+        "200":
+          description: A ZIP archive for rotamq restore. Its file rotamq-backup.json has the stores and warnings.
+          content:
+            application/zip:
+              schema: {type: string, format: binary}
   /api/v1/sharing/rules:
     get:
       operationId: listRules

@@ -10,6 +10,7 @@ import io.rotamq.core.stream.catalog.CatalogVersion;
 import io.rotamq.replication.DataDirectory;
 import io.rotamq.replication.RestoredDirectory;
 import io.rotamq.server.backup.ClusterBackup;
+import io.rotamq.server.backup.LastBackup;
 import io.rotamq.server.config.settings.ColdTierSettings;
 import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.config.settings.StoreSettings;
@@ -27,10 +28,12 @@ import io.rotamq.storage.Activity;
 import io.rotamq.storage.RocksDbStore;
 import io.rotamq.storage.StorageSettings;
 import io.rotamq.storage.Sync;
+import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -46,6 +49,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DataStore implements Durability, HealthCheck, MetricsSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DataStore.class);
+    private static final String DOWNLOAD = "backup-download";
     private static final double NANOS = 1e9;
 
     /** A commit that takes longer means a disk that hangs. */
@@ -55,6 +59,7 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
     private final ColdStorage cold;
     private final Path directory;
     private final @Nullable ClusterReplication replication;
+    private final LastBackup lastBackup;
     private volatile double recoverySeconds;
     private volatile @Nullable ClusterBackup clusterBackup;
 
@@ -66,11 +71,22 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
         this.replication = replication;
         this.store = store;
         this.directory = directory;
+        this.lastBackup = new LastBackup(directory.resolveSibling("last-backup"));
+        deleteUnfinishedDownload(directory.resolveSibling(DOWNLOAD));
         try {
             this.cold = ColdStorage.open(store, coldTier);
         } catch (StoreException e) {
             store.close();
             throw e;
+        }
+    }
+
+    /** Its hard links would keep the store's old files on the disk. */
+    private static void deleteUnfinishedDownload(Path download) {
+        try {
+            DurableFiles.delete(download);
+        } catch (IOException e) {
+            LOG.warn("Cannot delete {}: {}", download, e.getMessage());
         }
     }
 
@@ -270,9 +286,22 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
     }
 
     @Override
+    public Optional<Path> downloadDirectory() {
+        return Optional.of(directory.resolveSibling(DOWNLOAD));
+    }
+
+    @Override
+    public void backupDelivered(BackedUp backup, Instant began) {
+        if (backup.warnings().isEmpty()) {
+            lastBackup.record(began);
+        }
+    }
+
+    @Override
     public void collect(MetricsSink scrape) {
         cold.collect(scrape);
         MetricsSink sink = scrape.prefixed("rotamq_storage_");
+        lastBackup.collect(sink);
         Activity activity = store.activity();
         sink.counter("entries_total", "Entries stored or deleted", activity.entries());
         sink.counter("bytes_total", "Bytes of the batches that were committed", activity.bytes());

@@ -6,6 +6,7 @@ import io.rotamq.server.api.Route;
 import io.rotamq.server.api.publish.PublishHandler;
 import io.rotamq.server.api.resource.BackupHandler;
 import io.rotamq.server.api.resource.ClusterHandler;
+import io.rotamq.server.backup.ArchiveHandler;
 import io.rotamq.server.metrics.MetricsHandler;
 import io.rotamq.server.metrics.MetricsSource;
 import io.rotamq.server.status.Phase;
@@ -36,6 +37,9 @@ record BaseRoutes(Supplier<Phase> phase, List<MetricsSource> sources, AdminServe
             routes.add(route.exposedTo(Route.Exposure.SAME_SITE));
             routes.add(Route.of(route.method(), Route.API + route.path(), route.handler()));
         }
+        routes.add(
+                Route.post(
+                        Route.API + "/backup/archive", new ArchiveHandler(services.durability())));
         return routes;
     }
 

@@ -3,11 +3,14 @@ package io.rotamq.server.status;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.mqtt.Internal;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
 /** The store's health and backups, for the admin API. Thread-safe. */
 public interface Durability {
+    String STORES_NOTHING = "the broker stores nothing: storage.enabled is false";
+
     /** For a broker without storage. */
     Durability NONE =
             new Durability() {
@@ -18,7 +21,7 @@ public interface Durability {
 
                 @Override
                 public Optional<String> backup(Path target) {
-                    return Optional.of("the broker stores nothing: storage.enabled is false");
+                    return Optional.of(STORES_NOTHING);
                 }
             };
 
@@ -60,4 +63,14 @@ public interface Durability {
         }
         return new BackedUp(List.of(), List.of());
     }
+
+    /** Where a backup waits while it is downloaded; empty if the broker stores nothing. */
+    @Internal
+    default Optional<Path> downloadDirectory() {
+        return Optional.empty();
+    }
+
+    /** A backup that began at that time is in the operator's hands. */
+    @Internal
+    default void backupDelivered(BackedUp backup, Instant began) {}
 }

@@ -9,6 +9,7 @@ import io.rotamq.server.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -24,7 +25,9 @@ public record BackupHandler(Durability durability) implements Route.Handler {
         Path target = target(request.flatBody());
         Durability.BackedUp backup;
         try {
+            Instant began = Instant.now();
             backup = durability.takeBackup(target);
+            durability.backupDelivered(backup, began);
         } catch (StoreException e) {
             throw ApiException.conflict(FileErrors.describe(e));
         }
