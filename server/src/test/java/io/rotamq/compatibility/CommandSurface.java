@@ -87,7 +87,8 @@ final class CommandSurface {
     }
 
     private static void addFlags(String command, Set<String> lines) {
-        String[] help = Cli.output((command + "--help").split(" ")).split("(?m)^Commands:", 2);
+        String[] help =
+                Cli.output((command + "--help").split(" ")).split("(?m)^Commands\\b.*:$", -1);
         FLAG.matcher(help[0])
                 .results()
                 .flatMap(
@@ -97,9 +98,9 @@ final class CommandSurface {
                                         : Stream.of(
                                                 flag.group(2), flag.group(2) + " " + flag.group(1)))
                 .forEach(flag -> lines.add(command + flag));
-        if (help.length > 1) {
+        for (int section = 1; section < help.length; section++) {
             SUBCOMMAND
-                    .matcher(help[1].split("\n\n", 2)[0])
+                    .matcher(help[section].split("\n\n", 2)[0])
                     .results()
                     .forEach(name -> addFlags(command + name.group(1) + " ", lines));
         }

@@ -6,11 +6,15 @@ import io.rotamq.server.cli.access.AclCommand;
 import io.rotamq.server.cli.access.CertCommand;
 import io.rotamq.server.cli.access.UsersCommand;
 import io.rotamq.server.cli.bridge.BridgesCommand;
+import io.rotamq.server.cli.completion.CompletionCommand;
+import io.rotamq.server.cli.connection.ContextCommand;
+import io.rotamq.server.cli.connection.RunnerContext;
 import io.rotamq.server.cli.delayed.DelayedCommand;
 import io.rotamq.server.cli.inspect.DoctorCommand;
 import io.rotamq.server.cli.inspect.OpenApiCommand;
 import io.rotamq.server.cli.inspect.SubscribeCommand;
 import io.rotamq.server.cli.remote.RemoteCommands;
+import io.rotamq.server.cli.status.StatusCommand;
 import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.cli.terminal.PasswordPrompt;
@@ -19,25 +23,30 @@ import io.rotamq.tools.bench.BenchCommand;
 import io.rotamq.tools.gate.GateCommand;
 import io.rotamq.tools.qualify.QualifyCommand;
 import io.rotamq.tools.work.WorkCommand;
+import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.IHelpSectionRenderer;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -45,6 +54,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** The command {@code rotamq}: runs a subcommand and exits with its status. */
 @Command(
         name = "rotamq",
+        customSynopsis = "rotamq [-hV] COMMAND",
         description = "An MQTT broker that shares one stream of messages over many workers.",
         footer = {
             "",
@@ -102,15 +112,12 @@ public final class Main implements Callable<Integer> {
     }
 
     int run(CommandContext context, String... arguments) {
-        CommandLine commandLine = new CommandLine(this);
-        Map<String, Supplier<Object>> commands = commands(context);
-        // Commands are built by reflection, which is slow: build only the named one, unless it
-        // describes the others.
-        String name = arguments.length == 0 ? "help" : arguments[0];
-        if (commands.containsKey(name) && !name.equals("help") && !name.equals("completion")) {
-            commands.keySet().retainAll(List.of(name));
-        }
-        commands.values().forEach(command -> commandLine.addSubcommand(command.get()));
+        String name = arguments.length == 0 ? "" : arguments[0];
+        CommandLine commandLine =
+                name.equals("help") && arguments.length > 1
+                        ? withCommands(context, name, arguments[1])
+                        : withCommands(context, name);
+        commandLine.setExecutionStrategy(parsed -> execute(parsed, context));
         commandLine.getCommandSpec().version(Version.line());
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
         // The arguments of a job's command, such as curl's @file, are not ours to expand.
@@ -132,6 +139,39 @@ public final class Main implements Callable<Integer> {
         return commandLine.execute(arguments);
     }
 
+    /** Commands are built by reflection, which is slow, so it has only the named ones. */
+    private CommandLine withCommands(CommandContext context, String... names) {
+        CommandLine commandLine = new CommandLine(new Main(starter, stopSignal));
+        Map<String, IHelpSectionRenderer> sections = new HashMap<>(commandLine.getHelpSectionMap());
+        sections.put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING, _ -> "");
+        sections.put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, _ -> Overview.TEXT);
+        commandLine.setHelpSectionMap(sections);
+        Map<String, Supplier<Object>> commands = commands(context);
+        commands.keySet().retainAll(List.of(names));
+        commands.values().forEach(command -> commandLine.addSubcommand(command.get()));
+        return commandLine;
+    }
+
+    private static int execute(ParseResult parsed, CommandContext context) {
+        ParseResult command = parsed.subcommand();
+        if (command != null
+                && command.commandSpec().userObject() instanceof WorkCommand
+                && !command.isUsageHelpRequested()) {
+            try {
+                RunnerContext.apply(command, context.environment());
+            } catch (IOException e) {
+                context.printError(e);
+                return ExitStatus.USAGE;
+            }
+        }
+        return new CommandLine.RunLast().execute(parsed);
+    }
+
+    /** The names of all commands. */
+    Set<String> names(CommandContext context) {
+        return commands(context).keySet();
+    }
+
     private Map<String, Supplier<Object>> commands(CommandContext context) {
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
         commands.put("start", () -> new StartCommand(starter, stopSignal, context));
@@ -147,6 +187,7 @@ public final class Main implements Callable<Integer> {
                         () ->
                                 ((CommandLine) remote.get())
                                         .addSubcommand(new RecoverCommand(context)));
+        commands.put("status", () -> new StatusCommand(context));
         commands.put("bridges", () -> BridgesCommand.commandLine(context));
         commands.put("openapi", () -> new OpenApiCommand(context));
         commands.put("subscribe", () -> new SubscribeCommand(context));
@@ -154,11 +195,16 @@ public final class Main implements Callable<Integer> {
         commands.put("delayed", () -> DelayedCommand.commandLine(context));
         commands.put("restore", () -> new RestoreCommand(context));
         commands.put("store", () -> StoreCommand.commandLine(context));
-        commands.put("work", () -> new WorkCommand(stopSignal::onStop));
+        commands.put("work", () -> RunnerContext.withFlag(new WorkCommand(stopSignal::onStop)));
+        commands.put("context", () -> ContextCommand.commandLine(context));
         commands.put("gate", GateCommand::new);
         commands.put("qualify", QualifyCommand::new);
         commands.put("import", () -> new ImportCommand(context));
-        commands.put("completion", Completion::new);
+        commands.put(
+                "completion",
+                () ->
+                        new CompletionCommand(
+                                context, Overview.names(), name -> withCommands(context, name)));
         commands.put("bench", BenchCommand::new);
         commands.put("version", ShowVersion::new);
         commands.put("help", Help::new);
@@ -176,8 +222,13 @@ public final class Main implements Callable<Integer> {
         if (!(error instanceof UnmatchedArgumentException unmatched)) {
             return "";
         }
-        return unmatched.isUnknownOption()
-                ? similarOption(unmatched.getUnmatched().getFirst(), error.getCommandLine())
+        String typed = unmatched.getUnmatched().getFirst();
+        CommandLine command = error.getCommandLine();
+        if (unmatched.isUnknownOption()) {
+            return similarOption(typed, command);
+        }
+        return command.getParent() == null
+                ? similar(typed, Overview.names())
                 : didYouMean(unmatched.getSuggestions().stream());
     }
 
@@ -190,6 +241,10 @@ public final class Main implements Callable<Integer> {
                         .flatMap(option -> Stream.of(option.names()))
                         .filter(name -> name.startsWith("--"))
                         .toList();
+        return similar(typed, known);
+    }
+
+    private static String similar(String typed, List<String> known) {
         String similar = Suggestions.suggestion(typed, known);
         return similar.isEmpty()
                 ? didYouMean(known.stream().filter(name -> name.startsWith(typed)))
@@ -207,32 +262,6 @@ public final class Main implements Callable<Integer> {
         @Override
         public void run() {
             spec.commandLine().getOut().println(Version.line());
-        }
-    }
-
-    @Command(
-            name = "completion",
-            description = {
-                "Prints a completion script for bash and zsh.",
-                "Load it with: source <(rotamq completion)"
-            })
-    private static final class Completion implements Runnable {
-        private enum Shell {
-            BASH,
-            ZSH
-        }
-
-        @Spec private CommandSpec spec = CommandSpec.create();
-
-        @Parameters(arity = "0..1", paramLabel = "SHELL", description = "bash or zsh.")
-        @SuppressWarnings("UnusedVariable") // one script serves both; other shells are refused
-        private Shell shell = Shell.BASH;
-
-        @Override
-        public void run() {
-            spec.commandLine()
-                    .getOut()
-                    .println(AutoComplete.bash("rotamq", spec.root().commandLine()));
         }
     }
 

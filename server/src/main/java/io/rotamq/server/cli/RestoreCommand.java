@@ -1,12 +1,16 @@
 package io.rotamq.server.cli;
 
 import io.rotamq.core.port.StoreException;
+import io.rotamq.server.backup.BackupArchive;
 import io.rotamq.server.backup.Restore;
 import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.config.LoadedConfiguration;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.settings.ClusterSettings;
+import io.rotamq.storage.integrity.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +36,8 @@ final class RestoreCommand implements Callable<Integer> {
             index = "0",
             paramLabel = "FROM",
             description =
-                    "What rotamq backup made, or the data directory of a stopped node with"
-                            + " replicas.")
+                    "The directory or archive that rotamq backup made, or the data directory of a"
+                            + " stopped node with replicas.")
     private Path backup = Path.of("");
 
     @Option(
@@ -54,11 +58,7 @@ final class RestoreCommand implements Callable<Integer> {
             Path target = loaded.configuration().storeDirectory();
             ClusterSettings cluster = loaded.configuration().cluster();
             Restore.Result restored =
-                    Restore.run(
-                            backup,
-                            target,
-                            cluster.enabled() || options.hasFile() ? cluster : null,
-                            storeOf);
+                    restore(target, cluster.enabled() || options.hasFile() ? cluster : null);
             context.out().println("Restored " + backup + " to " + target);
             restored.contents().forEach(line -> context.out().println("  " + line));
             restored.warnings().forEach(context::warn);
@@ -66,9 +66,29 @@ final class RestoreCommand implements Callable<Integer> {
         } catch (ConfigurationException e) {
             context.printError(e);
             return ExitStatus.USAGE;
-        } catch (StoreException e) {
+        } catch (StoreException | IOException e) {
             context.printError(e);
             return ExitStatus.FAILED;
+        }
+    }
+
+    private Restore.Result restore(Path target, @Nullable ClusterSettings cluster)
+            throws IOException {
+        if (!Files.isRegularFile(backup)) {
+            return Restore.run(backup, target, cluster, storeOf);
+        }
+        if (!DurableFiles.list(target).isEmpty()) {
+            throw new StoreException(target + " is not empty: nothing is overwritten");
+        }
+        // Beside the target, since the temporary directory may be small or in memory.
+        Path unpacked = target.resolveSibling("restore-in-progress");
+        DurableFiles.delete(unpacked);
+        try {
+            context.printError("unpacking %,d MiB".formatted(Files.size(backup) >> 20));
+            BackupArchive.unpack(backup, Files.createDirectories(unpacked));
+            return Restore.run(unpacked, target, cluster, storeOf);
+        } finally {
+            DurableFiles.delete(unpacked);
         }
     }
 }

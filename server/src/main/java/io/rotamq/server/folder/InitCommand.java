@@ -137,8 +137,9 @@ public final class InitCommand implements Callable<Integer> {
                         %5$s
                         Unless --data says otherwise, a node keeps its data in %8$s.
 
-                        Then, with the token in ROTAMQ_TOKEN:
-                          rotamq cluster status --config %6$s
+                        Then save the connection, which asks for the token and the password:
+                          %6$s
+                          rotamq cluster status
 
                         Clients connect to port 8883 of any node with TLS, and trust %7$s.
                         """
@@ -148,16 +149,37 @@ public final class InitCommand implements Callable<Integer> {
                                         ClusterFolder.USER,
                                         secrets.password(),
                                         starts,
-                                        file,
+                                        contextCommand(peers, shared),
                                         folder.resolve(ClusterFolder.CLIENT_CA),
                                         directory.isAbsolute()
                                                 ? directory
                                                 : directory + ", relative to the folder"));
     }
 
-    private static String shellWord(Path path) {
-        String text = path.toString();
-        return text.matches("[\\w./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    private String contextCommand(List<Peer> peers, boolean shared) {
+        List<String> admin = new ArrayList<>();
+        List<String> brokers = new ArrayList<>();
+        for (int i = 0; i < peers.size(); i++) {
+            String host = peers.get(i).host();
+            String name = host.contains(":") ? "[" + host + "]" : host;
+            admin.add("https://" + name + ":" + (8080 + (shared ? 10 * i : 0)));
+            brokers.add(name + ":" + (8883 + (shared ? 10 * i : 0)));
+        }
+        return """
+        rotamq context add cluster --admin %s \\
+              --broker %s --ca-file %s \\
+              --token-file - --username %s --password-file -\
+        """
+                .formatted(
+                        shellWord(String.join(",", admin)),
+                        shellWord(String.join(",", brokers)),
+                        shellWord(folder.resolve(ClusterFolder.CLIENT_CA)),
+                        ClusterFolder.USER);
+    }
+
+    private static String shellWord(Object word) {
+        String text = word.toString();
+        return text.matches("[\\w./:,-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 
     private int refuse(String problem) {

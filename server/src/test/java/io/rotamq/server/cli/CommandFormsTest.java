@@ -2,15 +2,20 @@ package io.rotamq.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.server.Broker;
+import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.TestBroker;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -180,5 +185,21 @@ class CommandFormsTest {
                                 Stream.of("groups", command, "--admin", admin.url()),
                                 Stream.of(arguments))
                         .toArray(String[]::new));
+    }
+
+    @Test
+    void theHelpListsEveryCommandByTaskThePoolsFirst() {
+        CommandContext context =
+                new CommandContext(
+                        Map.of(),
+                        new PrintWriter(Writer.nullWriter()),
+                        new PrintWriter(Writer.nullWriter()),
+                        _ -> null);
+
+        assertThat(Overview.names())
+                .startsWith("start", "groups", "work")
+                .containsExactlyInAnyOrderElementsOf(new Main(Broker::start).names(context));
+        assertThat(Cli.output("--help")).contains(Overview.TEXT);
+        assertThat(Cli.output("groups", "--help")).contains("create").doesNotContain("qualify");
     }
 }

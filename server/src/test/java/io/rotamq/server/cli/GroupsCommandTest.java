@@ -159,7 +159,11 @@ class GroupsCommandTest {
 
         assertThat(err.toString())
                 .isEqualToNormalizingNewlines(
-                        "rotamq: nothing answers at " + url + ": is the broker running there?\n");
+                        "rotamq: waiting for a broker at "
+                                + url
+                                + "\nrotamq: nothing answers at "
+                                + url
+                                + ": is the broker running there?\n");
     }
 
     @ParameterizedTest

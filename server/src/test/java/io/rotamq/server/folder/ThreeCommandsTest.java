@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rotamq.cluster.supervisor.Peer;
+import io.rotamq.formats.tls.PemReader;
 import io.rotamq.launcher.Commands;
 import io.rotamq.launcher.FreePort;
 import io.rotamq.launcher.Workspace;
@@ -11,8 +12,15 @@ import io.rotamq.server.Broker;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.server.config.Assignment;
 import io.rotamq.server.config.ConfigurationReader;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,6 +29,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +39,7 @@ class ThreeCommandsTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
 
     @TempDir private Path directory;
+    private final int firstAdminPort = FreePort.take();
     private final List<Broker> brokers = new CopyOnWriteArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
@@ -56,9 +66,16 @@ class ThreeCommandsTest {
         String printed =
                 Cli.output("cluster", "init", "--peers", peers, "--output", directory + "/conf");
 
-        for (Future<?> start :
-                NODES.stream().map(node -> threads.submit(() -> start(file, node))).toList()) {
-            start.get();
+        List<Future<?>> starts = new ArrayList<>();
+        starts.add(threads.submit(() -> start(file, "n1")));
+        try {
+            awaitHealthOfFirst(file, "starting: .*waiting for .*n2");
+        } finally {
+            starts.add(threads.submit(() -> start(file, "n2")));
+            starts.add(threads.submit(() -> start(file, "n3")));
+            for (Future<?> start : starts) {
+                start.get();
+            }
         }
 
         Map<String, String> token =
@@ -80,6 +97,25 @@ class ThreeCommandsTest {
                                                 "n1 serving, n2 serving, n3 serving",
                                                 "n1 in-sync, n2 in-sync, n3 in-sync"));
         assertThat(Cli.run(status).status()).isNotZero();
+        assertThat(Cli.run("status", "--admin", "127.0.0.1:" + port(0, "admin")).err())
+                .contains("this port needs https", "--admin https://127.0.0.1:");
+        assertThat(printed)
+                .contains(
+                        "rotamq context add cluster --admin"
+                                + " https://127.0.0.1:8080,https://127.0.0.1:8090,");
+        Map<String, String> home = Map.of("HOME", directory.toString());
+        Path tokenFile = Files.writeString(directory.resolve("token"), token.get("ROTAMQ_TOKEN"));
+        Path authority = directory.resolve("conf").resolve(ClusterFolder.CLIENT_CA);
+        Cli.run(
+                home,
+                "context add c --admin=127.0.0.1:%d --ca-file=%s --token-file=%s"
+                        .formatted(port(1, "admin"), authority, tokenFile)
+                        .split(" ", -1));
+        assertThat(Cli.run(home, "status").out()).contains("n1", "n2", "n3");
+        assertThat(Cli.run(home, "backup", "--download", directory + "/backup.zip").out())
+                .contains("node-n1, node-n2, node-n3");
+        assertThat(Cli.output("restore", directory + "/backup.zip", "--data", directory + "/new"))
+                .contains("the stores of n1, n2, n3");
         try (Workspace workspace = new Workspace(directory)) {
             String login = " -u app -P " + printed.replaceFirst("(?s).*password: +(\\S+).*", "$1");
             workspace.run(client("mosquitto_sub -c -i device -E" + login, 0));
@@ -91,6 +127,22 @@ class ThreeCommandsTest {
                                     .spawn("anonymous", client("mosquitto_pub -m no", 0))
                                     .awaitStatus(Duration.ofMinutes(1)))
                     .isNotZero();
+        }
+    }
+
+    private void awaitHealthOfFirst(Path file, String pattern) throws IOException {
+        SSLContext tls = PemReader.trusting(file.resolveSibling(ClusterFolder.CLIENT_CA));
+        HttpRequest ready =
+                HttpRequest.newBuilder(
+                                URI.create("https://127.0.0.1:" + firstAdminPort + "/health/ready"))
+                        .build();
+        try (HttpClient http = HttpClient.newBuilder().sslContext(tls).build()) {
+            await().atMost(Duration.ofMinutes(2))
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .untilAsserted(
+                            () ->
+                                    assertThat(http.send(ready, BodyHandlers.ofString()).body())
+                                            .containsPattern(pattern));
         }
     }
 
@@ -108,7 +160,7 @@ class ThreeCommandsTest {
                                 "tls.host=127.0.0.1",
                                 "tls.port=0",
                                 "admin.host=127.0.0.1",
-                                "admin.port=0")
+                                "admin.port=" + (node.equals("n1") ? firstAdminPort : 0))
                         .map(Assignment::set)
                         .toList();
         return brokers.add(

@@ -1,20 +1,15 @@
 package io.rotamq.server.cli.remote;
 
 import io.rotamq.mqtt.Internal;
+import io.rotamq.server.cli.connection.AdminConnection;
 import io.rotamq.server.cli.terminal.ExitStatus;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
-import java.net.ConnectException;
-import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublisher;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.net.http.HttpTimeoutException;
-import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -23,10 +18,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -34,28 +25,16 @@ import tools.jackson.databind.json.JsonMapper;
 /** The HTTP client for a running broker's admin port. */
 @Internal
 public final class AdminClient implements AutoCloseable {
-    private static final Duration CONNECT = Duration.ofSeconds(5);
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final JsonMapper JSON = JsonMapper.builder().build();
+    private static final JsonMapper JSON = JsonMapper.shared();
 
-    private final HttpClient http;
-    private final String token;
-    private final URI base;
+    private static final byte[] NO_BODY = new byte[0];
+
+    private final AdminConnection connection;
     private final Set<String> warnings = new LinkedHashSet<>();
 
-    /**
-     * @param token empty for none
-     * @param tls null to trust the JVM's CA certificates
-     */
-    AdminClient(URI base, String token, @Nullable SSLContext tls) {
-        HttpClient.Builder builder =
-                HttpClient.newBuilder()
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .proxy(HttpClient.Builder.NO_PROXY)
-                        .connectTimeout(CONNECT);
-        this.http = (tls == null ? builder : builder.sslContext(tls)).build();
-        this.token = token;
-        this.base = base;
+    public AdminClient(AdminConnection connection) {
+        this.connection = connection;
     }
 
     /** A request failed. Stackless; {@link #status()} is the exit status. */
@@ -97,27 +76,24 @@ public final class AdminClient implements AutoCloseable {
     }
 
     public JsonNode get(String path, Map<String, String> parameters) throws Failed {
-        return ask("GET", path + query(parameters), BodyPublishers.noBody());
+        return ask("GET", path + query(parameters), NO_BODY);
     }
 
     public JsonNode patch(String path, Map<String, ?> object) throws Failed {
-        return ask("PATCH", path, BodyPublishers.ofByteArray(JSON.writeValueAsBytes(object)));
+        return ask("PATCH", path, JSON.writeValueAsBytes(object));
     }
 
     public JsonNode post(String path, Map<String, ?> object) throws Failed {
-        return ask("POST", path, BodyPublishers.ofByteArray(JSON.writeValueAsBytes(object)));
+        return ask("POST", path, JSON.writeValueAsBytes(object));
     }
 
     /** For an operation that may take longer than others. */
     JsonNode post(String path, Map<String, ?> object, Duration patience) throws Failed {
-        BodyPublisher body = BodyPublishers.ofByteArray(JSON.writeValueAsBytes(object));
-        HttpResponse<byte[]> response =
-                send("POST", path, body, BodyHandlers.ofByteArray(), patience);
-        return answer(response.statusCode(), response.body());
+        return answer(send("POST", path, JSON.writeValueAsBytes(object), patience));
     }
 
     public JsonNode delete(String path, Map<String, String> parameters) throws Failed {
-        return ask("DELETE", path + query(parameters), BodyPublishers.noBody());
+        return ask("DELETE", path + query(parameters), NO_BODY);
     }
 
     /**
@@ -127,72 +103,58 @@ public final class AdminClient implements AutoCloseable {
      */
     public boolean follow(String path, Map<String, ?> object, Predicate<JsonNode> next)
             throws Failed {
-        BodyPublisher body = BodyPublishers.ofByteArray(JSON.writeValueAsBytes(object));
-        HttpResponse<Stream<String>> response =
-                send("POST", path, body, BodyHandlers.ofLines(), PATIENCE);
-        try (Stream<String> lines = response.body()) {
-            if (response.statusCode() != 200) {
-                answer(
-                        response.statusCode(),
-                        lines.collect(Collectors.joining()).getBytes(StandardCharsets.UTF_8));
-            }
-            return !lines.filter(line -> !line.isEmpty()).map(JSON::readTree).allMatch(next);
-        } catch (UncheckedIOException | JacksonException e) {
-            throw failed("the connection to " + base + " was lost");
+        InputStream body = open(path, object, PATIENCE).body();
+        try (BufferedReader reader =
+                new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8))) {
+            return !reader.lines()
+                    .filter(line -> !line.isEmpty())
+                    .map(JSON::readTree)
+                    .allMatch(next);
+        } catch (IOException | UncheckedIOException | JacksonException e) {
+            throw lost();
         }
     }
 
-    private JsonNode ask(String method, String path, BodyPublisher body) throws Failed {
-        HttpResponse<byte[]> response =
-                send(method, path, body, BodyHandlers.ofByteArray(), PATIENCE);
-        return answer(response.statusCode(), response.body());
-    }
-
-    private <T> HttpResponse<T> send(
-            String method,
-            String path,
-            BodyPublisher body,
-            HttpResponse.BodyHandler<T> handler,
-            Duration patience)
+    /** Posts a request whose answer is long. The caller closes its body. */
+    HttpResponse<InputStream> open(String path, Map<String, ?> object, Duration patience)
             throws Failed {
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(URI.create(base + path))
-                        .timeout(patience)
-                        .header("Content-Type", "application/json")
-                        .method(method, body);
-        if (!token.isEmpty()) {
-            request.header("Authorization", "Bearer " + token);
+        HttpResponse<InputStream> response =
+                send("POST", path, JSON.writeValueAsBytes(object), patience);
+        if (response.statusCode() != 200) {
+            answer(response);
         }
+        return response;
+    }
+
+    private JsonNode ask(String method, String path, byte[] body) throws Failed {
+        return answer(send(method, path, body, PATIENCE));
+    }
+
+    private HttpResponse<InputStream> send(
+            String method, String path, byte[] body, Duration patience) throws Failed {
         try {
-            return http.send(request.build(), handler);
-        } catch (ConnectException e) {
-            if (isUnknownHost(e)) {
-                throw failed("unknown host " + base.getHost());
-            }
-            throw failed("nothing answers at " + base + ": is the broker running there?");
-        } catch (HttpTimeoutException e) {
-            throw failed("no answer from " + base + " in time");
-        } catch (SSLException e) {
-            throw failed(
-                    "TLS with "
-                            + base
-                            + " failed: "
-                            + e.getMessage()
-                            + "; for a private CA, pass --ca-file");
+            return connection.send(method, path, body, patience);
         } catch (IOException e) {
-            throw failed("no answer from " + base + ": " + e.getMessage());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw failed("interrupted");
+            throw failed(String.valueOf(e.getMessage()));
         }
     }
 
-    private JsonNode answer(int status, byte[] body) throws Failed {
+    private Failed lost() {
+        return failed("the connection to " + connection.address() + " was lost");
+    }
+
+    private JsonNode answer(HttpResponse<InputStream> response) throws Failed {
+        int status = response.statusCode();
         JsonNode json;
-        try {
-            json = JSON.readTree(body);
+        try (InputStream body = response.body()) {
+            json = JSON.readTree(body.readAllBytes());
+        } catch (IOException e) {
+            throw lost();
         } catch (JacksonException e) {
-            throw failed("what answers at " + base + " is not the admin port of a broker");
+            throw failed(
+                    "what answers at "
+                            + connection.address()
+                            + " is not the admin port of a broker");
         }
         if (status == 200) {
             json.path("warnings").values().forEach(each -> warnings.add(each.asString("")));
@@ -208,17 +170,11 @@ public final class AdminClient implements AutoCloseable {
             return json;
         }
         String problem = json.path("error").asString("HTTP status " + status);
-        if (status == 401 && token.isEmpty()) {
+        if (status == 401 && !connection.hasToken()) {
             throw failed("the broker requires a token: set ROTAMQ_TOKEN or pass --token-file");
         }
         boolean wrongUsage = status == 400;
         throw new Failed(problem, wrongUsage ? ExitStatus.USAGE : ExitStatus.FAILED, status);
-    }
-
-    private static boolean isUnknownHost(Throwable failure) {
-        Throwable cause = failure.getCause();
-        return failure instanceof UnresolvedAddressException
-                || (cause != null && isUnknownHost(cause));
     }
 
     private static Failed failed(String message) {
@@ -239,6 +195,6 @@ public final class AdminClient implements AutoCloseable {
 
     @Override
     public void close() {
-        http.close();
+        connection.close();
     }
 }

@@ -2,36 +2,38 @@ package io.rotamq.server.cli.remote;
 
 import io.rotamq.formats.tls.PemReader;
 import io.rotamq.mqtt.Internal;
-import io.rotamq.server.config.ConfigurationReader;
+import io.rotamq.server.cli.connection.AdminAddress;
+import io.rotamq.server.cli.connection.AdminConnection;
+import io.rotamq.server.cli.connection.ConfiguredPorts;
+import io.rotamq.server.cli.connection.Contexts;
+import io.rotamq.server.cli.connection.SavedContext;
+import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.config.parser.ConfigurationException;
-import io.rotamq.server.config.peers.Authorities;
-import io.rotamq.server.config.settings.Configuration;
-import io.rotamq.server.config.settings.Listener;
-import io.rotamq.server.config.settings.TlsSettings;
 import io.rotamq.server.text.FileErrors;
 import io.rotamq.server.text.TextFile;
 import io.rotamq.server.text.Tokens;
 import java.io.IOException;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that say where the admin port of a running broker is. */
 @Internal
 public final class AdminOptions {
-    private static final String DEFAULT = "http://127.0.0.1:8080";
+    @Option(names = "--context", paramLabel = "CONTEXT", description = Contexts.HELP)
+    private @Nullable String contextName;
 
     @Option(
             names = "--admin",
             paramLabel = "URL",
             description =
-                    "The admin port of the broker: a URL, HOST:PORT or PORT (default: the variable"
-                            + " ROTAMQ_ADMIN, or "
-                            + DEFAULT
+                    "The admin port of the broker: a URL, HOST:PORT or PORT, or several to try in"
+                            + " turn (default: the variable ROTAMQ_ADMIN, the context's, or "
+                            + AdminAddress.DEFAULT
                             + ").")
     private @Nullable String url;
 
@@ -54,7 +56,7 @@ public final class AdminOptions {
     private @Nullable Path caFile;
 
     /** The address is invalid; the message is for the operator. */
-    static final class BadAddress extends Exception {
+    public static final class BadAddress extends Exception {
         private static final long serialVersionUID = 1L;
 
         BadAddress(String message) {
@@ -62,112 +64,100 @@ public final class AdminOptions {
         }
     }
 
-    AdminClient client(Map<String, String> environment) throws BadAddress {
+    public AdminConnection connect(CommandContext command) throws BadAddress {
+        Map<String, String> environment = command.environment();
         try {
-            String token =
-                    Tokens.unquote(
-                            Tokens.strip(
-                                    tokenFile == null
-                                            ? environment.getOrDefault("ROTAMQ_TOKEN", "")
-                                            : TextFile.read(tokenFile, 1)));
-            if (!token.matches("[\\w.~+/=-]{0,1024}")) {
-                throw new BadAddress(
-                        (tokenFile == null ? "ROTAMQ_TOKEN" : tokenFile)
-                                + ": expected just the token that rotamq token create printed");
-            }
-            URI base = base(environment);
-            if (caFile != null && !"https".equalsIgnoreCase(base.getScheme())) {
-                throw new BadAddress("--ca-file needs an https URL in --admin, not " + base);
-            }
-            Path trusted =
-                    caFile == null && "https".equalsIgnoreCase(base.getScheme())
-                            ? ownAuthority(environment)
-                            : caFile;
-            return new AdminClient(
-                    base, token, trusted == null ? null : PemReader.trusting(trusted));
-        } catch (IOException e) {
+            ConfiguredPorts configured =
+                    file == null ? null : ConfiguredPorts.read(file, environment);
+            Contexts.Choice choice = new Contexts(environment).choose(contextName).orElse(null);
+            List<URI> addresses = addresses(environment, configured, choice);
+            SavedContext context =
+                    choice != null && choice.covers(addresses) ? choice.context() : null;
+            Path trusted = trusted(addresses, configured, context);
+            return new AdminConnection(
+                    addresses,
+                    token(environment, context),
+                    trusted == null ? null : PemReader.trusting(trusted),
+                    command::printError);
+        } catch (IOException | ConfigurationException | IllegalArgumentException e) {
             throw new BadAddress(FileErrors.describe(e));
         }
     }
 
-    /** The CA from which the configured nodes issue their admin port's certificate, if they do. */
-    private @Nullable Path ownAuthority(Map<String, String> environment) throws BadAddress {
-        if (file == null) {
-            return null;
-        }
-        Configuration configuration = read(file, environment);
-        TlsSettings tls = configuration.node().adminAccess().tls();
-        Authorities.Authority clients = configuration.authorities().clients();
-        return tls != null && clients != null && clients.issued().equals(tls.certificate())
-                ? clients.certificate()
-                : null;
-    }
-
-    /** The base URL, without a trailing slash. */
-    URI base(Map<String, String> environment) throws BadAddress {
+    private List<URI> addresses(
+            Map<String, String> environment,
+            @Nullable ConfiguredPorts configured,
+            Contexts.@Nullable Choice choice)
+            throws IOException {
         if (url != null) {
-            boolean bare = !url.contains("://");
-            return parse(
-                    "--admin", url, bare && ownAuthority(environment) != null ? "https" : "http");
+            return parse("--admin", url, configured != null && configured.authority() != null)
+                    .stream()
+                    .map(each -> choice == null ? each : choice.context().asSaved(each, url))
+                    .toList();
         }
-        if (file != null) {
-            return configured(file, environment);
+        if (configured != null) {
+            return configured.addresses();
         }
         String variable = Tokens.strip(environment.getOrDefault("ROTAMQ_ADMIN", ""));
-        return variable.isEmpty() ? URI.create(DEFAULT) : parse("ROTAMQ_ADMIN", variable, "http");
+        // The flag is the more deliberate, and the context's token must not go elsewhere by chance.
+        if (!variable.isEmpty() && contextName == null) {
+            return parse("ROTAMQ_ADMIN", variable, false);
+        }
+        if (choice == null) {
+            return List.of(URI.create(AdminAddress.DEFAULT));
+        }
+        List<URI> saved = choice.context().adminPorts();
+        if (saved.isEmpty()) {
+            throw new IOException(
+                    "the context %s has no admin port: pass --admin, or add the context again with it"
+                            .formatted(choice.context().name()));
+        }
+        return saved;
     }
 
-    private static URI parse(String source, String text, String scheme) throws BadAddress {
-        try {
-            URI uri = new URI(asUrl(Tokens.unquote(text), scheme).replaceFirst("/+$", ""));
-            if (String.valueOf(uri.getScheme()).matches("(?i)https?")
-                    && uri.getHost() != null
-                    && uri.getPort() <= 65_535) {
-                return uri;
+    private static List<URI> parse(String source, String text, boolean secure) {
+        return Stream.of(Tokens.unquote(text).split(",", -1))
+                .map(each -> AdminAddress.parse(source, each, secure))
+                .toList();
+    }
+
+    /** Null for the JVM's CA certificates. */
+    private @Nullable Path trusted(
+            List<URI> addresses,
+            @Nullable ConfiguredPorts configured,
+            @Nullable SavedContext context)
+            throws IOException {
+        if (addresses.stream().noneMatch(AdminAddress::isSecure)) {
+            if (caFile != null) {
+                throw new IOException(
+                        "--ca-file needs an https URL in --admin, not " + addresses.getFirst());
             }
-        } catch (URISyntaxException e) {
-            // Reported as an invalid address.
+            return null;
         }
-        throw new BadAddress(source + ": \"" + text + "\" is not a URL like " + DEFAULT);
+        if (caFile != null) {
+            return caFile;
+        }
+        if (configured != null && configured.authority() != null) {
+            return configured.authority();
+        }
+        return context == null ? null : context.file("ca-file");
     }
 
-    /**
-     * Completes {@code host:port}, {@code host}, {@code :port} and {@code port} with the defaults.
-     */
-    private static String asUrl(String address, String scheme) {
-        if (address.contains("://")) {
-            return address;
+    /** Empty for none. */
+    private String token(Map<String, String> environment, @Nullable SavedContext context)
+            throws IOException {
+        String text = Tokens.strip(environment.getOrDefault("ROTAMQ_TOKEN", ""));
+        Path source =
+                tokenFile == null && text.isEmpty() && context != null
+                        ? context.file("token-file")
+                        : tokenFile;
+        String token =
+                Tokens.unquote(source == null ? text : Tokens.strip(TextFile.read(source, 1)));
+        if (!token.matches("[\\w.~+/=-]{0,1024}")) {
+            throw new IOException(
+                    (source == null ? "ROTAMQ_TOKEN" : source)
+                            + ": expected just the token that rotamq token create printed");
         }
-        String authority =
-                address.replaceFirst("/+$", "").replaceFirst("^:?(\\d+)$", "127.0.0.1:$1");
-        return scheme + "://" + authority + (authority.matches(".*(:\\d+|/.*)") ? "" : ":8080");
-    }
-
-    private static URI configured(Path file, Map<String, String> environment) throws BadAddress {
-        Configuration configuration = read(file, environment);
-        Listener admin = configuration.admin();
-        if (!admin.enabled() || admin.port() == 0) {
-            throw new BadAddress(file + ": there is no fixed admin port; give it with --admin");
-        }
-        String scheme = configuration.node().adminAccess().tls() == null ? "http://" : "https://";
-        return URI.create(scheme + reachable(admin.host()) + ":" + admin.port());
-    }
-
-    private static Configuration read(Path file, Map<String, String> environment)
-            throws BadAddress {
-        try {
-            return ConfigurationReader.read(file, environment, List.of()).configuration();
-        } catch (ConfigurationException e) {
-            throw new BadAddress(String.valueOf(e.getMessage()));
-        }
-    }
-
-    /** Replaces a wildcard address, which cannot be connected to, with loopback. */
-    private static String reachable(String host) {
-        return switch (host) {
-            case "0.0.0.0" -> "127.0.0.1";
-            case "::" -> "[::1]";
-            default -> host.contains(":") ? "[" + host + "]" : host;
-        };
+        return token;
     }
 }

@@ -90,7 +90,7 @@ public abstract class RemoteCommand {
 
     /** Returns the exit status. */
     protected int run(AdminOptions admin, Calls calls) {
-        try (AdminClient broker = admin.client(context.environment())) {
+        try (AdminClient broker = new AdminClient(admin.connect(context))) {
             calls.execute(broker);
             broker.warnings().forEach(context::warn);
             return ExitStatus.OK;

@@ -13,7 +13,6 @@ public final class RemoteCommands {
     public static Map<String, Supplier<Object>> byName(CommandContext context) {
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
         commands.put("token", () -> TokenCommand.commandLine(context));
-        commands.put("status", () -> new StatusCommand(context));
         commands.put("groups", () -> GroupsCommand.commandLine(context));
         commands.put("sharing", () -> SharingCommand.commandLine(context));
         commands.put("clients", () -> ClientsCommand.commandLine(context));

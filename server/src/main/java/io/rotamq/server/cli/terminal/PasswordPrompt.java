@@ -1,9 +1,9 @@
 package io.rotamq.server.cli.terminal;
 
-import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
 import java.io.Console;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -35,19 +35,22 @@ public interface PasswordPrompt {
 
     /** Decodes strictly: a replacement character would set a password that nobody knows. */
     private static @Nullable String readLine() throws IOException {
-        // Latin-1 keeps the bytes, so that only the first line has to be valid.
-        String line =
-                new BufferedReader(new InputStreamReader(System.in, StandardCharsets.ISO_8859_1))
-                        .readLine();
-        if (line == null) {
+        // Byte by byte, so that the next line is left for the next prompt.
+        int next = System.in.read();
+        if (next < 0) {
             return null;
+        }
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
+        for (; next >= 0 && next != '\n'; next = System.in.read()) {
+            line.write(next);
         }
         try {
             String text =
                     StandardCharsets.UTF_8
                             .newDecoder()
-                            .decode(StandardCharsets.ISO_8859_1.encode(line))
-                            .toString();
+                            .decode(ByteBuffer.wrap(line.toByteArray()))
+                            .toString()
+                            .split("\r", 2)[0];
             return text.startsWith("\uFEFF") ? text.substring(1) : text;
         } catch (CharacterCodingException e) {
             throw new IOException("the password on standard input is not UTF-8 text", e);

@@ -19,7 +19,8 @@ public final class EnvironmentVariables {
     private static final List<String> LAUNCHER_VARIABLES =
             List.of("ROTAMQ_HOME", "ROTAMQ_JAVA_HOME", "ROTAMQ_JAVA_OPTS");
 
-    private static final List<String> COMMAND_VARIABLES = List.of("ROTAMQ_ADMIN", "ROTAMQ_TOKEN");
+    private static final List<String> COMMAND_VARIABLES =
+            List.of("ROTAMQ_ADMIN", "ROTAMQ_TOKEN", "ROTAMQ_CONTEXT");
 
     /**
      * Matched with the value: a Service {@code rotamq-mqtt} defines {@code ROTAMQ_MQTT_PORT} as a

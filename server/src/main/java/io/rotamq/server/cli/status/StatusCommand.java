@@ -1,39 +1,60 @@
-package io.rotamq.server.cli.remote;
+package io.rotamq.server.cli.status;
 
+import io.rotamq.server.cli.remote.AdminClient;
+import io.rotamq.server.cli.remote.RemoteCommand;
 import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.JsonTables;
 import io.rotamq.server.cli.terminal.Table;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code rotamq status}. */
 @Command(
         name = "status",
-        description = "Shows the health, lost messages, counters and drops of all nodes.")
-final class StatusCommand extends GroupsCommand.JsonApiCommand {
+        description =
+                "Shows what needs attention, and the health, counters and drops of all nodes.")
+public final class StatusCommand extends RemoteCommand implements Callable<Integer> {
+    @Mixin private JsonOptions api = new JsonOptions();
+
     @Option(
             names = "--dismiss-losses",
             description =
                     "Show the lost messages once more, then only new ones. Needs the admin role.")
     private boolean dismiss;
 
-    StatusCommand(CommandContext context) {
+    public StatusCommand(CommandContext context) {
         super(context);
     }
 
     @Override
-    void execute(AdminClient broker) throws AdminClient.Failed {
+    public Integer call() {
+        return run(api.admin, this::execute);
+    }
+
+    private void execute(AdminClient broker) throws AdminClient.Failed {
         JsonNode overview = broker.get("/api/v1/overview", Map.of());
-        print(overview);
+        ArrayNode attention = ((ObjectNode) overview).putArray("attention");
+        for (Attention.Problem problem : Attention.of(broker)) {
+            attention
+                    .addObject()
+                    .put("where", problem.where())
+                    .put("text", problem.text())
+                    .put("fix", problem.fix());
+        }
+        print(overview, api.json, this::table);
         if (dismiss) {
             JsonNode answer =
                     broker.delete(
                             "/api/v1/losses", Map.of("until", overview.path("time").asString()));
-            if (!printsJson()) {
+            if (!api.json) {
                 long messages =
                         answer.path("dismissed")
                                 .valueStream()
@@ -45,8 +66,8 @@ final class StatusCommand extends GroupsCommand.JsonApiCommand {
         }
     }
 
-    @Override
-    void table(JsonNode answer) {
+    private void table(JsonNode answer) {
+        printAttention(answer);
         JsonTables.rows(
                 answer.path("nodes"),
                 context.out(),
@@ -59,19 +80,28 @@ final class StatusCommand extends GroupsCommand.JsonApiCommand {
                 "memory-bytes",
                 "disk-bytes",
                 "health");
-        for (JsonNode down : answer.path("down")) {
-            printLine(
-                    "DOWN: %s, since %s"
-                            .formatted(
-                                    down.path("node").asString(),
-                                    down.path("since").asString("before this node started")));
-        }
         printResources(answer.path("nodes"));
-        answer.path("losses").forEach(this::printLoss);
         printLine("");
         JsonTables.fields(answer, context.out(), "groups", "retained");
         JsonTables.counts(answer.path("counters"), context.out(), "COUNTER");
         JsonTables.counts(answer.path("dropped"), context.out(), "DROPPED");
+    }
+
+    private void printAttention(JsonNode answer) {
+        if (answer.path("attention").isEmpty() && answer.path("losses").isEmpty()) {
+            printLine("Nothing needs attention.");
+        } else {
+            printLine("Needs attention:");
+        }
+        for (JsonNode problem : answer.path("attention")) {
+            printLine("");
+            printLine(problem.path("where").asString() + ": " + problem.path("text").asString());
+            if (!problem.path("fix").asString().isEmpty()) {
+                printLine("  " + problem.path("fix").asString());
+            }
+        }
+        answer.path("losses").forEach(this::printLoss);
+        printLine("");
     }
 
     private void printResources(JsonNode nodes) {
