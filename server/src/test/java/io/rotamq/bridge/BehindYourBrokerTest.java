@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -36,18 +37,22 @@ class BehindYourBrokerTest {
     private final int port = FreePort.take();
     private final int admin = FreePort.take();
     private final Queue<String> blocks = new ArrayDeque<>();
+    private Map<String, String> token = Map.of();
+    private Path tokenFile;
     private Workspace workspace;
     private RemoteMosquitto old;
     private Child shell;
 
     @BeforeEach
     void openAShell(@TempDir Path directory) throws IOException {
+        workspace = new Workspace(directory);
         old = new RemoteMosquitto(directory.resolve("old"));
         String guide =
                 Files.readString(GUIDE)
                         .replaceAll("\\b188[34]\\b", "<$0>")
                         .replace("<1883>", String.valueOf(old.port))
                         .replace("<1884>", String.valueOf(port))
+                        .replace("/etc/mosquitto/mosquitto.conf", closedMosquitto(directory))
                         .replace("old.example", "127.0.0.1");
         BLOCK.matcher(guide).results().forEach(block -> blocks.add(block.group(1)));
 
@@ -66,10 +71,23 @@ class BehindYourBrokerTest {
                                         .map(word -> "'" + word + "'")
                                         .collect(joining(" "))));
         Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
-        workspace = new Workspace(directory);
+        tokenFile = directory.resolve("token");
         shell = workspace.spawn("shell", List.of("bash", "-e"));
         // For a command that fails: the workspace finds only the children of a live shell.
         shell.writeLine("trap 'kill -KILL $(jobs -p)' EXIT; PATH=$PWD/bin:$PATH");
+    }
+
+    /** The file of a Mosquitto on the old broker's port that has passwords and an ACL. */
+    private String closedMosquitto(Path directory) throws IOException {
+        Path etc = Files.createDirectory(directory.resolve("etc"));
+        workspace.run(
+                List.of("mosquitto_passwd", "-b", "-c", etc + "/passwords", "device", "secret"));
+        Files.writeString(etc.resolve("acl"), "user device\ntopic readwrite #\n");
+        return Files.writeString(
+                        etc.resolve("mosquitto.conf"),
+                        "listener %d 127.0.0.1\npassword_file %2$s/passwords\nacl_file %2$s/acl\n"
+                                .formatted(old.port, etc))
+                .toString();
     }
 
     @AfterEach
@@ -83,10 +101,7 @@ class BehindYourBrokerTest {
         RawClient device = old.client();
         device.publish(PublishPacket.of("status/door", "open").qos(1, 1).retain());
 
-        String[] first = blocks.remove().split("\n", 2);
-        shell.writeLine(first[0]);
-        shell.awaitOutput(" ready: ");
-        shell.writeLine(first[1]);
+        pasteWhileItStarts(blocks.remove());
         shell.awaitOutput("working on");
         awaitCommand("connected", "bridges", "show", "old");
         shell.writeLine(blocks.remove());
@@ -99,8 +114,14 @@ class BehindYourBrokerTest {
         shell.writeLine(blocks.remove());
         shell.awaitOutput("status/door");
 
+        shell.writeLine(blocks.remove());
+        pasteWhileItStarts(blocks.remove() + "echo $ROTAMQ_TOKEN > token\n" + blocks.remove());
+        shell.await("the second runner", () -> shell.output().split("working on", -1).length > 2);
+        token = Map.of("ROTAMQ_TOKEN", Files.readString(tokenFile).strip());
+        awaitCommand("connected", "bridges", "show", "old");
+
         try (RawClient moved = RawClient.connect(port)) {
-            moved.connect(ConnectPacket.v5("moved"));
+            moved.connect(ConnectPacket.v5("moved").credentials("device", "secret"));
             device.subscribe("status/lamp", 1);
             moved.publish("status/lamp", "on", 1);
             assertThat(device.receive().text()).isEqualTo("on");
@@ -114,6 +135,16 @@ class BehindYourBrokerTest {
             assertThat(moved.receive().text()).isEqualTo("open");
         }
         assertThat(blocks).as("commands that were not run").isEmpty();
+    }
+
+    /** A loaded machine may take longer to open the admin port than a command waits for that. */
+    private void pasteWhileItStarts(String block) throws IOException {
+        String[] parts = block.split("(?<=& broker=\\$!\n)", 2);
+        shell.writeLine(parts[0]);
+        shell.writeLine(
+                "until (: </dev/tcp/127.0.0.1/%d) 2>/dev/null; do kill -0 $broker; sleep 0.1; done"
+                        .formatted(admin));
+        shell.writeLine(parts[1]);
     }
 
     private void eachJobIsDoneOnOneSide(RawClient device) throws IOException {
@@ -142,8 +173,14 @@ class BehindYourBrokerTest {
     }
 
     private String command(String... arguments) {
-        return Cli.output(
-                Stream.concat(Stream.of(arguments), Stream.of("--admin", String.valueOf(admin)))
-                        .toArray(String[]::new));
+        Cli result =
+                Cli.run(
+                        token,
+                        Stream.concat(
+                                        Stream.of(arguments),
+                                        Stream.of("--admin", String.valueOf(admin)))
+                                .toArray(String[]::new));
+        assertThat(result.status()).as(result.err()).isZero();
+        return result.out();
     }
 }
