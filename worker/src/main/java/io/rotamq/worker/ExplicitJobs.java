@@ -23,6 +23,8 @@ final class ExplicitJobs {
     static final Map.Entry<String, String> REQUEST = Map.entry("settle", "explicit");
 
     private static final String PROPERTY = "rotamq-settle";
+    private static final String ERROR = "rotamq-error";
+    private static final int MAX_ERROR_BYTES = 1024;
     private static final String TOPIC_PREFIX = "$SYS/settle/";
     private static final int EXTENSIONS_PER_TIMEOUT = 4;
 
@@ -107,6 +109,30 @@ final class ExplicitJobs {
         }
     }
 
+    /**
+     * The start of an error, without the characters that MQTT discourages [MQTT-1.5.4]. Paho
+     * refuses these, and also everything from the surrogates up, so they are escaped.
+     */
+    static String errorText(String error) {
+        StringBuilder text = new StringBuilder();
+        int bytes = 0;
+        for (int i = 0; i < error.length(); i++) {
+            char c = error.charAt(i);
+            String part =
+                    Character.isISOControl(c)
+                            ? " "
+                            : c >= Character.MIN_SURROGATE
+                                    ? String.format("\\u%04x", (int) c)
+                                    : String.valueOf(c);
+            bytes += part.getBytes(UTF_8).length;
+            if (bytes > MAX_ERROR_BYTES) {
+                break;
+            }
+            text.append(part);
+        }
+        return text.toString();
+    }
+
     private final class Job implements Delivery {
         private final String topic;
         private final String settleTopic;
@@ -141,13 +167,13 @@ final class ExplicitJobs {
         synchronized void extendIfDue(long now) {
             if (now - extended >= interval && held.contains(this)) {
                 extended = now;
-                publish("extend", WorkerCounter.EXTEND);
+                publish("extend", WorkerCounter.EXTEND, List.of());
             }
         }
 
         @Override
         public void done() {
-            settle("done", WorkerCounter.DONE);
+            settle("done", WorkerCounter.DONE, List.of());
         }
 
         @Override
@@ -155,9 +181,11 @@ final class ExplicitJobs {
             if (!isCertain()) {
                 return false;
             }
+            List<Map.Entry<String, String>> error = List.of(Map.entry(ERROR, errorText(reason)));
             switch (policy) {
-                case REDELIVER -> settle("retry", WorkerCounter.RETRY);
-                case DEAD_LETTER -> settle("dead " + Printable.of(reason), WorkerCounter.DEAD);
+                case REDELIVER -> settle("retry", WorkerCounter.RETRY, error);
+                case DEAD_LETTER ->
+                        settle("dead " + Printable.of(reason), WorkerCounter.DEAD, error);
                 case STOP_WORKER, QUARANTINE -> {
                     return false;
                 }
@@ -170,18 +198,21 @@ final class ExplicitJobs {
             return disconnected && isCertain();
         }
 
-        private void settle(String verdict, WorkerCounter counter) {
+        private void settle(
+                String verdict, WorkerCounter counter, List<Map.Entry<String, String>> properties) {
             acknowledge.run();
             synchronized (this) {
                 held.remove(this);
-                publish(verdict, counter);
+                publish(verdict, counter, properties);
             }
             onSettled.run();
         }
 
-        private void publish(String payload, WorkerCounter counter) {
+        private void publish(
+                String payload, WorkerCounter counter, List<Map.Entry<String, String>> properties) {
             if (!disconnected) {
-                Objects.requireNonNull(connection).publish(settleTopic, payload.getBytes(UTF_8));
+                Objects.requireNonNull(connection)
+                        .publish(settleTopic, payload.getBytes(UTF_8), properties);
                 counters.of(counter).increment();
             }
         }

@@ -57,6 +57,14 @@ public final class GroupOptions {
         return with("start", start);
     }
 
+    /**
+     * Asks a durable group for each job's {@linkplain io.rotamq.worker.event.Message#time() time}
+     * and {@linkplain io.rotamq.worker.event.Message#publisher() publisher}.
+     */
+    public GroupOptions withJobDetails() {
+        return with("rotamq-job", "details");
+    }
+
     private GroupOptions with(String name, String... values) {
         List<Map.Entry<String, String>> changed = new ArrayList<>(userProperties);
         changed.removeIf(property -> property.getKey().equals(name));

@@ -142,9 +142,29 @@ final class HiveMqConnection implements MqttConnection {
 
     @Override
     public void publish(String topic, byte[] payload) {
+        publish(topic, payload, List.of());
+    }
+
+    @Override
+    public void publish(
+            String topic, byte[] payload, List<Map.Entry<String, String>> userProperties) {
         if (!disconnected.isDone()) {
-            outgoing.onNext(Mqtt5Publish.builder().topic(topic).payload(payload).build());
+            outgoing.onNext(
+                    Mqtt5Publish.builder()
+                            .topic(topic)
+                            .payload(payload)
+                            .userProperties(properties(userProperties))
+                            .build());
         }
+    }
+
+    private static Mqtt5UserProperties properties(List<Map.Entry<String, String>> entries) {
+        return entries.isEmpty()
+                ? Mqtt5UserProperties.of()
+                : Mqtt5UserProperties.of(
+                        entries.stream()
+                                .map(p -> Mqtt5UserProperty.of(p.getKey(), p.getValue()))
+                                .toList());
     }
 
     @Override
@@ -155,10 +175,6 @@ final class HiveMqConnection implements MqttConnection {
     @Override
     public int subscribe(Subscription subscription, List<Map.Entry<String, String>> userProperties)
             throws IOException {
-        List<Mqtt5UserProperty> properties =
-                userProperties.stream()
-                        .map(p -> Mqtt5UserProperty.of(p.getKey(), p.getValue()))
-                        .toList();
         var subAck =
                 client.subscribeWith()
                         .topicFilter(subscription.filter())
@@ -169,7 +185,7 @@ final class HiveMqConnection implements MqttConnection {
                                 Objects.requireNonNull(
                                         Mqtt5RetainHandling.fromCode(
                                                 subscription.retainHandling())))
-                        .userProperties(Mqtt5UserProperties.of(properties))
+                        .userProperties(properties(userProperties))
                         .send();
         try {
             return await(subAck).getReasonCodes().get(0).getCode();

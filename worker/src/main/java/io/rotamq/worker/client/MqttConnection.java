@@ -42,6 +42,14 @@ public interface MqttConnection extends AutoCloseable {
         throw new UnsupportedOperationException("this connector cannot publish");
     }
 
+    /**
+     * Like {@link #publish(String, byte[])}, with user properties. By default they are left out.
+     */
+    default void publish(
+            String topic, byte[] payload, List<Map.Entry<String, String>> userProperties) {
+        publish(topic, payload);
+    }
+
     /** Unsubscribes and waits for a successful UNSUBACK. */
     void unsubscribe(String filter) throws IOException;
 

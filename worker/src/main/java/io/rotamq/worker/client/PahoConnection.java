@@ -85,11 +85,7 @@ final class PahoConnection implements MqttConnection {
         request.setNoLocal(subscription.noLocal());
         request.setRetainAsPublished(subscription.retainAsPublished());
         request.setRetainHandling(subscription.retainHandling());
-        MqttProperties properties = new MqttProperties();
-        properties.setUserProperties(
-                userProperties.stream()
-                        .map(p -> new UserProperty(p.getKey(), p.getValue()))
-                        .toList());
+        MqttProperties properties = properties(userProperties);
         if (subscription.identifier() != 0) {
             properties.setSubscriptionIdentifier(subscription.identifier());
         }
@@ -115,14 +111,32 @@ final class PahoConnection implements MqttConnection {
         }
     }
 
+    private static MqttProperties properties(List<Map.Entry<String, String>> userProperties) {
+        MqttProperties properties = new MqttProperties();
+        if (!userProperties.isEmpty()) {
+            properties.setUserProperties(
+                    userProperties.stream()
+                            .map(p -> new UserProperty(p.getKey(), p.getValue()))
+                            .toList());
+        }
+        return properties;
+    }
+
+    @Override
+    public void publish(String topic, byte[] payload) {
+        publish(topic, payload, List.of());
+    }
+
     /** Synchronized also because Paho assigns topic aliases without a lock. */
     @Override
-    public synchronized void publish(String topic, byte[] payload) {
+    public synchronized void publish(
+            String topic, byte[] payload, List<Map.Entry<String, String>> userProperties) {
         try {
             if (!closed) {
                 lastPublish =
                         client.publish(
-                                topic, new MqttMessage(payload, 0, false, new MqttProperties()));
+                                topic,
+                                new MqttMessage(payload, 0, false, properties(userProperties)));
             }
         } catch (MqttException e) {
             LOG.log(Level.DEBUG, "The connection ended before a PUBLISH", e);

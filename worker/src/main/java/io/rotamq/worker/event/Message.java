@@ -2,11 +2,15 @@ package io.rotamq.worker.event;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rotamq.worker.annotation.Internal;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +42,66 @@ public record Message(
             }
         }
         return Optional.empty();
+    }
+
+    /**
+     * The id of a durable group's job, which stays the same in every attempt and after a redrive.
+     */
+    public Optional<String> jobId() {
+        Optional<String> given = brokerProperty("job-id");
+        if (given.isPresent()) {
+            return given;
+        }
+        String position =
+                brokerProperty("partition").orElse("") + "-" + brokerProperty("offset").orElse("");
+        return brokerProperty("stream-id").map(stream -> stream + "-" + position);
+    }
+
+    /** When the broker stored the job. It needs {@code GroupOptions.withJobDetails()}. */
+    public Optional<Instant> time() {
+        try {
+            return brokerProperty("time").map(Instant::parse);
+        } catch (DateTimeParseException e) {
+            return Optional.empty(); // In a plain group, a publisher can imitate the broker.
+        }
+    }
+
+    /** The publisher's client identifier. It needs {@code GroupOptions.withJobDetails()}. */
+    public Optional<String> publisher() {
+        return brokerProperty("publisher");
+    }
+
+    /** The id of the previous job of this key, if that job became a dead letter. */
+    public Optional<String> afterDeadLetter() {
+        return brokerProperty("after-dead-letter");
+    }
+
+    /** Whether this job of a durable group has been a dead letter. */
+    public boolean isRedriven() {
+        return brokerProperty("redriven").isPresent();
+    }
+
+    /** A durable group's properties begin at the last {@code stream}. */
+    private Optional<String> brokerProperty(String name) {
+        String value = null;
+        for (int i = userProperties.size() - 1; i >= 0; i--) {
+            Map.Entry<String, String> property = userProperties.get(i);
+            if (property.getKey().equals("stream")) {
+                return Optional.ofNullable(value);
+            }
+            if (property.getKey().equals(name)) {
+                value = property.getValue();
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The CRC-32C of the payload, by which gates tell copies from conflicts. */
+    @Internal
+    public int digest() {
+        CRC32C crc = new CRC32C();
+        crc.update(payload);
+        return (int) crc.getValue();
     }
 
     /** The payload as UTF-8. */

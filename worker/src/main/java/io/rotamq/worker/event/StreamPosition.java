@@ -2,10 +2,14 @@ package io.rotamq.worker.event;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rotamq.worker.annotation.Internal;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Where a RotaMQ stream has stored a message.
@@ -14,6 +18,8 @@ import java.util.HexFormat;
  * @param key the stream's key of the message
  */
 public record StreamPosition(String streamId, int partition, long offset, String key) {
+    private static final Pattern JOB_ID = Pattern.compile("(\\d+)-(\\d{1,9})-(\\d{1,18})");
+
     /**
      * Reads the last occurrence of each user property, because a publisher may use the same names.
      *
@@ -25,6 +31,20 @@ public record StreamPosition(String streamId, int partition, long offset, String
                 (int) number(message, "partition", Integer.MAX_VALUE),
                 number(message, "offset", Event.MAX_SEQUENCE),
                 required(message, "key"));
+    }
+
+    /** The position that a job's id names, {@code STREAMID-PARTITION-OFFSET}, if it is one. */
+    @Internal
+    public static Optional<StreamPosition> ofJobId(String id, String key) {
+        Matcher parts = JOB_ID.matcher(id);
+        return parts.matches()
+                ? Optional.of(
+                        new StreamPosition(
+                                parts.group(1),
+                                Integer.parseInt(parts.group(2)),
+                                Long.parseLong(parts.group(3)),
+                                key))
+                : Optional.empty();
     }
 
     /**

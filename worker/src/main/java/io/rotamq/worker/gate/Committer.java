@@ -9,18 +9,30 @@ import io.rotamq.worker.store.Lease;
 import io.rotamq.worker.store.StoreException;
 import io.rotamq.worker.store.Transaction;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** Runs the gate's transactions: acquire the lease, decide, commit, report. Thread-safe. */
 final class Committer<T extends Transaction> {
-    /** Latest-state mode compares generations, so it keeps one checkpoint for all of them. */
-    private static final long ALL_GENERATIONS = -1;
-
     private final CheckpointStore<T> store;
     private final GateSettings settings;
     private final Reporter reporter;
+
+    /**
+     * The decisions of one transaction over all checkpoints of its lease, on the lease's thread.
+     */
+    interface Admission<T extends Transaction> {
+        /** Decides about a record, and runs its effect if it is due. */
+        Outcome admit(Prepared<T> record) throws Exception;
+
+        /** The checkpoints to commit. Adds the parked records that are next to {@code released}. */
+        List<Checkpoint> finish(List<Event> released);
+
+        /** Reports the changes of state, once they are committed. */
+        void report(Reporter reporter);
+    }
 
     Committer(CheckpointStore<T> store, GateSettings settings, Reporter reporter) {
         this.store = store;
@@ -29,17 +41,15 @@ final class Committer<T extends Transaction> {
     }
 
     CommitResult commit(List<Prepared<T>> batch, CommitProgress progress) {
-        List<DeviceKey> keys =
-                batch.size() == 1
-                        ? List.of(key(batch.get(0)))
-                        : batch.stream().map(this::key).sorted().distinct().toList();
-        List<DeviceGate<T>> devices = new ArrayList<>(keys.size());
+        List<DeviceKey> keys = keys(batch);
+        Admission<T> admission;
         CommitResult result;
         try (Lease<T> lease = store.acquire(keys)) {
-            for (DeviceKey key : keys) {
-                devices.add(new DeviceGate<>(settings, lease, key));
-            }
-            result = admit(batch, keys, devices, lease, progress);
+            admission =
+                    settings.usesPositions()
+                            ? new PositionAdmission<>(settings, lease)
+                            : new SequenceAdmission<>(settings, lease, keys);
+            result = admit(batch, admission, lease, progress);
         }
         for (int i = 0; i < batch.size(); i++) {
             Outcome outcome = result.outcomes().get(i);
@@ -47,29 +57,25 @@ final class Committer<T extends Transaction> {
                 reporter.outcome(batch.get(i).event, outcome);
             }
         }
-        for (DeviceGate<T> device : devices) {
-            device.report(reporter);
-        }
+        admission.report(reporter);
         return result;
     }
 
     private CommitResult admit(
             List<Prepared<T>> batch,
-            List<DeviceKey> keys,
-            List<DeviceGate<T>> devices,
+            Admission<T> admission,
             Lease<T> lease,
             CommitProgress progress) {
         List<Outcome> outcomes = new ArrayList<>(batch.size());
         try {
             for (Prepared<T> record : batch) {
                 progress.applying(lease, outcomes.size());
-                outcomes.add(
-                        devices.get(Collections.binarySearch(keys, key(record))).admit(record));
+                outcomes.add(admission.admit(record));
             }
             progress.applied();
             progress.checkNotAborted();
             // An effect can also fail here, for example on a deferred constraint.
-            return new CommitResult(outcomes, finish(devices, lease));
+            return new CommitResult(outcomes, finish(admission, lease));
         } catch (Exception e) {
             throw failure(
                     batch.size() == 1 ? batch.get(0).event.id() : "a batch", e, lease, progress);
@@ -99,30 +105,36 @@ final class Committer<T extends Transaction> {
 
     /** Changes one device's state and returns the records that this releases. */
     List<Event> update(DeviceKey key, Consumer<DeviceGate<T>> change) {
-        DeviceGate<T> device;
+        SequenceAdmission<T> admission;
         List<Event> released;
         try (Lease<T> lease = store.acquire(List.of(key))) {
-            device = new DeviceGate<>(settings, lease, key);
-            change.accept(device);
-            released = finish(List.of(device), lease);
+            admission = new SequenceAdmission<>(settings, lease, List.of(key));
+            change.accept(admission.device(key));
+            released = finish(admission, lease);
         }
-        device.report(reporter);
+        admission.report(reporter);
         return released;
     }
 
-    private List<Event> finish(List<DeviceGate<T>> devices, Lease<T> lease) {
+    private List<Event> finish(Admission<T> admission, Lease<T> lease) {
         List<Event> released = new ArrayList<>();
-        List<Checkpoint> checkpoints = new ArrayList<>(devices.size());
-        for (DeviceGate<T> device : devices) {
-            checkpoints.add(device.finish(released));
-        }
-        lease.commit(checkpoints);
+        lease.commit(admission.finish(released));
         return released;
     }
 
-    private DeviceKey key(Prepared<T> record) {
-        return settings.mode() == GateSettings.Mode.LATEST_STATE
-                ? new DeviceKey(record.event.device(), ALL_GENERATIONS)
-                : record.event.key();
+    /** The checkpoints to lock, sorted. */
+    private List<DeviceKey> keys(List<Prepared<T>> batch) {
+        if (batch.size() == 1 && !settings.usesPositions()) {
+            return List.of(SequenceAdmission.key(settings, batch.get(0).event));
+        }
+        Set<DeviceKey> keys = new TreeSet<>();
+        for (Prepared<T> record : batch) {
+            if (settings.usesPositions()) {
+                PositionAdmission.keys(record, keys::add);
+            } else {
+                keys.add(SequenceAdmission.key(settings, record.event));
+            }
+        }
+        return List.copyOf(keys);
     }
 }

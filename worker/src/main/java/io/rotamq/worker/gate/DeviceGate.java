@@ -23,9 +23,6 @@ final class DeviceGate<T extends Transaction> {
     private final DeviceKey key;
     private final History history;
 
-    /** Replaces the history in a stream-position gate. */
-    private final @Nullable OffsetHistory offsets;
-
     private long next;
     private int parked;
     private @Nullable String stopReason;
@@ -41,10 +38,6 @@ final class DeviceGate<T extends Transaction> {
         this.before = lease.checkpoint(key);
         this.key = before.key();
         history = new History(before.history());
-        offsets =
-                settings.mode() == Mode.STREAM_POSITION
-                        ? new OffsetHistory(before.history())
-                        : null;
         next = before.next();
         parked = before.parked();
         stopReason = before.stopReason();
@@ -52,9 +45,6 @@ final class DeviceGate<T extends Transaction> {
 
     Outcome admit(Prepared<T> record) throws Exception {
         Event event = record.event;
-        if (offsets != null) {
-            return admitPosition(record, offsets);
-        }
         if (settings.mode() == Mode.LATEST_STATE) {
             return admitLatest(record);
         }
@@ -134,37 +124,6 @@ final class DeviceGate<T extends Transaction> {
         afterCommit(reporter -> reporter.rebooted(event, consequence));
     }
 
-    private Outcome admitPosition(Prepared<T> record, OffsetHistory applied) throws Exception {
-        Event event = record.event;
-        OffsetHistory.Match match = applied.match(event);
-        if (match == OffsetHistory.Match.OVERTAKEN || match == OffsetHistory.Match.OTHER_PAYLOAD) {
-            applied.markUnordered();
-        }
-        return switch (match) {
-            case NEW, OVERTAKEN -> {
-                if (event.sequence() < next) {
-                    afterCommit(reporter -> reporter.overtaken(event));
-                }
-                record.effect.apply(event, lease.transaction());
-                applied.add(event);
-                next = Math.max(next, event.sequence() + 1);
-                yield Outcome.COMMITTED;
-            }
-            case SAME_PAYLOAD -> copy(event, Outcome.DUPLICATE);
-            case OTHER_PAYLOAD -> copy(event, Outcome.CONFLICT);
-            case FORGOTTEN -> admitForgotten(event, applied);
-        };
-    }
-
-    private Outcome admitForgotten(Event event, OffsetHistory applied) {
-        if (applied.isUnordered()) {
-            lease.deadLetter(event.message(), "too old to tell from a duplicate: " + event.id());
-            return Outcome.DEAD_LETTERED;
-        }
-        afterCommit(reporter -> reporter.forgotten(event));
-        return Outcome.STALE;
-    }
-
     private void afterCommit(Consumer<Reporter> report) {
         reports = reports == null ? report : reports.andThen(report);
     }
@@ -195,17 +154,19 @@ final class DeviceGate<T extends Transaction> {
     }
 
     private Outcome copy(Event event, Outcome kind) {
-        CopyPolicy policy =
-                kind == Outcome.CONFLICT ? settings.onConflict() : settings.onDuplicate();
+        CopyPolicy policy = settings.onCopy(kind);
         if (kind != Outcome.STALE && policy != CopyPolicy.DISCARD) {
-            String reason =
-                    (kind == Outcome.CONFLICT ? "conflict with " : "duplicate of ") + event.id();
+            String reason = describeCopy(event, kind);
             lease.deadLetter(event.message(), reason);
             if (policy == CopyPolicy.STOP) {
                 stop(reason);
             }
         }
         return kind;
+    }
+
+    static String describeCopy(Event event, Outcome kind) {
+        return (kind == Outcome.CONFLICT ? "conflict with " : "duplicate of ") + event.id();
     }
 
     private Outcome parkWithinCapacity(Event event) {
@@ -315,8 +276,7 @@ final class DeviceGate<T extends Transaction> {
                 release(released);
             }
         }
-        byte[] stored = offsets != null ? offsets.toBytes() : history.toBytes();
-        return new Checkpoint(key, next, stored, parked, waitingSince, stopReason);
+        return new Checkpoint(key, next, history.toBytes(), parked, waitingSince, stopReason);
     }
 
     private void release(List<Event> released) {

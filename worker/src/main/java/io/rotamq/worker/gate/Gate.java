@@ -6,6 +6,7 @@ import io.rotamq.worker.event.Event;
 import io.rotamq.worker.event.Message;
 import io.rotamq.worker.event.Printable;
 import io.rotamq.worker.gate.GateSettings.Mode;
+import io.rotamq.worker.position.JobOrigin;
 import io.rotamq.worker.store.CheckpointStore;
 import io.rotamq.worker.store.Lease;
 import io.rotamq.worker.store.StoreException;
@@ -64,12 +65,27 @@ public final class Gate<T extends Transaction> {
 
     /**
      * For devices without sequence numbers, on a durable group of RotaMQ: a record is applied once
-     * for its position in the stream, in the order in which the group delivers its key.
+     * for its position in the stream, in the order in which the group delivers its key. A redriven
+     * job is applied unless it was applied before.
      *
      * @see io.rotamq.worker.event.StreamPosition
      */
     public static <T extends Transaction> GateBuilder<T> streamPosition(CheckpointStore<T> store) {
         return new GateBuilder<>(store, Mode.STREAM_POSITION, key -> OptionalLong.empty());
+    }
+
+    /**
+     * The gate by stream position as {@code rotamq work} uses it, to {@link #commit} jobs that
+     * {@linkplain Prepared#job bring their effects}. A checkpoint may stand for a whole partition.
+     * A job that was overtaken is not applied, and is a {@link Outcome#CONFLICT}.
+     */
+    @Internal
+    public static <T extends Transaction> Gate<T> forJobs(CheckpointStore<T> store) {
+        return new GateBuilder<>(store, Mode.JOBS, key -> OptionalLong.empty())
+                .build(
+                        (event, transaction) -> {
+                            throw new IllegalStateException("a job brings its own effect");
+                        });
     }
 
     /**
@@ -99,16 +115,17 @@ public final class Gate<T extends Transaction> {
      * @param released whether the record came from this gate's gap buffer instead of the broker
      */
     public Prepared<T> prepare(Event event, boolean released) {
+        Effect<Event, T> effect;
         try {
-            return new Prepared<>(event, released, handler.prepare(event));
+            effect = handler.prepare(event);
         } catch (Exception e) {
-            return new Prepared<>(
-                    event,
-                    released,
+            effect =
                     (unused, transaction) -> {
                         throw e;
-                    });
+                    };
         }
+        JobOrigin origin = usesStreamPositions() ? JobOrigin.of(event) : JobOrigin.NONE;
+        return new Prepared<>(event, released, effect, origin, null);
     }
 
     /**
@@ -130,7 +147,7 @@ public final class Gate<T extends Transaction> {
 
     /** Whether this gate was made by {@link #streamPosition}. */
     public boolean usesStreamPositions() {
-        return settings.mode() == Mode.STREAM_POSITION;
+        return settings.usesPositions();
     }
 
     /** Whether a device's records must be offered as they arrived, also while one is retried. */

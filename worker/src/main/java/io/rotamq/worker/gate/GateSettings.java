@@ -17,6 +17,16 @@ record GateSettings(
     enum Mode {
         ORDERED,
         LATEST_STATE,
-        STREAM_POSITION
+        STREAM_POSITION,
+        /** By stream position, for {@link Gate#forJobs}. */
+        JOBS
+    }
+
+    boolean usesPositions() {
+        return mode == Mode.STREAM_POSITION || mode == Mode.JOBS;
+    }
+
+    CopyPolicy onCopy(Outcome kind) {
+        return kind == Outcome.CONFLICT ? onConflict : onDuplicate;
     }
 }

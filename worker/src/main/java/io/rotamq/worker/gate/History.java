@@ -3,7 +3,6 @@ package io.rotamq.worker.gate;
 import io.rotamq.worker.event.Event;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 
 /**
  * CRC-32C digests of a device's first commits (its opening) and its latest ones, kept to tell
@@ -80,7 +79,7 @@ final class History {
     }
 
     void add(Event event) {
-        int digest = digest(event);
+        int digest = event.message().digest();
         bytes.putInt(latestSlot(event), digest);
         int size = bytes.get(OPENING_SIZE);
         if (size == 0 && event.sequence() == bytes.getLong(RUN_START)) {
@@ -97,7 +96,7 @@ final class History {
             return Outcome.STALE;
         }
         int slot = slot(event, next);
-        if (slot < 0 ? suspectsReboot(next) : bytes.getInt(slot) != digest(event)) {
+        if (slot < 0 ? suspectsReboot(next) : bytes.getInt(slot) != event.message().digest()) {
             return Outcome.CONFLICT;
         }
         return event.sequence() < bytes.getLong(RUN_START) ? Outcome.STALE : Outcome.DUPLICATE;
@@ -105,7 +104,7 @@ final class History {
 
     /** Whether one of the device's first records had this number and another payload. */
     boolean contradictsOpening(Event event) {
-        return isInOpening(event) && bytes.getInt(openingSlot(event)) != digest(event);
+        return isInOpening(event) && bytes.getInt(openingSlot(event)) != event.message().digest();
     }
 
     /** Whether a record with this number was committed before the last reboot. */
@@ -121,7 +120,7 @@ final class History {
         History former =
                 new History(Arrays.copyOfRange(bytes.array(), SIZE + Long.BYTES, bytes.capacity()));
         int slot = former.slot(event, bytes.getLong(SIZE));
-        return slot >= 0 && former.bytes.getInt(slot) == digest(event);
+        return slot >= 0 && former.bytes.getInt(slot) == event.message().digest();
     }
 
     byte[] toBytes() {
@@ -150,11 +149,5 @@ final class History {
 
     private static int latestSlot(Event event) {
         return LATEST_DIGESTS + (int) (event.sequence() % DEPTH) * Integer.BYTES;
-    }
-
-    static int digest(Event event) {
-        CRC32C crc = new CRC32C();
-        crc.update(event.message().payload());
-        return (int) crc.getValue();
     }
 }

@@ -2,6 +2,7 @@ package io.rotamq.worker.gate;
 
 import io.rotamq.worker.event.DeviceKey;
 import io.rotamq.worker.event.Event;
+import io.rotamq.worker.position.Offsets;
 import java.lang.System.Logger.Level;
 import java.util.EnumMap;
 import java.util.Map;
@@ -94,7 +95,7 @@ final class Reporter {
                 "Skipped "
                         + event.id()
                         + " as a replay: "
-                        + OffsetHistory.DEPTH
+                        + Offsets.DEPTH
                         + " later records of its key are applied");
     }
 

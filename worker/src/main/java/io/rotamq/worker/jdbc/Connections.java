@@ -1,7 +1,6 @@
 package io.rotamq.worker.jdbc;
 
 import java.lang.System.Logger.Level;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -12,18 +11,14 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 final class Connections implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(JdbcStore.class.getName());
 
-    interface Source {
-        Connection open() throws SQLException;
-    }
-
     private final Deque<Sql> idle = new ConcurrentLinkedDeque<>();
-    private final Source source;
+    private final JdbcStore.ConnectionSource source;
     private final boolean reuse;
     private final Dialect dialect;
     private final String prefix;
     private volatile boolean closed;
 
-    Connections(Source source, boolean reuse, Dialect dialect, String prefix) {
+    Connections(JdbcStore.ConnectionSource source, boolean reuse, Dialect dialect, String prefix) {
         this.source = source;
         this.reuse = reuse;
         this.dialect = dialect;

@@ -47,6 +47,11 @@ interface Dialect {
         return Long.MAX_VALUE;
     }
 
+    /** Ends the sessions whose lease the database cannot end by itself; returns how many. */
+    default int endExpiredLeases(Sql sql) {
+        return 0;
+    }
+
     /** Ends another thread's transaction; false if its locks are not per device. */
     default boolean abort(Connection connection) {
         return false;

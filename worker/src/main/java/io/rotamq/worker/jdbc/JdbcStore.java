@@ -1,5 +1,6 @@
 package io.rotamq.worker.jdbc;
 
+import io.rotamq.worker.annotation.Internal;
 import io.rotamq.worker.event.DeviceKey;
 import io.rotamq.worker.store.Checkpoint;
 import io.rotamq.worker.store.CheckpointStore;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import javax.sql.DataSource;
 
@@ -25,26 +27,54 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
     private static final String CHECKPOINTS = "SELECT " + Schema.CHECKPOINT + " FROM {p}checkpoint";
 
     private final Dialect dialect;
+    private final String prefix;
     private final Connections connections;
 
+    /** Opens connections for {@link #of}. */
+    @Internal
+    public interface ConnectionSource {
+        Connection open() throws SQLException;
+    }
+
+    /** Statements for {@link #transact}. */
+    @Internal
+    public interface Work {
+        void run(JdbcTransaction transaction) throws SQLException;
+    }
+
     private JdbcStore(
-            Connections.Source source,
-            boolean reuse,
-            Dialect dialect,
-            JdbcOptions options,
-            boolean create) {
+            ConnectionSource source, boolean reuse, Dialect dialect, JdbcOptions options) {
         this.dialect = dialect;
-        connections = new Connections(source, reuse, dialect, options.tablePrefix());
+        prefix = options.tablePrefix();
+        connections = new Connections(source, reuse, dialect, prefix);
+    }
+
+    private JdbcStore opened(Consumer<JdbcStore> preparation) {
         try {
-            if (create) {
-                createSchema();
-            } else {
-                checkSchema(options.tablePrefix());
-            }
+            preparation.accept(this);
+            return this;
         } catch (RuntimeException e) {
             connections.close();
             throw e;
         }
+    }
+
+    /**
+     * A store that has not connected yet and may lack its tables. On PostgreSQL, it waits for no
+     * lock for long, so that its caller can name the cause.
+     *
+     * @param url selects the dialect
+     */
+    @Internal
+    public static JdbcStore of(String url, ConnectionSource source, JdbcOptions options) {
+        Dialect dialect = dialect(url, options);
+        return new JdbcStore(
+                source,
+                true,
+                dialect instanceof PostgresDialect
+                        ? new PostgresDialect(options.lease(), true)
+                        : dialect,
+                options);
     }
 
     /**
@@ -98,7 +128,8 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
             properties.setProperty("open_mode", SqliteDialect.OPEN_WITHOUT_CREATING);
         }
         return new JdbcStore(
-                () -> DriverManager.getConnection(url, properties), true, dialect, options, create);
+                        () -> DriverManager.getConnection(url, properties), true, dialect, options)
+                .opened(create ? JdbcStore::createSchema : JdbcStore::checkSchema);
     }
 
     /**
@@ -113,13 +144,14 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
         } catch (SQLException e) {
             throw Sql.failure(e);
         }
-        return new JdbcStore(pool::getConnection, false, dialect(url, options), options, true);
+        return new JdbcStore(pool::getConnection, false, dialect(url, options), options)
+                .opened(JdbcStore::createSchema);
     }
 
     // Errors never quote the URL: it may hold a password.
     private static Dialect dialect(String url, JdbcOptions options) {
         if (url.startsWith("jdbc:postgresql:")) {
-            return new PostgresDialect(options.lease());
+            return new PostgresDialect(options.lease(), false);
         }
         if (!url.startsWith("jdbc:sqlite:")) {
             throw new IllegalArgumentException(
@@ -132,10 +164,10 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
         return new SqliteDialect(options.lease());
     }
 
-    /**
-     * SQLite fails, without waiting, when several processes initialise one file at the same time.
-     */
-    private void createSchema() {
+    /** Creates the store's tables if they are missing. */
+    @Internal
+    public void createSchema() {
+        // SQLite fails, without waiting, when several processes initialise one file at once.
         for (int attempt = 1; ; attempt++) {
             try {
                 inTransaction(
@@ -153,7 +185,9 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
         }
     }
 
-    private void checkSchema(String prefix) {
+    /** Throws IllegalArgumentException unless the store's tables exist. */
+    @Internal
+    public void checkSchema() {
         if (!inTransaction(dialect::hasSchema)) {
             throw new IllegalArgumentException(
                     "the database has no table "
@@ -167,6 +201,32 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
      */
     public void execute(String statement) {
         inTransaction(sql -> sql.execute(statement));
+    }
+
+    /**
+     * Runs a transaction that touches no checkpoint, and commits it as durably as one that does.
+     */
+    @Internal
+    public void transact(Work work) {
+        inTransaction(
+                sql -> {
+                    JdbcTransaction transaction = new JdbcTransaction(sql.connection(), dialect, 0);
+                    try {
+                        work.run(transaction);
+                        transaction.flush();
+                        return true;
+                    } catch (SQLException e) {
+                        throw sql.recordFailure(e);
+                    } finally {
+                        transaction.end();
+                    }
+                });
+    }
+
+    /** Ends the transactions that have outlasted their lease without the database noticing. */
+    @Internal
+    public void endExpiredLeases() {
+        inTransaction(dialect::endExpiredLeases);
     }
 
     @Override
@@ -208,6 +268,13 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
     public List<Checkpoint> checkpoints(String device) {
         return select(
                 CHECKPOINTS + " WHERE device = ? ORDER BY generation", Schema::checkpoint, device);
+    }
+
+    /** The checkpoints of a device's generations from {@code first} to {@code last}. */
+    @Internal
+    public List<Checkpoint> checkpoints(String device, long first, long last) {
+        String query = CHECKPOINTS + " WHERE device = ? AND generation BETWEEN ? AND ?";
+        return select(query, Schema::checkpoint, device, first, last);
     }
 
     @Override

@@ -68,10 +68,25 @@ final class PostgresDialect implements Dialect {
             COMMIT\
             """;
 
+    // A client that stops amid a JDBC batch has not ended its request, so its session is not idle,
+    // and idle_in_transaction_session_timeout never fires. A role sees only its own sessions'
+    // state.
+    private static final String END_EXPIRED =
+            """
+            SELECT pg_terminate_backend(pid) FROM pg_stat_activity a
+            WHERE usename = session_user AND datname = current_database()
+              AND state = 'active' AND wait_event = 'ClientRead'
+              AND state_change < clock_timestamp() - ?::int * interval '1 ms'
+              AND EXISTS (SELECT FROM pg_locks l WHERE l.pid = a.pid
+                AND l.relation = '{p}checkpoint'::regclass AND l.mode = 'RowShareLock')
+            """;
+
     private final PoolerGuard poolerGuard = new PoolerGuard();
     private final int leaseMillis;
+    private final boolean limitsEveryWait;
 
-    PostgresDialect(Duration lease) {
+    PostgresDialect(Duration lease, boolean limitsEveryWait) {
+        this.limitsEveryWait = limitsEveryWait;
         leaseMillis = (int) lease.toMillis();
     }
 
@@ -118,7 +133,7 @@ final class PostgresDialect implements Dialect {
         String[] devices = keys.stream().map(DeviceKey::device).toArray(String[]::new);
         long[] generations = keys.stream().mapToLong(DeviceKey::generation).toArray();
         String timeout = Integer.toString(leaseMillis);
-        String lock = keys.size() > 1 ? LOCK_SEVERAL : LOCK;
+        String lock = limitsEveryWait || keys.size() > 1 ? LOCK_SEVERAL : LOCK;
         List<Schema.Locked> rows = sql.query(lock, Schema::locked, timeout, devices, generations);
         if (rows.size() == keys.size()) {
             return rows;
@@ -166,6 +181,11 @@ final class PostgresDialect implements Dialect {
     @Override
     public long leaseNanos() {
         return TimeUnit.MILLISECONDS.toNanos(leaseMillis);
+    }
+
+    @Override
+    public int endExpiredLeases(Sql sql) {
+        return sql.query(END_EXPIRED, row -> true, leaseMillis).size();
     }
 
     @Override

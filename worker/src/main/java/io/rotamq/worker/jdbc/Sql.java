@@ -98,7 +98,7 @@ final class Sql {
         }
     }
 
-    private StoreException recordFailure(SQLException e) {
+    StoreException recordFailure(SQLException e) {
         lastFailure = e;
         return failure(e);
     }

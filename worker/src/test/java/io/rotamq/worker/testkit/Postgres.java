@@ -99,6 +99,14 @@ public final class Postgres implements AutoCloseable {
         }
     }
 
+    /** The ids of the server's processes. */
+    public List<Long> pids() throws IOException {
+        long main =
+                Long.parseLong(Files.readAllLines(directory.resolve("data/postmaster.pid")).get(0));
+        ProcessHandle server = ProcessHandle.of(main).orElseThrow();
+        return Stream.concat(Stream.of(server), server.children()).map(ProcessHandle::pid).toList();
+    }
+
     public void crash() throws Exception {
         run("pg_ctl", "stop", "-m", "immediate");
     }
