@@ -23,18 +23,26 @@ const handle = async (topic, payload) => {
   console.log(topic, payload.toString()); // Your job. Throw to have it retried. Do not block the event loop.
 };
 
+/** The error for the broker: at most 1 KiB, without the characters that MQTT discourages. @param {unknown} error */
+const describe = (error) => {
+  const text = String(error).replace(/[\p{Cc}\p{Cs}\p{Noncharacter_Code_Point}]/gu, " ");
+  const { read } = new TextEncoder().encodeInto(text, new Uint8Array(1024));
+  return { properties: { userProperties: { "rotamq-error": text.slice(0, read) || "unknown" } } };
+};
+
 client.on("message", async (topic, payload, { properties }) => {
   /** The broker's value is the last of its name. @param {string} name */
   const property = (name) => [properties?.userProperties?.[name] ?? []].flat().at(-1);
   const settleTopic = property("rotamq-settle"); // a message published at QoS 0 has none
-  const settle = (/** @type {string} */ result) => settleTopic && client.publish(settleTopic, result, () => {});
+  const settle = (/** @type {string} */ result, options = {}) =>
+    settleTopic && client.publish(settleTopic, result, options, () => {});
   const extension = setInterval(settle, Number(property("ack-timeout-ms") ?? 60_000) / 3, "extend");
   try {
     await handle(topic, payload);
     settle("done");
   } catch (error) {
     console.error("%j failed:", topic, error);
-    settle("retry");
+    settle("retry", describe(error));
   }
   clearInterval(extension);
 });

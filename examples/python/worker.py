@@ -24,19 +24,27 @@ def handle(topic: str, payload: bytes) -> None:
     print(ascii(topic), payload, flush=True)  # Your job. Raise an exception to have it retried.
 
 
+def describe(error: BaseException) -> Properties:
+    """The error for the broker: at most 1 KiB, without the characters that MQTT discourages."""
+    text = "".join(c if c.isprintable() else " " for c in f"{type(error).__name__}: {error}"[:1024])
+    properties = Properties(PacketTypes.PUBLISH)
+    properties.UserProperty = [("rotamq-error", text.encode()[:1024].decode(errors="ignore"))]
+    return properties
+
+
 def run(message: MQTTMessage) -> None:
     properties = dict(getattr(message.properties, "UserProperty", []))  # the broker's come last, and win
 
-    def settle(result: str) -> None:
+    def settle(result: str, error: BaseException | None = None) -> None:
         if topic := properties.get("rotamq-settle"):  # a message published at QoS 0 has none
-            client.publish(topic, result)
+            client.publish(topic, result, properties=describe(error) if error else None)
 
     job = ThreadPoolExecutor(1).submit(handle, message.topic, message.payload)
     while not wait([job], timeout=int(properties.get("ack-timeout-ms", 60_000)) / 3000).done:
         settle("extend")
     if error := job.exception():
         logging.error("%r failed", message.topic, exc_info=error)
-    settle("retry" if error else "done")
+    settle("retry" if error else "done", error)
 
 
 def give_up(reason: str) -> NoReturn:
