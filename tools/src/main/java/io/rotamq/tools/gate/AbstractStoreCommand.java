@@ -1,17 +1,14 @@
 package io.rotamq.tools.gate;
 
+import io.rotamq.tools.client.OptionValues;
 import io.rotamq.tools.client.Terminal;
+import io.rotamq.tools.work.database.DatabaseAddress;
 import io.rotamq.worker.jdbc.JdbcOptions;
 import io.rotamq.worker.jdbc.JdbcStore;
 import io.rotamq.worker.store.StoreException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
-import java.util.logging.Level;
-import java.util.logging.Logger;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -19,13 +16,6 @@ import picocli.CommandLine.Spec;
 
 /** Opens a pool's checkpoint store for a subcommand, and turns failures into exit statuses. */
 abstract class AbstractStoreCommand implements Callable<Integer> {
-    /** The form that psql takes, whose login the JDBC driver would read as part of the host. */
-    private static final Pattern LIBPQ_URL =
-            Pattern.compile("postgres(?:ql)?://(?:([^:@/]*)(?::([^@/]*))?@)?(.*)");
-
-    /** The driver's warnings quote a malformed URL with its password. */
-    private static final Logger DRIVER_LOG = Logger.getLogger("org.postgresql");
-
     @Option(
             names = "--database",
             paramLabel = "URL|FILE",
@@ -47,11 +37,8 @@ abstract class AbstractStoreCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() {
-        DRIVER_LOG.setLevel(Level.OFF);
-        try (JdbcStore store =
-                JdbcStore.openExisting(
-                        jdbcUrl(database.strip()),
-                        JdbcOptions.DEFAULT.withTablePrefix(tablePrefix))) {
+        try (JdbcStore store = open()) {
+            store.checkSchema();
             run(store);
             return ExitCode.OK;
         } catch (IllegalArgumentException e) {
@@ -63,33 +50,16 @@ abstract class AbstractStoreCommand implements Callable<Integer> {
         }
     }
 
-    private static String jdbcUrl(String database) {
-        Matcher libpq = LIBPQ_URL.matcher(database);
-        if (libpq.matches()) {
-            String url = "jdbc:postgresql://" + libpq.group(3);
-            return withParameter(
-                    withParameter(url, "user", libpq.group(1)), "password", libpq.group(2));
-        }
-        if (database.startsWith("jdbc:") || database.contains("://")) {
-            return database;
-        }
-        Path file = Path.of(database).toAbsolutePath();
-        if (!Files.isRegularFile(file)) {
-            throw new IllegalArgumentException(
+    private JdbcStore open() {
+        DatabaseAddress address = DatabaseAddress.parse(database, System.getenv());
+        if (!address.isPostgres() && !database.strip().startsWith("jdbc:")) {
+            Path file = Path.of(database.strip()).toAbsolutePath();
+            OptionValues.require(
+                    Files.isRegularFile(file),
                     "no such file: " + file + "; name the pool's store with --database");
         }
-        return "jdbc:sqlite:" + file.toUri();
-    }
-
-    private static String withParameter(String url, String name, @Nullable String value) {
-        // The driver reads + as a space, and libpq does not.
-        return value == null
-                ? url
-                : url
-                        + (url.contains("?") ? "&" : "?")
-                        + name
-                        + "="
-                        + value.replace("+", "%2B").replace("&", "%26");
+        return JdbcStore.of(
+                address.url(), address::connect, JdbcOptions.DEFAULT.withTablePrefix(tablePrefix));
     }
 
     final void print(String line) {

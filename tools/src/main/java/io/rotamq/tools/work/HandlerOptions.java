@@ -1,6 +1,7 @@
 package io.rotamq.tools.work;
 
 import io.rotamq.tools.client.OptionValues;
+import io.rotamq.tools.work.database.DatabaseOptions;
 import io.rotamq.tools.work.handler.CommandHandler;
 import io.rotamq.tools.work.handler.HttpHandler;
 import io.rotamq.tools.work.handler.Job;
@@ -63,10 +64,11 @@ final class HandlerOptions {
             description = "The limit on the values of a job's headers (default: 6KiB).")
     private @Nullable String maxHeaderSize;
 
+    @Mixin private DatabaseOptions database = new DatabaseOptions();
     @Mixin private KafkaOptions kafka = new KafkaOptions();
 
     private List<OutputOptions> outputs() {
-        return List.of(kafka);
+        return List.of(database, kafka);
     }
 
     /** The most jobs in one run of that handler; 0 if it takes single jobs. */

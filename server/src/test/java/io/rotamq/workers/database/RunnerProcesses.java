@@ -1,0 +1,46 @@
+package io.rotamq.workers.database;
+
+import io.rotamq.launcher.BrokerLauncher;
+import io.rotamq.launcher.Child;
+import io.rotamq.launcher.Commands;
+import io.rotamq.server.cli.Main;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Runners in processes of their own, which a test can kill and freeze. */
+final class RunnerProcesses implements AutoCloseable {
+    private final List<Child> started = new ArrayList<>();
+    private final Path directory;
+
+    RunnerProcesses(Path directory) {
+        this.directory = directory;
+    }
+
+    /** Returns once it has subscribed. */
+    Child start(List<String> arguments) throws IOException {
+        Child runner =
+                new Child(
+                        Commands.builder(
+                                BrokerLauncher.forTests(Main.class).command("work", arguments)),
+                        directory.resolve("runner-" + started.size() + ".log"));
+        started.add(runner);
+        runner.awaitOutput("working on");
+        return runner;
+    }
+
+    /** What all of them have printed. */
+    String logs() throws IOException {
+        StringBuilder logs = new StringBuilder();
+        for (Child runner : started) {
+            logs.append("runner ").append(runner.pid()).append(":\n").append(runner.output());
+        }
+        return logs.toString();
+    }
+
+    @Override
+    public void close() {
+        started.forEach(Child::kill);
+    }
+}
