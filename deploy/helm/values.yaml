@@ -60,15 +60,27 @@ workers:
   enabled: false
   # The group, such as $share/billing/orders/#.
   group: ""
-  # What follows the options: [--http, URL], or [--, COMMAND, ...].
+  # What follows the options: [--http, URL], or [--, COMMAND, ...]. With `database` or `kafka`,
+  # further options such as --at-least-once.
   args: []
+  # Runs a statement for each job. The URL is such as postgresql://app@db/meters.
+  database:
+    url: ""
+    sql: ""
+  # Forwards each job. The servers are HOST:PORT, separated by commas.
+  kafka:
+    servers: ""
+    topic: ""
+  # A Secret with the key `password` for the database, or `producer.properties` for Kafka. All of its
+  # keys are files in /etc/rotamq-output, so it can also hold certificates.
+  outputSecret: ""
   # A Secret with the keys `username` and `password`.
   loginSecret: ""
   # An image built FROM the broker's, with your command in it; by default the broker's.
   image: ""
   # HOST:PORT with a name in the certificate of tls.secret; by default the Service.
   broker: ""
-  # The jobs that one pod runs at once.
+  # The jobs that one pod runs at once; with `database` or `kafka`, the batches.
   concurrency: 1
   # Without KEDA.
   replicas: 1

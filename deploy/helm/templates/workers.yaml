@@ -3,8 +3,19 @@
 {{- $name := print .Release.Name "-workers" }}
 {{- $group := required "workers.group must name a group, such as $share/billing/orders/#" $workers.group }}
 {{- $login := required "workers.loginSecret must name a Secret with the keys username and password" $workers.loginSecret }}
-{{- if not $workers.args }}
-{{- fail "workers.args must say what runs a job: [--http, URL] or [--, COMMAND, ...]" }}
+{{- /* An upgrade with --reuse-values has none of the defaults that are newer than the release. */}}
+{{- $database := $workers.database | default dict }}
+{{- $kafka := $workers.kafka | default dict }}
+{{- $toDatabase := or $database.url $database.sql }}
+{{- $toKafka := or $kafka.servers $kafka.topic }}
+{{- if not (or $workers.args $toDatabase $toKafka) }}
+{{- fail "workers.args must say what runs a job: [--http, URL] or [--, COMMAND, ...]; or set workers.database or workers.kafka" }}
+{{- end }}
+{{- if and $toDatabase $toKafka }}
+{{- fail "set either workers.database or workers.kafka" }}
+{{- end }}
+{{- if regexMatch "://[^/]*:[^/]*@|[?&]password=" ($database.url | default "") }}
+{{- fail "workers.database.url has a password, which whoever can read pods would see: put it in workers.outputSecret" }}
 {{- end }}
 {{- if and .Values.tls.secret (not $workers.broker) }}
 {{- fail "workers.broker must be a HOST:PORT that the certificate of tls.secret names" }}
@@ -48,6 +59,20 @@ spec:
             - --password-file=/etc/rotamq/password
             - --concurrency={{ $workers.concurrency }}
             - --metrics=0.0.0.0:9100
+            {{- if $toDatabase }}
+            - {{ required "workers.database.url must name the database" $database.url | print "--database=" | quote }}
+            {{- /* Kubernetes reads $$ as $, and $(NAME) as a variable. */}}
+            - {{ required "workers.database.sql must be the statement for each job" $database.sql | replace "$" "$$" | print "--sql=" | quote }}
+            {{- if $workers.outputSecret }}
+            - --database-password-file=/etc/rotamq-output/password
+            {{- end }}
+            {{- else if $toKafka }}
+            - {{ required "workers.kafka.servers must name Kafka's bootstrap servers" $kafka.servers | print "--kafka=" | quote }}
+            - {{ required "workers.kafka.topic must name the topic in Kafka" $kafka.topic | print "--kafka-topic=" | quote }}
+            {{- if $workers.outputSecret }}
+            - --kafka-config=/etc/rotamq-output/producer.properties
+            {{- end }}
+            {{- end }}
             {{- range $workers.args }}
             - {{ quote . }}
             {{- end }}
@@ -64,6 +89,9 @@ spec:
             {{- toYaml $workers.resources | nindent 12 }}
           volumeMounts:
             - {name: login, mountPath: /etc/rotamq, readOnly: true}
+            {{- if $workers.outputSecret }}
+            - {name: output, mountPath: /etc/rotamq-output, readOnly: true}
+            {{- end }}
             - {name: tmp, mountPath: /tmp}
           {{- include "rotamq.container" . | nindent 10 }}
       volumes:
@@ -77,6 +105,9 @@ spec:
               {{- else }}
               - secret: {name: {{ include "rotamq.folderSecret" . }}, items: [{key: client-ca.pem, path: ca.crt}]}
               {{- end }}
+        {{- with $workers.outputSecret }}
+        - {name: output, secret: {secretName: {{ quote . }}, defaultMode: 288}}
+        {{- end }}
         - {name: tmp, emptyDir: {}}
 {{- if $workers.keda.enabled }}
 {{- $parts := splitn "/" 3 $group }}
