@@ -9,6 +9,7 @@ import io.rotamq.bench.table.cluster.ClusterTable;
 import io.rotamq.bench.table.cluster.NodeFailureTable;
 import io.rotamq.bench.table.cluster.ReplicatedSessionsTable;
 import io.rotamq.bench.table.cluster.SubscriptionsTable;
+import io.rotamq.bench.table.database.DatabaseTable;
 import io.rotamq.bench.table.stream.BacklogTable;
 import io.rotamq.bench.table.stream.DelayedTable;
 import io.rotamq.bench.table.stream.DurableTable;
@@ -74,6 +75,7 @@ final class Tables implements Iterable<String> {
         add("delayed", new DelayedTable(), USUAL);
         add("kafka-output", new KafkaOutputTable(), USUAL);
         add("make-durable", new MakeDurableTable(), USUAL);
+        add("database", new DatabaseTable(), USUAL);
         add("slow-member", new SlowMemberTable(), USUAL);
         add("settlement", new SettlementTable(), USUAL);
         add("runner-cost", new RunnerCostTable(), Plan.of(20, 2));

@@ -1,0 +1,221 @@
+package io.rotamq.bench.table.database;
+
+import io.rotamq.bench.measure.Harness;
+import io.rotamq.bench.measure.Sample;
+import io.rotamq.bench.measure.Table;
+import io.rotamq.bench.process.Node;
+import io.rotamq.launcher.Child;
+import io.rotamq.launcher.Commands;
+import io.rotamq.launcher.Wait;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * The guide's table of readings, with the runner under {@code -Xmx128m}: its rate on a backlog, in
+ * turn with plain JDBC batches of the same statement, and the delay of a row at ten a second.
+ */
+public final class DatabaseTable implements Table {
+    private static final String INSERT =
+            "INSERT INTO reading VALUES (:time::timestamptz, :key,"
+                    + " (:payload::jsonb->>'kwh')::float8)";
+    private static final int ROWS = 400_000;
+    private static final int BACKLOG = 10_000_000;
+    private static final int BATCH = 500;
+    private static final Duration INTERVAL = Duration.ofMillis(100);
+
+    private record Turn(double runner, double jdbc) {}
+
+    @Override
+    public void measure(Harness harness) throws IOException, SQLException {
+        harness.header("Pool", "Rows", "Runner, rows/s", "Plain JDBC, rows/s", "Ratio, %");
+        try (PostgresServer server = new PostgresServer(harness);
+                Connection database = DriverManager.getConnection(server.url())) {
+            execute(database, "CREATE TABLE reading (time timestamptz, meter text, kwh float8)");
+            measure(harness, harness.rotamq(), server, database);
+        }
+    }
+
+    private static void measure(
+            Harness harness, Node node, PostgresServer server, Connection database)
+            throws IOException, SQLException {
+        for (String name : List.of("failover", "key_shared", "backlog", "delay")) {
+            if (!harness.wants(name)) {
+                continue;
+            }
+            String type = name.equals("key_shared") ? name : "failover";
+            try (Pool pool = new Pool(harness, node, server, database, name, type)) {
+                switch (name) {
+                    case "backlog" ->
+                            addRates(
+                                    harness,
+                                    pool,
+                                    "failover, one backlog",
+                                    harness.scaled(BACKLOG),
+                                    1);
+                    case "delay" -> addDelay(harness, pool);
+                    default -> addRates(harness, pool, type, harness.scaled(ROWS), harness.runs());
+                }
+            }
+        }
+    }
+
+    private static void addRates(Harness harness, Pool pool, String label, int rows, int runs)
+            throws IOException, SQLException {
+        pool.drain(harness.scaled(ROWS));
+        insertPlainly(pool.database, harness.scaled(ROWS));
+        List<Turn> turns = new ArrayList<>();
+        for (int run = 0; run < runs; run++) {
+            turns.add(new Turn(pool.drain(rows), insertPlainly(pool.database, rows)));
+            harness.progress("  " + label + ": " + turns.getLast());
+        }
+        harness.row(
+                label,
+                rows,
+                Sample.median(turns, Turn::runner),
+                Sample.median(turns, Turn::jdbc),
+                Sample.median(turns, turn -> 100 * turn.runner() / turn.jdbc()));
+    }
+
+    private static void addDelay(Harness harness, Pool pool) throws IOException, SQLException {
+        pool.drain(harness.scaled(ROWS));
+        execute(pool.database, "TRUNCATE reading");
+        double[] millis = new double[Math.max(20, harness.scaled(300))];
+        for (int i = 0; i < millis.length; i++) {
+            long start = System.nanoTime();
+            pool.meters.publish(1);
+            while (count(pool.database) <= i) {
+                if (Wait.secondsSince(start) > Wait.LIMIT.toSeconds()) {
+                    throw new IllegalStateException("a row has not arrived");
+                }
+                Wait.pause(Duration.ofMillis(1));
+            }
+            millis[i] = 1e3 * Wait.secondsSince(start);
+            Wait.pause(INTERVAL.minusNanos(System.nanoTime() - start));
+        }
+        Arrays.sort(millis);
+        harness.note(
+                "At 10 messages a second, from the publish until the row is visible: median %.1f ms, p99 %.1f ms."
+                        .formatted(millis[millis.length / 2], millis[millis.length * 99 / 100]));
+    }
+
+    /** Returns rows a second. */
+    private static double insertPlainly(Connection database, int rows) throws SQLException {
+        execute(database, "TRUNCATE reading; CHECKPOINT");
+        long start = System.nanoTime();
+        database.setAutoCommit(false);
+        try (PreparedStatement insert =
+                database.prepareStatement(INSERT.replaceAll("(?<!:):\\w+", "?"))) {
+            for (int row = 1; row <= rows; row++) {
+                insert.setString(1, Instant.now().toString());
+                insert.setString(2, Meters.meter(row));
+                insert.setString(3, Meters.reading(row));
+                insert.addBatch();
+                if (row % BATCH == 0 || row == rows) {
+                    insert.executeBatch();
+                    database.commit();
+                }
+            }
+        }
+        database.setAutoCommit(true);
+        return rows / Wait.secondsSince(start);
+    }
+
+    private static void execute(Connection database, String sql) throws SQLException {
+        try (Statement statement = database.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    private static long count(Connection database) throws SQLException {
+        try (Statement statement = database.createStatement();
+                ResultSet row = statement.executeQuery("SELECT count(*) FROM reading")) {
+            row.next();
+            return row.getLong(1);
+        }
+    }
+
+    /** A pool as the guide creates it, with its runner. */
+    private static final class Pool implements AutoCloseable {
+        final Connection database;
+        final Meters meters;
+
+        private final Node node;
+        private final String path;
+        private final Child runner;
+
+        Pool(
+                Harness harness,
+                Node node,
+                PostgresServer server,
+                Connection database,
+                String name,
+                String type)
+                throws IOException {
+            this.node = node;
+            this.database = database;
+            path = "/api/v1/streams/" + name + "/subscriptions/" + name;
+            var launcher = harness.build().launcher().withJavaOptions(List.of("-Xmx128m"));
+            String create =
+                    "groups create %1$s %1$s/# --key topic-level:2 --type %2$s --max-inflight 1000"
+                            .formatted(name, type);
+            harness.spawn(
+                            name + "-create",
+                            launcher.command(Commands.words(create), "--admin", node.admin()))
+                    .awaitExit();
+            runner =
+                    harness.spawn(
+                            name + "-runner",
+                            launcher.command(
+                                    "work",
+                                    "--group",
+                                    name,
+                                    "--broker",
+                                    node.address(),
+                                    "--database",
+                                    server.url(),
+                                    "--sql",
+                                    INSERT));
+            runner.awaitOutput("working on");
+            meters = new Meters(node.address(), name);
+        }
+
+        /** Builds a backlog, and returns the rows a second at which the runner empties it. */
+        double drain(int rows) throws IOException, SQLException {
+            node.text("POST", path + "/pause", "{}");
+            meters.publish(rows);
+            execute(database, "TRUNCATE reading; CHECKPOINT");
+            long start = System.nanoTime();
+            node.text("POST", path + "/resume", "{}");
+            Wait.until(
+                    "the backlog to drain",
+                    Duration.ofHours(1),
+                    Duration.ofMillis(50),
+                    () ->
+                            !runner.isAlive()
+                                    || node.request("GET", path, null).required("lag").asLong()
+                                            == 0);
+            double rate = rows / Wait.secondsSince(start);
+            if (count(database) != rows) {
+                throw new IllegalStateException(
+                        count(database) + " rows of " + rows + ":\n" + runner.output());
+            }
+            return rate;
+        }
+
+        @Override
+        public void close() throws IOException {
+            meters.close();
+            runner.kill();
+        }
+    }
+}
