@@ -45,7 +45,18 @@ paths:
       parameters:
         - $ref: "#/components/parameters/limit"
         - $ref: "#/components/parameters/cursor"
+        - $ref: "#/components/parameters/letter-order"
+        - $ref: "#/components/parameters/letter-search"
+        - $ref: "#/components/parameters/letter-error"
+        - $ref: "#/components/parameters/letter-id"
       x-answer: {$ref: "#/components/schemas/DeadLetterPage"}
+  /api/v1/bridges/{name}/dead-letters/errors:
+    get:
+      operationId: countBridgeDeadLetters
+      summary: Count the dead letters that await a decision by their error
+      parameters:
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
+      x-answer: {$ref: "#/components/schemas/DeadLetterErrors"}
   /api/v1/bridges/{name}/dead-letters/redrive:
     post:
       operationId: redriveBridgeDeadLetters

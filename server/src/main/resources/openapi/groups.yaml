@@ -71,6 +71,62 @@ paths:
         required: false
         content: {application/json: {schema: {$ref: "#/components/schemas/MakeDurable"}}}
       x-answer: {$ref: "#/components/schemas/MadeDurable"}
+  /api/v1/group/jobs:
+    get:
+      operationId: listGroupJobs
+      summary: List the unfinished jobs of a durable group, oldest first
+      description: A page may be short or empty and still have a next-cursor.
+      parameters:
+        - $ref: "#/components/parameters/group-share"
+        - $ref: "#/components/parameters/group-filter"
+        - {name: state, in: query, description: Running includes the failing jobs that are being tried again, schema: {type: string, enum: [all, waiting, running, failing]}}
+        - {name: key, in: query, schema: {type: string}}
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/cursor"
+      x-answer:
+        type: object
+        required: [items, next-cursor, counts, unavailable-partitions]
+        properties:
+          items: {type: array, items: {$ref: "#/components/schemas/Job"}}
+          next-cursor: {type: [string, "null"]}
+          counts:
+            type: object
+            description: Of the whole group. A failing job that is being tried again counts as running too
+            required: [backlog, waiting, running, failing, parked]
+            properties:
+              backlog: {type: integer}
+              waiting: {type: integer}
+              running: {type: integer}
+              failing: {type: integer}
+              parked: {type: integer}
+          unavailable-partitions: {type: array, description: Those whose jobs the list lacks, items: {type: integer}}
+  /api/v1/group/job:
+    get:
+      operationId: getGroupJob
+      summary: Show what has become of a job, with its payload and its attempts
+      parameters:
+        - $ref: "#/components/parameters/group-share"
+        - $ref: "#/components/parameters/group-filter"
+        - {name: id, in: query, required: true, schema: {type: string}}
+      x-answer: {$ref: "#/components/schemas/JobDetails"}
+  /api/v1/group/jobs/retry:
+    post:
+      operationId: retryGroupJobs
+      summary: Try failing jobs now, instead of after their delay
+      parameters:
+        - $ref: "#/components/parameters/group-share"
+        - $ref: "#/components/parameters/group-filter"
+      x-body: {$ref: "#/components/schemas/JobSelection"}
+      x-answer: {$ref: "#/components/schemas/JobsDecided"}
+  /api/v1/group/jobs/skip:
+    post:
+      operationId: skipGroupJobs
+      summary: Give failing jobs up as dead letters, so that their keys go on
+      parameters:
+        - $ref: "#/components/parameters/group-share"
+        - $ref: "#/components/parameters/group-filter"
+      x-body: {$ref: "#/components/schemas/JobSelection"}
+      x-answer: {$ref: "#/components/schemas/JobsDecided"}
   /api/v1/group/dead-letters:
     get:
       operationId: listGroupDeadLetters
@@ -80,7 +136,20 @@ paths:
         - $ref: "#/components/parameters/group-filter"
         - $ref: "#/components/parameters/limit"
         - $ref: "#/components/parameters/cursor"
+        - $ref: "#/components/parameters/letter-order"
+        - $ref: "#/components/parameters/letter-search"
+        - $ref: "#/components/parameters/letter-error"
+        - $ref: "#/components/parameters/letter-id"
       x-answer: {$ref: "#/components/schemas/DeadLetterPage"}
+  /api/v1/group/dead-letters/errors:
+    get:
+      operationId: countGroupDeadLetters
+      summary: Count the dead letters that await a decision by their error
+      parameters:
+        - $ref: "#/components/parameters/group-share"
+        - $ref: "#/components/parameters/group-filter"
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
+      x-answer: {$ref: "#/components/schemas/DeadLetterErrors"}
   /api/v1/group/dead-letters/redrive:
     post:
       operationId: redriveGroupDeadLetters
@@ -123,6 +192,16 @@ paths:
           unreachable: {$ref: "#/components/schemas/Unreachable"}
 components:
   parameters:
+    letter-order: {name: order, in: query, schema: {type: string, enum: [oldest, newest]}}
+    letter-search:
+      name: search
+      in: query
+      description: >-
+        Text in an id, the topic, the key, a client, the error or the payload, in any case. A page of a search may be short or empty and
+        still have a next-cursor.
+      schema: {type: string}
+    letter-error: {name: error, in: query, description: Only the letters with this error, schema: {type: string}}
+    letter-id: {name: id, in: query, description: "Only this letter, or 404", schema: {type: string}}
     group-share: {name: share, in: query, required: true, schema: {type: string}}
     group-filter: {name: filter, in: query, description: Needed only if several groups have the share name, schema: {type: string}}
   schemas:
@@ -250,6 +329,75 @@ components:
         key: {type: [string, "null"]}
         attempt: {type: integer}
         running-seconds: {type: number}
+    Job:
+      type: object
+      required: [id, state, partition, offset, key, topic, publisher, time, attempts, failing-since, next-try, last-error, behind, worker,
+                 running-seconds, parked]
+      properties:
+        id: {type: string}
+        state: {type: string, enum: [waiting, running, failing, done, dead], description: "A job is failing from its first failed attempt on, also while it is tried again"}
+        partition: {type: integer}
+        offset: {type: integer, description: "Where it is now, which a redrive changes"}
+        key: {type: [string, "null"], description: "Like topic, publisher and time, null once the stream has removed a job that is done"}
+        topic: {type: [string, "null"]}
+        publisher: {type: [string, "null"]}
+        time: {type: [string, "null"], description: When it was first stored}
+        attempts: {type: integer, description: Those that have ended; 0 once it is done}
+        failing-since: {type: [string, "null"]}
+        next-try: {type: [string, "null"], description: The end of its delay; null if it has none of a second or more}
+        last-error: {type: [string, "null"]}
+        behind: {type: [integer, "null"], description: At least so many jobs wait for it; null if the group keeps no order}
+        worker: {type: [string, "null"], description: While an attempt runs}
+        running-seconds: {type: [number, "null"]}
+        parked: {type: boolean, description: "Whether it has been copied out of the stream's log"}
+    JobDetails:
+      allOf: [{$ref: "#/components/schemas/Job"}]
+      type: object
+      required: [history, dead-letter]
+      properties:
+        history: {$ref: "#/components/schemas/FailedAttempts"}
+        payload: {type: string, description: "Absent if it is not UTF-8, or the stream no longer has it"}
+        payload-base64: {type: string}
+        payload-format: {type: string, enum: [text, bytes]}
+        content-type: {type: string}
+        response-topic: {type: string}
+        correlation-data-base64: {type: string}
+        user-properties: {type: array, items: {$ref: "#/components/schemas/UserProperty"}}
+        dead-letter:
+          type: [object, "null"]
+          description: Its latest one
+          required: [id, time, reason, decision]
+          properties:
+            id: {type: string}
+            time: {type: string}
+            reason: {type: string}
+            decision: {type: string, enum: [awaiting, redriven, discarded]}
+    JobSelection:
+      description: Either ids, or all with an optional key. All means the jobs that were failing when the first request came.
+      type: object
+      properties:
+        ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000}
+        all: {type: boolean}
+        key: {type: string}
+        cursor: {type: string, description: The next-cursor of the previous answer}
+    JobsDecided:
+      type: object
+      required: [left-out, running, next-cursor, failing]
+      properties:
+        retried: {type: integer}
+        skipped: {type: integer}
+        left-out:
+          type: array
+          description: The given ids that were not retried or skipped
+          items:
+            type: object
+            required: [id, reason]
+            properties:
+              id: {type: string}
+              reason: {type: string, enum: [running, waiting, finished, unknown]}
+        running: {type: integer, description: The jobs that were left out because an attempt was running}
+        next-cursor: {type: [string, "null"], description: "With all, repeat the request with this cursor until it is null"}
+        failing: {type: integer, description: The failing jobs of the whole group now}
     GroupSummary:
       allOf: [{$ref: "#/components/schemas/GroupTotals"}]
       type: object

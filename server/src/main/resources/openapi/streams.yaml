@@ -182,6 +182,10 @@ paths:
         - {name: filter, in: query, schema: {type: string}}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
         - {$ref: "#/components/parameters/cursor"}
+        - $ref: "#/components/parameters/letter-order"
+        - $ref: "#/components/parameters/letter-search"
+        - $ref: "#/components/parameters/letter-error"
+        - $ref: "#/components/parameters/letter-id"
       x-answer: {$ref: "#/components/schemas/DeadLetterPage"}
   /api/v1/streams/{stream}/subscriptions/{share}/dead-letters/redrive:
     post:
@@ -358,8 +362,12 @@ components:
       properties:
         id: {type: string}
         time: {type: string, description: When it was given up.}
-        reason: {type: string, description: "disconnected, ack_timeout or rejected"}
-        detail: {type: string, description: What the worker said; often empty.}
+        reason: {type: string, description: "disconnected, ack_timeout, rejected or skipped"}
+        detail: {type: string, description: The error of the last attempt; empty if the worker gave none.}
+        error: {type: string, description: "What letters are grouped by: the detail, or else the reason, with # for the words that have a digit."}
+        job-id: {type: [string, "null"], description: "Null for a plain group, a bridge, and letters of earlier releases."}
+        job-time: {type: [string, "null"], description: When the job was first stored.}
+        history: {$ref: "#/components/schemas/FailedAttempts"}
         attempts: {type: integer}
         consumer: {type: string, description: The client of the last attempt.}
         topic: {type: string, description: "Of the original, as are the publisher, properties and payload."}
@@ -380,6 +388,37 @@ components:
         user-properties: {type: array, items: {$ref: "#/components/schemas/UserProperty"}}
         payload: {type: string}
         payload-base64: {type: string}
+    FailedAttempts:
+      description: The first and the last four failed attempts of a job.
+      type: array
+      items:
+        type: object
+        required: [attempt, time, worker, reason, error]
+        properties:
+          attempt: {type: integer}
+          time: {type: string}
+          worker: {type: string}
+          reason: {type: string}
+          error: {type: string}
+    DeadLetterErrors:
+      type: object
+      required: [items, other, total, complete]
+      properties:
+        items:
+          description: The most frequent first.
+          type: array
+          items:
+            type: object
+            required: [error, example, count, first, last]
+            properties:
+              error: {type: string}
+              example: {type: string, description: The full error of the latest letter.}
+              count: {type: integer}
+              first: {type: string}
+              last: {type: string}
+        other: {type: integer, description: The letters that no item counts.}
+        total: {type: integer}
+        complete: {type: boolean, description: False if the time ran out before all letters were read.}
     DeadLetterPage:
       type: object
       required: [items, total, next-cursor]
@@ -389,12 +428,13 @@ components:
         next-cursor: {type: [string, "null"]}
         stream: {type: [string, "null"], description: Where new dead letters are kept.}
     DeadLetterSelection:
-      description: Either ids, or all with an optional limit.
+      description: Either ids, or all with an optional limit and error.
       type: object
       properties:
         ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000}
         all: {type: boolean}
         limit: {type: integer, minimum: 1, maximum: 10000, default: 10000}
+        error: {type: string, description: Only the letters with this error. Then remaining counts only those.}
     DeadLettersDecided:
       type: object
       required: [remaining, unknown]

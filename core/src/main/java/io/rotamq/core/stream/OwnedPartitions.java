@@ -5,16 +5,19 @@ import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.port.LogSubject;
-import io.rotamq.core.stream.deadletter.DeadLetterQueue;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.delay.DelayedQueue;
 import io.rotamq.core.stream.dispatch.ConsumerGroup;
 import io.rotamq.core.stream.dispatch.DispatchPreview;
 import io.rotamq.core.stream.dispatch.DurableSubscription;
+import io.rotamq.core.stream.dispatch.PartitionJobs;
 import io.rotamq.core.stream.gate.GapRequest;
 import io.rotamq.core.stream.gate.StreamGates;
 import io.rotamq.core.stream.gate.WaitingKey;
+import io.rotamq.core.stream.jobs.JobOperation;
+import io.rotamq.core.stream.jobs.JobReply;
+import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.log.RetentionEnforcer;
 import io.rotamq.core.stream.model.Callback;
@@ -55,8 +58,7 @@ public final class OwnedPartitions {
     private final EventLoop loop;
     private final LogSubject subject;
     private final OperationQueue operations;
-    private final OperationQueue deadLetterOperations;
-    private final Map<Partition, DeadLetterQueue> deadLetters = new HashMap<>();
+    private final DeadLetterQueues deadLetters;
     private final Map<Integer, Partition> partitions = new TreeMap<>();
     private final RetentionEnforcer retention = new RetentionEnforcer(new Events());
     private final Map<Long, DurableSubscription> subscriptions = new LinkedHashMap<>();
@@ -66,7 +68,7 @@ public final class OwnedPartitions {
     private @Nullable DelayedQueue delayed;
     private long appended;
     private long nextRetention;
-    private boolean checkingDeadLetters;
+
     private boolean stopped;
 
     public OwnedPartitions(StreamDefinition definition, StreamShard home) {
@@ -75,7 +77,7 @@ public final class OwnedPartitions {
         this.loop = home.loop();
         this.subject = LogSubject.of("stream", definition.name());
         this.operations = new OperationQueue(loop);
-        this.deadLetterOperations = new OperationQueue(loop);
+        this.deadLetters = new DeadLetterQueues(definition.name(), home);
         this.gates =
                 new StreamGates(
                         definition,
@@ -167,7 +169,7 @@ public final class OwnedPartitions {
         return found;
     }
 
-    private static StreamException leaderChanged(int partition) {
+    static StreamException leaderChanged(int partition) {
         return StreamException.unavailable(
                 "the leader of partition " + partition + " has changed; try again");
     }
@@ -267,34 +269,29 @@ public final class OwnedPartitions {
 
     public void deadLetters(
             Partition partition, DeadLetterRequest request, Callback<DeadLetterReply> then) {
+        deadLetters.handle(partition, request, then);
+    }
+
+    @Internal
+    public void jobs(Partition partition, JobRequest request, Callback<JobReply> then) {
         loop.execute(
                 () -> {
-                    long askedAt = loop.now();
-                    deadLetterOperations.submit(
-                            done -> {
-                                if (partition.isClosed()) {
-                                    done.failed(leaderChanged(partition.index()));
-                                } else {
-                                    deadLettersOf(partition).handle(request, askedAt, done);
-                                }
-                            },
-                            then);
+                    DurableSubscription subscription = subscriptions.get(request.subscription());
+                    PartitionJobs jobs = subscription == null ? null : subscription.jobs(partition);
+                    if (jobs == null) {
+                        then.failed(
+                                StreamException.unavailable(
+                                        "the group is not running in partition "
+                                                + partition.index()
+                                                + " now; try again"));
+                    } else {
+                        new JobOperation(jobs, request, then).start();
+                    }
                 });
     }
 
     public void gaps(Partition partition, GapRequest request, Callback<List<WaitingKey>> then) {
         loop.execute(() -> gates.handle(partition, request, then));
-    }
-
-    private DeadLetterQueue deadLettersOf(Partition partition) {
-        return deadLetters.computeIfAbsent(
-                partition,
-                _ ->
-                        new DeadLetterQueue(
-                                definition.name(),
-                                partition,
-                                loop,
-                                new Redrive(home.streams(), loop.index())));
     }
 
     void countDeadLetters(Callback<List<DeadLetterReply>> then) {
@@ -312,26 +309,7 @@ public final class OwnedPartitions {
             List<Partition> chosen,
             int limit,
             Callback<Redrive.Result> then) {
-        if (chosen.isEmpty()) {
-            then.done(Redrive.Result.NONE);
-            return;
-        }
-        String group = subscription.group().toString();
-        deadLetters(
-                chosen.getFirst(),
-                new DeadLetterRequest(DeadLetterRequest.Action.REDRIVE, group, List.of(), 0, limit),
-                then.after(
-                        reply ->
-                                redrive(
-                                        subscription,
-                                        chosen.subList(1, chosen.size()),
-                                        limit - reply.decided().size(),
-                                        then.after(
-                                                rest ->
-                                                        then.done(
-                                                                rest.plus(
-                                                                        Redrive.Result.of(
-                                                                                reply, group)))))));
+        deadLetters.redrive(subscription.group().toString(), chosen, limit, then);
     }
 
     public void read(
@@ -428,23 +406,15 @@ public final class OwnedPartitions {
         Retention limits = definition.retention();
         if (!definition.key().equals(DefaultDeadLetters.KEY) || limits.equals(Retention.FOREVER)) {
             retention.enforce(limits, loop.clock());
-        } else if (!checkingDeadLetters) {
-            checkingDeadLetters = true;
-            Runnable enforce =
+        } else {
+            deadLetters.beforeRetention(
+                    this::partitions,
+                    limits,
                     () -> {
-                        checkingDeadLetters = false;
                         if (!stopped) {
                             retention.enforce(definition.retention(), loop.clock());
                         }
-                    };
-            deadLetterOperations.<List<Boolean>>submit(
-                    done ->
-                            Callback.all(
-                                    partitions(),
-                                    (each, checked) ->
-                                            deadLettersOf(each).beforeRetention(limits, checked),
-                                    done),
-                    Callback.of(_ -> enforce.run(), _ -> enforce.run()));
+                    });
         }
     }
 

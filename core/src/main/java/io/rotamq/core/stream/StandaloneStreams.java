@@ -10,6 +10,8 @@ import io.rotamq.core.stream.delay.DelayedReply;
 import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.gate.GapRequest;
 import io.rotamq.core.stream.gate.WaitingKey;
+import io.rotamq.core.stream.jobs.JobReply;
+import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
@@ -256,6 +258,13 @@ final class StandaloneStreams implements StreamBackend {
             Callback<List<WaitingKey>> then) {
         OwnedPartitions owned = stream(stream).owned();
         owned.gaps(owned.partitions().get(partition), request, then);
+    }
+
+    @Override
+    public void jobs(
+            StreamDefinition stream, int partition, JobRequest request, Callback<JobReply> then) {
+        OwnedPartitions owned = stream(stream).owned();
+        owned.jobs(owned.partitions().get(partition), request, then);
     }
 
     @Override

@@ -6,6 +6,8 @@ import io.rotamq.core.stream.delay.DelayedReply;
 import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.gate.GapRequest;
 import io.rotamq.core.stream.gate.WaitingKey;
+import io.rotamq.core.stream.jobs.JobReply;
+import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.Position;
@@ -60,6 +62,8 @@ public interface StreamBackend {
             int partition,
             GapRequest request,
             Callback<List<WaitingKey>> then);
+
+    void jobs(StreamDefinition stream, int partition, JobRequest request, Callback<JobReply> then);
 
     void delayed(StreamDefinition stream, DelayedRequest request, Callback<DelayedReply> then);
 

@@ -9,6 +9,8 @@ import io.rotamq.core.stream.dispatch.DispatchPreview;
 import io.rotamq.core.stream.gate.GapRequest;
 import io.rotamq.core.stream.gate.GateBudget;
 import io.rotamq.core.stream.gate.WaitingKey;
+import io.rotamq.core.stream.jobs.JobReply;
+import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.log.RecordCache;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
@@ -216,6 +218,15 @@ public final class Streams {
                             .formatted(name));
         }
         backend().gaps(stream, stream.select(partition).getFirst(), request, then);
+    }
+
+    /** Lists, retries or skips a subscription's jobs in one partition, at its leader. */
+    @Internal
+    public synchronized void jobs(
+            String name, int partition, JobRequest request, Callback<JobReply> then)
+            throws StreamException {
+        StreamDefinition stream = catalog.get(name);
+        backend().jobs(stream, stream.select(partition).getFirst(), request, then);
     }
 
     /** The counts of dead letters in this node's partitions of a stream. */

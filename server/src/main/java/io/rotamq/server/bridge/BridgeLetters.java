@@ -85,24 +85,29 @@ final class BridgeLetters {
         String path = BridgeRoutes.ONE + "/dead-letters";
         return List.of(
                 Route.get(path, request -> call(() -> requests.list(request, owner(request)))),
+                Route.get(
+                        path + "/errors",
+                        request -> call(() -> requests.errors(request, owner(request)))),
                 Route.post(path + "/redrive", request -> call(() -> redrive(request))),
                 Route.post(
                         path + "/discard",
                         request -> call(() -> requests.discard(request, owner(request)))));
     }
 
-    private Map<String, ?> redrive(ApiRequest request) throws ApiException, IOException {
-        String name = owner(request).toString().substring(BridgeSessions.ID_PREFIX.length());
-        DeadLetterRequests.Selection selection = DeadLetterRequests.selection(request);
-        return redrive
-                .askAll(new Redrive(name, selection.ids(), selection.limit()), TIMEOUT)
-                .byNode()
-                .values()
-                .stream()
+    private Map<String, ?> redrive(ApiRequest request)
+            throws ApiException, StreamException, IOException {
+        SubscriptionFilter owner = owner(request);
+        String name = owner.toString().substring(BridgeSessions.ID_PREFIX.length());
+        return requests.decide(
+                "redriven", request, owner, BATCH, (ids, limit) -> redrive(name, ids, limit));
+    }
+
+    private DeadLetterService.Decided redrive(String name, @Nullable List<String> ids, int limit)
+            throws ApiException {
+        return redrive.askAll(new Redrive(name, ids, limit), TIMEOUT).byNode().values().stream()
                 .map(Redriven::decided)
                 .filter(Objects::nonNull)
                 .findFirst()
-                .map(decided -> DeadLetterRequests.view("redriven", decided))
                 .orElseThrow(
                         () ->
                                 ApiException.conflict(

@@ -83,14 +83,7 @@ final class EventView {
                             : "came over " + client + " from the remote topic " + get("detail");
             case "send" -> sent();
             case "ack" -> acknowledged(client);
-            case "return" ->
-                    "back to "
-                            + event.path("group").asString("its group")
-                            + part(" from ", "client")
-                            + " ("
-                            + get("reason")
-                            + part(", packet ", "packet-id")
-                            + ")";
+            case "return" -> returned();
             case "delay" ->
                     "stored for "
                             + get("topic")
@@ -163,6 +156,18 @@ final class EventView {
                 + (is("publisher-dup") ? "; the publisher had resent it" : "");
     }
 
+    private String returned() {
+        return "back to "
+                + event.path("group").asString("its group")
+                + part(" from ", "client")
+                + " ("
+                + get("reason")
+                + part(", packet ", "packet-id")
+                + part(", job ", "job")
+                + ")"
+                + part(": ", "detail");
+    }
+
     private String dropped() {
         String what =
                 event.path("topic")
@@ -187,6 +192,7 @@ final class EventView {
                 + get("reason")
                 + part(" by ", "client")
                 + part(", attempt ", "attempt")
+                + part(", job ", "job")
                 + ")"
                 + part(": ", "detail");
     }

@@ -203,7 +203,17 @@ final class ExplanationView {
         if (delivery != null) {
             json.set("delivery", delivery(delivery));
         }
-        return Views.object(json.put("text", text(decision)));
+        return Views.object(json.put("text", text(decision) + jobsHint(group)));
+    }
+
+    /** A failing job may hold its key for a day, which "unacknowledged" alone does not suggest. */
+    private static String jobsHint(GroupExplanation group) {
+        String reason = String.valueOf(group.decision().reason());
+        return group.placement() != null
+                        && group.placement().stream() != null
+                        && (reason.equals("key_in_flight") || reason.equals("backlog"))
+                ? "; rotamq groups jobs shows whether a failing job is the cause"
+                : "";
     }
 
     private static String text(Decision decision) {

@@ -104,12 +104,19 @@ final class GroupProblems {
             add(
                     "lagging",
                     "The oldest job is %s s old, and %s".formatted(load.oldest() / 1_000, waiting),
-                    group.usefulWorkers() > connected
-                            ? "Add workers: %s could be busy".formatted(group.usefulWorkers())
-                            : "More workers would not help; look for a slow key, retries or key"
-                                    + " filters that match nothing");
+                    adviceOnScale(connected));
         }
         return this;
+    }
+
+    private String adviceOnScale(int connected) {
+        if (group.usefulWorkers() > connected) {
+            return "Add workers: %s could be busy".formatted(group.usefulWorkers());
+        }
+        return group.isPaced()
+                ? "More workers would not help, because max-rate or max-running sets the pace"
+                : "More workers would not help; look for a slow key, retries or key filters that"
+                        + " match nothing";
     }
 
     GroupProblems moving(ImportProgress progress) {

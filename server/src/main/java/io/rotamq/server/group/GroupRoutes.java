@@ -5,6 +5,7 @@ import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
 import io.rotamq.core.stream.ImportProgress;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.api.Answers;
 import io.rotamq.server.api.ApiException;
@@ -18,6 +19,7 @@ import io.rotamq.server.api.paging.PageCollector;
 import io.rotamq.server.api.paging.PageRequest;
 import io.rotamq.server.api.resource.Refusals;
 import io.rotamq.server.clock.SteadyClock;
+import io.rotamq.server.jobs.JobRequests;
 import io.rotamq.server.stream.DeadLetterRequests;
 import io.rotamq.server.stream.GroupConversion;
 import io.rotamq.server.stream.StreamViews;
@@ -34,6 +36,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** The routes that show and change groups of either kind, across the cluster. */
 public final class GroupRoutes implements ApiModule {
     private static final String GROUP = "/api/v1/group";
+    private static final String JOBS = GROUP + "/jobs";
     private static final String DEAD_LETTERS = GROUP + "/dead-letters";
     private static final Duration PURGE_TIMEOUT = Duration.ofSeconds(20);
 
@@ -54,6 +57,13 @@ public final class GroupRoutes implements ApiModule {
                 throws ApiException, StreamException, IOException;
     }
 
+    /** The same in another package. */
+    @FunctionalInterface
+    private interface Delegate {
+        Object answer(ApiRequest request, SubscriptionFilter group)
+                throws ApiException, StreamException, IOException;
+    }
+
     public GroupRoutes(GroupDirectory groups, Nodes nodes, WorkerCommand worker) {
         this.groups = groups;
         this.worker = worker;
@@ -70,6 +80,7 @@ public final class GroupRoutes implements ApiModule {
     @Override
     public List<Route> routes() {
         DeadLetterRequests letters = new DeadLetterRequests(groups.streams().deadLetters());
+        JobRequests jobs = new JobRequests(groups.node().streams(), groups.streams());
         return List.of(
                 Route.get("/groups", new GroupsHandler(local)).exposedTo(Route.Exposure.ANYONE),
                 Route.get(
@@ -82,18 +93,14 @@ public final class GroupRoutes implements ApiModule {
                 on("POST", GROUP + "/seek", this::seek),
                 on("POST", GROUP + "/make-durable", this::makeDurable),
                 on("DELETE", GROUP + "/backlog", (name, _) -> purgePlain(name)),
-                on(
-                        "GET",
-                        DEAD_LETTERS,
-                        (name, request) -> letters.list(request, name.subscription())),
-                on(
-                        "POST",
-                        DEAD_LETTERS + "/redrive",
-                        (name, request) -> letters.redrive(request, name.subscription())),
-                on(
-                        "POST",
-                        DEAD_LETTERS + "/discard",
-                        (name, request) -> letters.discard(request, name.subscription())),
+                of("GET", JOBS, jobs::list),
+                of("GET", GROUP + "/job", jobs::show),
+                of("POST", JOBS + "/retry", jobs::retry),
+                of("POST", JOBS + "/skip", jobs::skip),
+                of("GET", DEAD_LETTERS, letters::list),
+                of("GET", DEAD_LETTERS + "/errors", letters::errors),
+                of("POST", DEAD_LETTERS + "/redrive", letters::redrive),
+                of("POST", DEAD_LETTERS + "/discard", letters::discard),
                 on("POST", DEAD_LETTERS + "/store", this::storeDeadLetters));
     }
 
@@ -113,6 +120,10 @@ public final class GroupRoutes implements ApiModule {
                         throw Refusals.of(e);
                     }
                 });
+    }
+
+    private Route of(String method, String path, Delegate delegate) {
+        return on(method, path, (name, request) -> delegate.answer(request, name.subscription()));
     }
 
     private GroupReport report() {

@@ -1,5 +1,6 @@
 package io.rotamq.server.group;
 
+import io.rotamq.core.port.DeliveryRate;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
@@ -80,12 +81,31 @@ record GroupState(
 
     /** How many workers could be busy now. */
     long usefulWorkers() {
-        long jobs = paused() ? Math.min(load.runnable(), load.inFlight()) : load.runnable();
+        long jobs = Math.min(load.runnable(), paused() ? load.inFlight() : allowedByPace());
         return switch (strategy()) {
             case "exclusive" -> Math.min(jobs, 1);
             case "failover" -> Math.min(jobs, stream == null ? 1 : stream.partitions());
             default -> jobs;
         };
+    }
+
+    /** How many jobs a durable group's {@code max-running} and {@code max-rate} let run at once. */
+    private long allowedByPace() {
+        if (status == null) {
+            return Long.MAX_VALUE;
+        }
+        int maxRunning = inForce().get(GroupOption.MAX_RUNNING);
+        DeliveryRate rate = inForce().get(GroupOption.MAX_RATE);
+        long byRate =
+                rate.isLimited() && load.jobTime() >= 0
+                        ? Math.max(1, (long) Math.ceil(rate.perSecond() * load.jobTime() / 1_000))
+                        : Long.MAX_VALUE;
+        return maxRunning > 0 ? Math.min(maxRunning, byRate) : byRate;
+    }
+
+    /** Whether those limits keep jobs back that could run. */
+    boolean isPaced() {
+        return allowedByPace() < load.runnable();
     }
 
     /** A durable group's deliveries are counted by its stream, also while it has no members. */

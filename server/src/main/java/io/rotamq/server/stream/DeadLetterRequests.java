@@ -1,11 +1,17 @@
 package io.rotamq.server.stream;
 
+import io.rotamq.core.retry.FailedAttempt;
+import io.rotamq.core.stream.deadletter.DeadLetterCause;
+import io.rotamq.core.stream.deadletter.DeadLetterFilter;
+import io.rotamq.core.stream.deadletter.StoredDeadLetter;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiRequest;
+import io.rotamq.server.stream.DeadLetterService.Letter;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,12 +22,17 @@ import tools.jackson.databind.JsonNode;
 @Internal
 public final class DeadLetterRequests {
     private static final int DEFAULT_PAGE = 100;
-    private static final int LARGEST_BODY = 256 << 10;
+    private static final int MAX_ERRORS = 100;
+    private static final int MAX_SEARCH = 1_024;
 
     private final DeadLetterService letters;
 
-    /** Null identifiers stand for all letters. */
-    public record Selection(@Nullable List<String> ids, int limit) {}
+    /** Redrives or discards letters. */
+    public interface Decider {
+        /** Null identifiers stand for up to {@code limit} of all letters. */
+        DeadLetterService.Decided decide(@Nullable List<String> ids, int limit)
+                throws StreamException, ApiException;
+    }
 
     public DeadLetterRequests(DeadLetterService letters) {
         this.letters = letters;
@@ -29,32 +40,131 @@ public final class DeadLetterRequests {
 
     public Map<String, ?> list(ApiRequest request, SubscriptionFilter group)
             throws StreamException, ApiException {
-        DeadLetterService.Page page =
-                letters.list(
-                        group,
-                        request.query("cursor").filter(text -> !text.isEmpty()).orElse(null),
-                        request.number("limit", DEFAULT_PAGE, 1, DeadLetterService.MAX_LISTED));
+        DeadLetterService.Page page = page(request, group);
         Map<String, @Nullable Object> view = new LinkedHashMap<>();
-        view.put("items", page.letters().stream().map(StreamViews::of).toList());
+        view.put("items", page.letters().stream().map(DeadLetterRequests::view).toList());
         view.put("total", page.total());
         view.put("next-cursor", page.next());
         view.put("stream", page.stream());
         return view;
     }
 
+    private DeadLetterService.Page page(ApiRequest request, SubscriptionFilter group)
+            throws StreamException, ApiException {
+        String cursor = request.query("cursor").filter(text -> !text.isEmpty()).orElse(null);
+        int limit = request.number("limit", DEFAULT_PAGE, 1, DeadLetterService.MAX_LISTED);
+        boolean newestFirst = request.choice("order", "oldest", "newest").equals("newest");
+        String search = request.query("search").orElse("");
+        if (search.length() > MAX_SEARCH) {
+            throw ApiRequest.invalid("search", search, "up to " + MAX_SEARCH + " characters");
+        }
+        DeadLetterFilter filter =
+                new DeadLetterFilter(
+                        search, DeadLetterCause.of(request.query("error").orElse("")), "", "");
+        if (request.query("id").isPresent()) {
+            return page(group, List.of(letters.get(group, request.required("id"))), null);
+        }
+        if (!newestFirst && filter.equals(DeadLetterFilter.NONE)) {
+            return letters.list(group, cursor, limit);
+        }
+        MergedList.Page<Letter> found =
+                letters.search(group).list(filter, newestFirst, cursor, limit);
+        return page(group, found.items(), found.next());
+    }
+
+    private DeadLetterService.Page page(
+            SubscriptionFilter group, List<Letter> found, @Nullable String next) {
+        return new DeadLetterService.Page(
+                found, letters.counts().of(group), next, letters.streamOf(group));
+    }
+
+    /** The letters that await a decision, counted by their error. */
+    public Map<String, ?> errors(ApiRequest request, SubscriptionFilter group)
+            throws StreamException, ApiException {
+        int limit = request.number("limit", MAX_ERRORS, 1, DeadLetterService.MAX_LISTED);
+        DeadLetterSearch.Causes found = letters.search(group).causes();
+        List<DeadLetterCause> listed = found.causes().stream().limit(limit).toList();
+        long covered = listed.stream().mapToLong(DeadLetterCause::count).sum();
+        long total = Math.max(covered, letters.counts().of(group));
+        Map<String, Object> view = new LinkedHashMap<>();
+        view.put("items", listed.stream().map(ErrorView::of).toList());
+        view.put("other", total - covered);
+        view.put("total", total);
+        view.put("complete", found.complete());
+        return view;
+    }
+
+    record ErrorView(String error, String example, long count, String first, String last) {
+        static ErrorView of(DeadLetterCause cause) {
+            return new ErrorView(
+                    cause.cause(),
+                    cause.example(),
+                    cause.count(),
+                    time(cause.first()),
+                    time(cause.last()));
+        }
+    }
+
     public Map<String, ?> redrive(ApiRequest request, SubscriptionFilter group)
             throws StreamException, ApiException, IOException {
-        Selection selection = selection(request);
-        return view("redriven", letters.redrive(group, selection.ids(), selection.limit()));
+        return decide(
+                "redriven",
+                request,
+                group,
+                DeadLetterService.MAX_DECIDED,
+                (ids, limit) -> letters.redrive(group, ids, limit));
     }
 
     public Map<String, ?> discard(ApiRequest request, SubscriptionFilter group)
             throws StreamException, ApiException, IOException {
-        Selection selection = selection(request);
-        return view("discarded", letters.discard(group, selection.ids(), selection.limit()));
+        return decide(
+                "discarded",
+                request,
+                group,
+                DeadLetterService.MAX_DECIDED,
+                (ids, limit) -> letters.discard(group, ids, limit));
     }
 
-    public static Map<String, ?> view(String verb, DeadLetterService.Decided decided) {
+    /**
+     * Has the letters decided that the body selects.
+     *
+     * @param batch the most letters with one error that the decider is given
+     */
+    public Map<String, ?> decide(
+            String verb, ApiRequest request, SubscriptionFilter group, int batch, Decider decider)
+            throws StreamException, ApiException, IOException {
+        JsonNode body = Selections.body(request);
+        List<String> ids = Selections.ids(body, "dead letters", "limit", "error");
+        String error = Selections.text(body, "error");
+        if (error == null) {
+            return view(verb, decider.decide(ids, ids == null ? limit(body) : ids.size()));
+        }
+        DeadLetterSearch.Selected selected =
+                letters.search(group)
+                        .select(DeadLetterCause.of(error), Math.min(batch, limit(body)));
+        long count =
+                selected.ids().isEmpty()
+                        ? 0
+                        : decider.decide(selected.ids(), selected.ids().size()).count();
+        return view(
+                verb, new DeadLetterService.Decided(count, selected.count() - count, List.of()));
+    }
+
+    private static int limit(JsonNode body) throws ApiException {
+        int limit =
+                body.hasNonNull("limit")
+                        ? body.path("limit").asInt(0)
+                        : DeadLetterService.MAX_DECIDED;
+        if (limit < 1 || limit > DeadLetterService.MAX_DECIDED) {
+            throw ApiRequest.invalid(
+                    "limit",
+                    body.path("limit").toString(),
+                    "a whole number from 1 to " + DeadLetterService.MAX_DECIDED);
+        }
+        return limit;
+    }
+
+    private static Map<String, ?> view(String verb, DeadLetterService.Decided decided) {
         Map<String, Object> view = new LinkedHashMap<>();
         view.put(verb, decided.count());
         view.put("remaining", decided.remaining());
@@ -62,43 +172,35 @@ public final class DeadLetterRequests {
         return view;
     }
 
-    public static Selection selection(ApiRequest request) throws ApiException, IOException {
-        JsonNode body = request.body(LARGEST_BODY);
-        for (String key : body.propertyNames()) {
-            if (!List.of("ids", "all", "limit").contains(key)) {
-                throw ApiException.badRequest(
-                        "%.100s: unknown; allowed: ids, all, limit".formatted(key));
-            }
-        }
-        if (body.hasNonNull("ids") == body.path("all").asBoolean(false)) {
-            throw ApiException.badRequest("give either \"ids\": [...] or \"all\": true");
-        }
-        if (!body.hasNonNull("ids")) {
-            int limit =
-                    body.hasNonNull("limit")
-                            ? body.path("limit").asInt(0)
-                            : DeadLetterService.MAX_DECIDED;
-            if (limit < 1 || limit > DeadLetterService.MAX_DECIDED) {
-                throw ApiRequest.invalid(
-                        "limit",
-                        body.path("limit").toString(),
-                        "a whole number from 1 to " + DeadLetterService.MAX_DECIDED);
-            }
-            return new Selection(null, limit);
-        }
-        JsonNode ids = body.path("ids");
-        if (!ids.isArray()
-                || ids.isEmpty()
-                || ids.size() > DeadLetterService.MAX_LISTED
-                || !ids.valueStream().allMatch(JsonNode::isString)) {
-            throw ApiRequest.invalid(
-                    "ids",
-                    ids.toString(),
-                    "a list of 1 to " + DeadLetterService.MAX_LISTED + " ids of dead letters");
-        }
-        if (body.hasNonNull("limit")) {
-            throw ApiException.badRequest("limit: goes with \"all\", not with \"ids\"");
-        }
-        return new Selection(ids.valueStream().map(JsonNode::asString).toList(), ids.size());
+    /** A letter with the history of its job. */
+    public static Map<String, @Nullable Object> view(Letter letter) {
+        StoredDeadLetter stored = letter.stored();
+        Map<String, @Nullable Object> view = new LinkedHashMap<>(StreamViews.of(letter));
+        view.put("job-id", stored.jobId());
+        view.put("job-time", stored.jobId() == null ? null : time(stored.jobTime()));
+        view.put("error", DeadLetterCause.of(stored.error()));
+        view.put("history", view(stored.attempts()));
+        return view;
+    }
+
+    public static List<AttemptView> view(List<FailedAttempt> attempts) {
+        return attempts.stream()
+                .map(
+                        each ->
+                                new AttemptView(
+                                        each.number(),
+                                        time(each.time()),
+                                        each.worker(),
+                                        each.reason().label(),
+                                        each.error()))
+                .toList();
+    }
+
+    /** A failed attempt as the API shows it. */
+    public record AttemptView(
+            int attempt, String time, String worker, String reason, String error) {}
+
+    private static String time(long millis) {
+        return Instant.ofEpochMilli(millis).toString();
     }
 }

@@ -88,7 +88,7 @@ public final class DeadLetterService {
      */
     public record Decided(long count, long remaining, List<String> unknown) {}
 
-    private record Place(String stream, int partition) implements Comparable<Place> {
+    record Place(String stream, int partition) implements Comparable<Place> {
         @Override
         public int compareTo(Place other) {
             return Comparator.comparing(Place::stream)
@@ -98,6 +98,11 @@ public final class DeadLetterService {
 
         String id(long offset) {
             return StoredDeadLetter.id(stream, partition, offset);
+        }
+
+        Letter letter(StreamRecord record) {
+            return new Letter(
+                    id(record.offset()), Objects.requireNonNull(StoredDeadLetter.of(record)));
         }
     }
 
@@ -201,7 +206,7 @@ public final class DeadLetterService {
                                         Action.LIST, group.toString(), List.of(), from, wanted));
                 for (StreamRecord record : reply.listed()) {
                     more |= letters.size() == limit || bytes >= MAX_PAGE_BYTES;
-                    letters.addAll(more ? List.of() : List.of(letter(place, record)));
+                    letters.addAll(more ? List.of() : List.of(place.letter(record)));
                     bytes += record.size();
                     from = record.offset() + 1;
                 }
@@ -211,9 +216,26 @@ public final class DeadLetterService {
         return new Page(letters, total, more ? letters.getLast().id() : null, streamOf(group));
     }
 
-    private static Letter letter(Place place, StreamRecord record) {
-        return new Letter(
-                place.id(record.offset()), Objects.requireNonNull(StoredDeadLetter.of(record)));
+    public DeadLetterSearch search(SubscriptionFilter group) throws StreamException {
+        return new DeadLetterSearch(streams, group, places(group));
+    }
+
+    /** The letter with this identifier, which must await a decision. */
+    Letter get(SubscriptionFilter group, String text) throws StreamException {
+        Id id = parse("id", text);
+        DeadLetterRequest request =
+                new DeadLetterRequest(Action.LIST, group.toString(), List.of(id.offset()), 0, 1);
+        List<StreamRecord> found =
+                places(group).contains(id.place()) ? ask(id.place(), request).listed() : List.of();
+        if (found.isEmpty()) {
+            throw missing(group, id.place().id(id.offset()));
+        }
+        return id.place().letter(found.getFirst());
+    }
+
+    private static StreamException missing(SubscriptionFilter group, String id) {
+        return StreamException.notFound(
+                "%s has no dead letter %s that awaits a decision".formatted(group, id));
     }
 
     /** Gives letters back to the group alone: these, or up to {@code limit} of all if null. */
@@ -261,9 +283,7 @@ public final class DeadLetterService {
         List<String> unknown = new ArrayList<>();
         selected.forEach((place, offsets) -> offsets.forEach(each -> unknown.add(place.id(each))));
         if (count == 0 && !unknown.isEmpty()) {
-            throw StreamException.notFound(
-                    "%s has no dead letter %s that awaits a decision"
-                            .formatted(group, unknown.getFirst()));
+            throw missing(group, unknown.getFirst());
         }
         return new Decided(count, remaining, unknown);
     }

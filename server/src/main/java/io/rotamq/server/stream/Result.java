@@ -2,6 +2,7 @@ package io.rotamq.server.stream;
 
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.mqtt.Internal;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -9,18 +10,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Lets a thread outside the core wait for an operation on streams. */
-final class Result<T> implements Callback<T> {
+@Internal
+public final class Result<T> implements Callback<T> {
     /** Shorter than the command line's patience, so that the reason reaches the operator. */
     private static final long PATIENCE_SECONDS = 25;
 
     private final CompletableFuture<T> future = new CompletableFuture<>();
 
     /** Starts an operation. */
-    interface Request<T> {
+    @Internal
+    public interface Request<T> {
         void start(Callback<T> then) throws StreamException;
     }
 
-    static <T> T of(Request<T> request) throws StreamException {
+    public static <T> T of(Request<T> request) throws StreamException {
         return start(request).await();
     }
 

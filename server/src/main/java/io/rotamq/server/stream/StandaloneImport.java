@@ -138,7 +138,8 @@ final class StandaloneImport {
 
     /** Any subscription may have redriven dead letters from the stream. */
     private static List<String> cursors(Catalog catalog, StreamDefinition stream) {
-        List<String> names = new ArrayList<>(List.of(DeadLetterIndex.CURSOR));
+        List<String> names =
+                new ArrayList<>(List.of(DeadLetterIndex.CURSOR, DeadLetterIndex.DISCARDED_CURSOR));
         stream.subscriptions().forEach(each -> names.add(each.cursorName()));
         catalog.streams().stream()
                 .flatMap(each -> each.subscriptions().stream())

@@ -106,8 +106,13 @@ class CreateGroupTest {
         assertThat(Cli.output("groups", "create", "--help"))
                 .startsWith("Example:\n  rotamq groups create billing")
                 .containsSubsequence(
-                        "--key=", "--retry-for=", "--max-rate=", "Other options:", "--max-parked=")
-                .doesNotContain("--high-water");
+                        "--key=",
+                        "--retry-for=",
+                        "--max-rate=",
+                        "Other options:",
+                        "--max-parked=",
+                        "Options of plain groups",
+                        "--high-water=");
         assertThat(Cli.output("groups", "show", "--help")).startsWith("Example:");
     }
 

@@ -70,6 +70,15 @@ class GroupViewsTest {
     }
 
     @Test
+    void countsNoMoreUsefulWorkersThanMayRun() {
+        TestGroup group = TestGroup.pool(api, "--max-running 3");
+        group.publish(50, 50);
+        group.await("/waiting/messages", 50);
+
+        assertThat(group.view().at("/scale/useful-workers").asInt()).isEqualTo(3);
+    }
+
+    @Test
     void sortsDurableGroupsByTheirLag() {
         TestGroup small = new TestGroup(api, "plain", "random");
         TestGroup large = new TestGroup(api, "durable", "shared");

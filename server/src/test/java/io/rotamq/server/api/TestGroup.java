@@ -40,6 +40,17 @@ final class TestGroup {
         }
     }
 
+    private TestGroup(ApiBroker api) {
+        this.api = api;
+    }
+
+    /** One that {@code groups create} makes with these flags. */
+    static TestGroup pool(ApiBroker api, String flags) {
+        TestGroup group = new TestGroup(api);
+        group.output("groups create NAME NAME/# " + flags);
+        return group;
+    }
+
     static ApiBroker broker(Path data) {
         return new ApiBroker("storage.enabled=true", "node.data=" + data);
     }

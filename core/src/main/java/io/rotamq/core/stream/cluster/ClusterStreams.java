@@ -15,6 +15,8 @@ import io.rotamq.core.stream.delay.DelayedReply;
 import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.gate.GapRequest;
 import io.rotamq.core.stream.gate.WaitingKey;
+import io.rotamq.core.stream.jobs.JobReply;
+import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.Position;
@@ -217,6 +219,12 @@ public final class ClusterStreams implements StreamBackend {
             GapRequest request,
             Callback<List<WaitingKey>> then) {
         operate(stream, each -> each.gaps(partition, request, then));
+    }
+
+    @Override
+    public void jobs(
+            StreamDefinition stream, int partition, JobRequest request, Callback<JobReply> then) {
+        operate(stream, each -> each.jobs(partition, request, then));
     }
 
     @Override

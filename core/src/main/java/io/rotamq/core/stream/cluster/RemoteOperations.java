@@ -7,6 +7,8 @@ import io.rotamq.core.stream.delay.DelayedReply;
 import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.gate.GapRequest;
 import io.rotamq.core.stream.gate.WaitingKey;
+import io.rotamq.core.stream.jobs.JobReply;
+import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -30,8 +32,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * Status, seek, read and the dead letters of one stream, carried out by the leaders of its
- * partitions. Owned by the stream's shard.
+ * Status, seek, read, the jobs and the dead letters of one stream, carried out by the leaders of
+ * its partitions. Owned by the stream's shard.
  */
 final class RemoteOperations {
     private static final long STATUS_MILLIS = 3_000;
@@ -225,6 +227,13 @@ final class RemoteOperations {
                 partition,
                 request.writeTo(request(RequestHandler.GAPS).integers(List.of(partition))),
                 then.after(in -> then.done(in.list(() -> WaitingKey.read(in)))));
+    }
+
+    void jobs(int partition, JobRequest request, Callback<JobReply> then) {
+        askLeader(
+                partition,
+                request.writeTo(request(RequestHandler.JOBS).integers(List.of(partition))),
+                then.after(in -> then.done(JobReply.read(in))));
     }
 
     void delayed(DelayedRequest request, Callback<DelayedReply> then) {

@@ -5,6 +5,7 @@ import io.rotamq.core.stream.OwnedPartitions;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.gate.GapRequest;
+import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Position;
@@ -34,6 +35,7 @@ final class RequestHandler {
     static final int MOVE = 16;
     static final int GAPS = 20;
     static final int DELAYED = 30;
+    static final int JOBS = 40;
 
     private final OwnedPartitions owned;
     private final Supplier<StreamDefinition> definition;
@@ -81,6 +83,11 @@ final class RequestHandler {
                                 in.number(),
                                 reply.after(own -> reply.done(own.writeTo(new Encoder()))));
                 case GAPS -> gaps(in, reply);
+                case JOBS ->
+                        owned.jobs(
+                                partitions(in).getFirst(),
+                                JobRequest.read(in),
+                                reply.after(result -> reply.done(result.writeTo(new Encoder()))));
                 case DELAYED ->
                         owned.delayed()
                                 .handle(

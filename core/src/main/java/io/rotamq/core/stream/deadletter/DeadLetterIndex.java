@@ -19,6 +19,9 @@ import java.util.TreeMap;
 public final class DeadLetterIndex {
     public static final String CURSOR = "dead-letters";
 
+    /** Of the {@link DiscardedLetters}. */
+    public static final String DISCARDED_CURSOR = "dead-letters-discarded";
+
     private static final byte VERSION = 1;
 
     private final Map<String, OffsetSet> groups = new TreeMap<>();
@@ -72,6 +75,18 @@ public final class DeadLetterIndex {
     public boolean contains(String group, long offset) {
         OffsetSet offsets = groups.get(group);
         return offsets != null && offsets.ceiling(offset, -1) == offset;
+    }
+
+    /** The lowest offset of a group's letters at or after {@code from}; -1 if there is none. */
+    long ceiling(String group, long from) {
+        OffsetSet offsets = groups.get(group);
+        return offsets == null ? -1 : offsets.ceiling(from, -1);
+    }
+
+    /** The highest at or before {@code to}; -1 if there is none. */
+    long floor(String group, long to) {
+        OffsetSet offsets = groups.get(group);
+        return offsets == null ? -1 : offsets.floor(to, -1);
     }
 
     public void remove(String group, long offset) {

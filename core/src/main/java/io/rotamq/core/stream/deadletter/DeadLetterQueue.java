@@ -4,6 +4,7 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.port.LogSubject;
+import io.rotamq.core.stream.deadletter.Findings.Decision;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Retention;
@@ -39,6 +40,7 @@ public final class DeadLetterQueue {
     private final EventLoop loop;
     private final Groups groups;
     private final RetentionWarning warning;
+    private final DiscardedLetters discarded;
 
     /** By group, the offset before which an earlier release has redriven every letter. */
     private final Map<String, Long> redrivenBefore = new HashMap<>();
@@ -63,6 +65,7 @@ public final class DeadLetterQueue {
         this.loop = loop;
         this.groups = groups;
         this.warning = new RetentionWarning(stream, partition, loop);
+        this.discarded = new DiscardedLetters(partition);
     }
 
     /** Call before retention is enforced, so that it removes no letter unseen or unannounced. */
@@ -89,8 +92,12 @@ public final class DeadLetterQueue {
     private void load(Callback<Boolean> then) {
         if (loaded) {
             then.done(true);
-            return;
+        } else {
+            discarded.load(then.after(_ -> loadIndex(then)));
         }
+    }
+
+    private void loadIndex(Callback<Boolean> then) {
         partition
                 .log()
                 .cursor(
@@ -194,23 +201,17 @@ public final class DeadLetterQueue {
         List<StreamRecord> listed = new ArrayList<>();
         List<Long> decided = new ArrayList<>();
         Callback<Boolean> reply =
-                then.after(
-                        _ ->
-                                then.done(
-                                        new DeadLetterReply(
-                                                index.counts(),
-                                                Math.max(0, end - index.scanned()),
-                                                listed,
-                                                decided,
-                                                warning.groups(index))));
+                then.after(_ -> then.done(reply(end, listed, decided, Findings.NONE)));
         switch (request.action()) {
             case COUNT -> reply.done(true);
             case LIST -> list(chosen, listed, 0, reply);
             case REDRIVE -> redrive(group, chosen, decided, reply);
+            case OLDEST, NEWEST, SELECT, CAUSES, FIND -> search(request, end, then);
             case DISCARD ->
                     decide(
                             group,
                             chosen,
+                            true,
                             then.after(
                                     _ -> {
                                         decided.addAll(chosen);
@@ -218,6 +219,48 @@ public final class DeadLetterQueue {
                                         reply.done(true);
                                     }));
         }
+    }
+
+    private DeadLetterReply reply(
+            long end, List<StreamRecord> listed, List<Long> decided, Findings findings) {
+        return new DeadLetterReply(
+                index.counts(),
+                Math.max(0, end - index.scanned()),
+                listed,
+                decided,
+                warning.groups(index),
+                findings);
+    }
+
+    /** Finds nothing until the index is complete, or it would take old letters for the latest. */
+    private void search(DeadLetterRequest request, long end, Callback<DeadLetterReply> then) {
+        DeadLetterScan scan = new DeadLetterScan(stream, partition, index, request, loop);
+        Callback<Long> found =
+                then.after(
+                        next ->
+                                then.done(
+                                        reply(
+                                                end,
+                                                scan.listed(),
+                                                List.of(),
+                                                scan.findings(
+                                                        next,
+                                                        decision(
+                                                                request.group(), scan.listed())))));
+        if (index.scanned() < end) {
+            found.done(request.from());
+        } else {
+            scan.start(found);
+        }
+    }
+
+    private Decision decision(String group, List<StreamRecord> found) {
+        if (found.isEmpty() || index.contains(group, found.getFirst().offset())) {
+            return Decision.AWAITING;
+        }
+        return discarded.contains(found.getFirst().offset())
+                ? Decision.DISCARDED
+                : Decision.REDRIVEN;
     }
 
     private void countDiscarded(String group, int count) {
@@ -312,11 +355,12 @@ public final class DeadLetterQueue {
                                     page.records(),
                                     (record, done) -> sendBack(record, sent, done),
                                     Callback.of(
-                                            _ -> decide(group, sent, next),
+                                            _ -> decide(group, sent, false, next),
                                             problem ->
                                                     decide(
                                                             group,
                                                             sent,
+                                                            false,
                                                             then.after(
                                                                     _ -> then.failed(problem)))));
                         }));
@@ -333,11 +377,27 @@ public final class DeadLetterQueue {
                         }));
     }
 
-    private void decide(String group, List<Long> offsets, Callback<Boolean> then) {
+    private void decide(String group, List<Long> offsets, boolean discard, Callback<Boolean> then) {
         if (offsets.isEmpty()) {
             then.done(true);
             return;
         }
+        Callback<Boolean> stored =
+                Callback.of(
+                        then::done,
+                        problem -> {
+                            // What is stored is the truth.
+                            loaded = false;
+                            then.failed(
+                                    StreamException.unavailable(
+                                            "the decision is not saved, so the dead letters stay"
+                                                    + " listed: "
+                                                    + problem.getMessage()));
+                        });
+        discarded.mark(offsets, discard, stored.after(_ -> remove(group, offsets, stored)));
+    }
+
+    private void remove(String group, List<Long> offsets, Callback<Boolean> then) {
         offsets.forEach(each -> index.remove(group, each));
         saved = index.scanned();
         partition
@@ -346,16 +406,6 @@ public final class DeadLetterQueue {
                         DeadLetterIndex.CURSOR,
                         saved,
                         index.encode(),
-                        Callback.of(
-                                _ -> then.done(true),
-                                problem -> {
-                                    // The stored index is the truth.
-                                    loaded = false;
-                                    then.failed(
-                                            StreamException.unavailable(
-                                                    "the decision is not saved, so the dead letters"
-                                                            + " stay listed: "
-                                                            + problem.getMessage()));
-                                }));
+                        then.after(_ -> then.done(true)));
     }
 }

@@ -23,17 +23,19 @@ public record DeadLetterReply(
         long unscanned,
         List<StreamRecord> listed,
         List<Long> decided,
-        List<String> expiring) {
+        List<String> expiring,
+        Findings findings) {
     public long count(String group) {
         return counts.getOrDefault(group, 0L);
     }
 
     public Encoder writeTo(Encoder out) {
-        return out.list(counts.entrySet(), each -> out.text(each.getKey()).number(each.getValue()))
+        out.list(counts.entrySet(), each -> out.text(each.getKey()).number(each.getValue()))
                 .number(unscanned)
                 .list(listed, each -> out.number(each.offset()).bytes(each.encoded()))
                 .list(decided, out::number)
                 .list(expiring, out::text);
+        return findings.writeTo(out);
     }
 
     public static DeadLetterReply read(Decoder in) {
@@ -45,6 +47,7 @@ public record DeadLetterReply(
                 in.number(),
                 in.list(() -> new StreamRecord(in.number(), in.bytes())),
                 in.list(in::number),
-                in.hasMore() ? in.list(in::text) : List.of());
+                in.hasMore() ? in.list(in::text) : List.of(),
+                in.hasMore() ? Findings.read(in) : Findings.NONE);
     }
 }

@@ -11,10 +11,19 @@ import java.util.List;
  * @param group as {@code $share/name/filter}
  * @param offsets the letters that are meant; if empty, those at or after {@code from}
  * @param limit of letters to handle; the reply may cover fewer
+ * @param filter for the actions that search
  */
 @Internal
 public record DeadLetterRequest(
-        Action action, String group, List<Long> offsets, long from, int limit) {
+        Action action,
+        String group,
+        List<Long> offsets,
+        long from,
+        int limit,
+        DeadLetterFilter filter) {
+    /** What every node needs before it is asked to search. */
+    public static final int SEARCH_FEATURE_LEVEL = 3;
+
     /** Asks for the counts alone. */
     public static final DeadLetterRequest COUNT =
             new DeadLetterRequest(Action.COUNT, "", List.of(), 0, 0);
@@ -24,7 +33,21 @@ public record DeadLetterRequest(
         COUNT,
         LIST,
         REDRIVE,
-        DISCARD
+        DISCARD,
+        /** Like a list, with a filter. This one and those below are the actions that search. */
+        OLDEST,
+        /** The same backwards, beginning at or before {@code from}. */
+        NEWEST,
+        /** Only the offsets of the matching letters. */
+        SELECT,
+        CAUSES,
+        /** Like {@link #NEWEST}, but also among the letters that have been decided. */
+        FIND
+    }
+
+    public DeadLetterRequest(
+            Action action, String group, List<Long> offsets, long from, int limit) {
+        this(action, group, offsets, from, limit, DeadLetterFilter.NONE);
     }
 
     public DeadLetterRequest {
@@ -32,11 +55,8 @@ public record DeadLetterRequest(
     }
 
     public Encoder writeTo(Encoder out) {
-        return out.constant(action)
-                .text(group)
-                .list(offsets, out::number)
-                .number(from)
-                .number(limit);
+        out.constant(action).text(group).list(offsets, out::number).number(from).number(limit);
+        return filter.writeTo(out);
     }
 
     public static DeadLetterRequest read(Decoder in) {
@@ -45,6 +65,7 @@ public record DeadLetterRequest(
                 in.text(),
                 in.list(in::number),
                 in.number(),
-                in.integer());
+                in.integer(),
+                in.hasMore() ? DeadLetterFilter.read(in) : DeadLetterFilter.NONE);
     }
 }

@@ -36,16 +36,23 @@ final class DispatchTrace {
     }
 
     /** A disconnect is recorded by the session. */
-    static void failed(Delivery delivery, FailureReason reason) {
+    static void failed(Delivery delivery, FailureReason reason, String error) {
         if (reason != FailureReason.DISCONNECTED) {
-            returned(delivery, reason.label());
+            returned(delivery, reason.label(), error);
         }
     }
 
     static void returned(Delivery delivery, String reason) {
+        returned(delivery, reason, "");
+    }
+
+    private static void returned(Delivery delivery, String reason, String error) {
         Tracer tracer = delivery.dispatcher.context.loop.meter().tracer();
         if (tracer.isOn()) {
-            describe(tracer.event(Step.RETURN), delivery).with(Field.REASON, reason).record();
+            describe(tracer.event(Step.RETURN), delivery)
+                    .with(Field.REASON, reason)
+                    .with(Field.DETAIL, error.isEmpty() ? null : error)
+                    .record();
         }
     }
 

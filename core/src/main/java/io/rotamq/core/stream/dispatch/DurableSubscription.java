@@ -14,6 +14,7 @@ import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.parking.ParkedJobs;
 import io.rotamq.core.stream.parking.ParkingPolicy;
+import io.rotamq.mqtt.Internal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,6 +38,7 @@ public final class DurableSubscription {
 
     private final ConsumerGroup group;
     private final InFlight deliveries;
+    private final DeadLetters deadLetters;
     private final long streamId;
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
@@ -63,7 +65,8 @@ public final class DurableSubscription {
         this.group = group;
         this.streamId = stream.id();
         group.configure(JobRules.of(streamId, definition));
-        this.deliveries = new InFlight(context, new DeadLetters(context, sink));
+        this.deadLetters = new DeadLetters(context, sink);
+        this.deliveries = new InFlight(context, deadLetters);
     }
 
     public SubscriptionDefinition definition() {
@@ -336,12 +339,25 @@ public final class DurableSubscription {
                                         each, key, awaitsBacklog || !group.mayDispatch(partition)));
     }
 
+    /** Null unless this node serves the partition. */
+    @Internal
+    public @Nullable PartitionJobs jobs(Partition partition) {
+        PartitionDispatcher dispatcher = find(partition);
+        return dispatcher == null ? null : jobs(dispatcher);
+    }
+
+    private PartitionJobs jobs(PartitionDispatcher dispatcher) {
+        return new PartitionJobs(dispatcher, deliveries, deadLetters);
+    }
+
     public SubscriptionStatus status() {
         refreshConsumers();
         return new SubscriptionStatus(
                 context.definition(),
                 context.consumers.all().stream().map(each -> each.consumer.clientId()).toList(),
-                dispatchers.stream().map(PartitionDispatcher::progress).toList(),
+                dispatchers.stream()
+                        .map(each -> each.progress().with(jobs(each).failing()))
+                        .toList(),
                 context.counts(),
                 JobStatistics.of(context, dispatchers, deliveries));
     }

@@ -202,7 +202,7 @@ final class InFlight {
     }
 
     private void fail(Delivery delivery, FailureReason reason, JobResult result) {
-        DispatchTrace.failed(delivery, reason);
+        DispatchTrace.failed(delivery, reason, result.detail());
         PartitionDispatcher dispatcher = delivery.dispatcher;
         if (!dispatcher.isRetained(delivery.offset)) {
             dispatcher.finish(delivery);

@@ -67,6 +67,22 @@ public final class OffsetSet {
                 : next.getKey() + Long.numberOfTrailingZeros(next.getValue().bits);
     }
 
+    /** The greatest offset at or before {@code to}, or {@code none}. */
+    public long floor(long to, long none) {
+        Word word = find(to);
+        long bits = word == null ? 0 : word.bits << (Long.SIZE - 1 - (to & (Long.SIZE - 1)));
+        if (bits != 0) {
+            return to - Long.numberOfLeadingZeros(bits);
+        }
+        Map.Entry<Long, Word> previous = words.lowerEntry(to & -Long.SIZE);
+        return previous == null
+                ? none
+                : previous.getKey()
+                        + Long.SIZE
+                        - 1
+                        - Long.numberOfLeadingZeros(previous.getValue().bits);
+    }
+
     public boolean contains(long offset) {
         Word word = size == 0 ? null : find(offset);
         return word != null && (word.bits & 1L << offset) != 0;

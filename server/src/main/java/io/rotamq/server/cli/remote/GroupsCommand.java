@@ -56,7 +56,24 @@ final class GroupsCommand extends RemoteCommand.WithUsage {
                 "pause",
                 "resume",
                 "seek",
-                new DeadLettersCommand(context),
+                new OptionSections()
+                        .section(
+                                "Options", "--state", "--key", "--limit", "--retry", "--skip",
+                                "--json")
+                        .applyTo(CommandSpec.forAnnotatedObject(new JobCommands.Jobs(context))),
+                new JobCommands.Job(context),
+                new OptionSections()
+                        .section(
+                                "Looking",
+                                "--errors",
+                                "--error",
+                                "--search",
+                                "--newest-first",
+                                "--limit",
+                                "--show",
+                                "--json")
+                        .section("Deciding", "--redrive", "--discard")
+                        .applyTo(CommandSpec.forAnnotatedObject(new DeadLettersCommand(context))),
                 new PoolCommands.MakeDurable(context),
                 "purge",
                 "delete",

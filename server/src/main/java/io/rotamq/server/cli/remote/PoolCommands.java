@@ -51,7 +51,8 @@ final class PoolCommands {
                     "Example:%n  rotamq groups create billing 'orders/#' --key topic-level:2%n%n",
             customSynopsis = "rotamq groups create NAME FILTER [--key KEY] [OPTIONS]",
             description = {
-                "Creates a durable group, which collects jobs also while no worker runs.",
+                "Creates a durable group, which collects jobs also while no worker runs, and its"
+                        + " stream unless one fits.",
                 "With --key, the jobs of one key run one at a time, in order. A failing job is"
                     + " retried for 24 hours, unless you give --retry-for or --max-attempts, and"
                     + " then kept as a dead letter. A plain group of that name keeps its backlog."
@@ -76,7 +77,9 @@ final class PoolCommands {
         @Option(
                 names = "--stream",
                 paramLabel = "NAME",
-                description = "The name of a new stream (default: the share name).")
+                description =
+                        "The stream to read, or the name of a new one (default: the one that fits,"
+                                + " or else the share name).")
         private @Nullable String stream;
 
         @Option(
@@ -111,7 +114,8 @@ final class PoolCommands {
                             "--start",
                             "--deduplicate",
                             "--sequence")
-                    .omit(
+                    .last(
+                            "Options of plain groups, which a durable one refuses",
                             GroupOption.in(GroupOption.Scope.PLAIN).stream()
                                     .map(option -> "--" + OptionHelp.leaf(option))
                                     .toList())
@@ -164,7 +168,9 @@ final class PoolCommands {
         @Option(
                 names = "--stream",
                 paramLabel = "NAME",
-                description = "The name of a new stream (default: the share name).")
+                description =
+                        "The stream to read, or the name of a new one (default: the one that fits,"
+                                + " or else the share name).")
         private @Nullable String stream;
 
         @Option(names = "--partitions", paramLabel = "N", description = "Of a new stream.")

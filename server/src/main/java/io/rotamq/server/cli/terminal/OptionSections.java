@@ -2,7 +2,6 @@ package io.rotamq.server.cli.terminal;
 
 import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,16 +15,18 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 @Internal
 public final class OptionSections {
     private final Map<String, List<String>> sections = new LinkedHashMap<>();
-    private final List<String> omitted = new ArrayList<>();
+    private String lastHeading = "";
+    private List<String> lastFlags = List.of();
 
     public OptionSections section(String heading, String... flags) {
         sections.put(heading, List.of(flags));
         return this;
     }
 
-    /** For flags that the command takes only to say why they do not apply. */
-    public OptionSections omit(Collection<String> flags) {
-        omitted.addAll(flags);
+    /** A section that follows even the other options. */
+    public OptionSections last(String heading, List<String> flags) {
+        lastHeading = heading;
+        lastFlags = flags;
         return this;
     }
 
@@ -41,20 +42,24 @@ public final class OptionSections {
     private String render(Help help) {
         CommandSpec command = help.commandSpec();
         List<OptionSpec> rest = new ArrayList<>(command.options());
-        rest.removeIf(option -> option.hidden() || omitted.contains(option.longestName()));
+        rest.removeIf(OptionSpec::hidden);
+        List<OptionSpec> last = take(command, lastFlags, rest);
         StringBuilder text = new StringBuilder();
         sections.forEach(
-                (heading, flags) -> {
-                    List<OptionSpec> options =
-                            flags.stream()
-                                    .map(command::findOption)
-                                    .filter(Objects::nonNull)
-                                    .toList();
-                    rest.removeAll(options);
-                    text.append(section(help, heading, options));
-                });
+                (heading, flags) ->
+                        text.append(section(help, heading, take(command, flags, rest))));
         rest.sort(Help.createShortOptionNameComparator());
-        return text + section(help, "Other options", rest);
+        return text
+                + section(help, "Other options", rest)
+                + (last.isEmpty() ? "" : section(help, lastHeading, last));
+    }
+
+    private static List<OptionSpec> take(
+            CommandSpec command, List<String> flags, List<OptionSpec> from) {
+        List<OptionSpec> options =
+                flags.stream().map(command::findOption).filter(Objects::nonNull).toList();
+        from.removeAll(options);
+        return options;
     }
 
     private static String section(Help help, String heading, List<OptionSpec> options) {

@@ -1,0 +1,200 @@
+package io.rotamq.server.jobs;
+
+import io.rotamq.core.stream.Stream;
+import io.rotamq.core.stream.Streams;
+import io.rotamq.core.stream.dispatch.JobSnapshot;
+import io.rotamq.core.stream.dispatch.PartitionJobs;
+import io.rotamq.core.stream.failure.JobId;
+import io.rotamq.core.stream.jobs.JobFilter;
+import io.rotamq.core.stream.jobs.JobReply;
+import io.rotamq.core.stream.jobs.JobRequest;
+import io.rotamq.core.stream.jobs.JobRequest.Action;
+import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.server.stream.MergedList;
+import io.rotamq.server.stream.Result;
+import io.rotamq.server.text.Tokens;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Asks the leaders of a durable group's partitions about its jobs. Blocks. */
+record GroupJobs(Streams streams, StreamDefinition stream, SubscriptionDefinition subscription) {
+    /** A job's place, as the origin of a dead letter shows it. */
+    private static final Pattern ORIGIN = Pattern.compile("([^/]+)/([0-9]{1,9})/([0-9]{1,18})");
+
+    /**
+     * The result of a search.
+     *
+     * @param complete false if the time ran out first
+     */
+    record Search(List<JobSnapshot> found, boolean complete) {}
+
+    static GroupJobs of(Streams streams, SubscriptionFilter group) throws StreamException {
+        StreamDefinition stream =
+                streams.catalog()
+                        .serving(group)
+                        .orElseThrow(
+                                () ->
+                                        StreamException.conflict(
+                                                group
+                                                        + " is a plain group, whose jobs have no"
+                                                        + " ids and cannot be listed; see rotamq"
+                                                        + " groups show, or make it durable with"
+                                                        + " rotamq groups make-durable"));
+        if (!streams.allNodesHave(JobRequest.FEATURE_LEVEL)) {
+            throw StreamException.conflict(
+                    "listing, retrying and skipping jobs needs a newer RotaMQ on every node");
+        }
+        return new GroupJobs(streams, stream, stream.subscription(group).orElseThrow());
+    }
+
+    JobId parse(String field, String text) throws StreamException {
+        String token = Tokens.unquote(text);
+        Matcher origin = ORIGIN.matcher(token);
+        if (origin.matches() && origin.group(1).equals(stream.name())) {
+            return new JobId(
+                    PartitionJobs.ANY_STREAM_ID,
+                    Integer.parseInt(origin.group(2)),
+                    Long.parseLong(origin.group(3)));
+        }
+        return JobId.parse(token)
+                .orElseThrow(
+                        () ->
+                                StreamException.invalid(
+                                        "%s: \"%s\" is not the id of a job, such as %s"
+                                                .formatted(
+                                                        field,
+                                                        Tokens.abbreviate(text),
+                                                        new JobId(stream.id(), 0, 17))));
+    }
+
+    /** Names where a job is now, which is not where its id points once it has been redriven. */
+    static JobId placeOf(JobSnapshot job) {
+        return new JobId(PartitionJobs.ANY_STREAM_ID, job.partition(), job.offset());
+    }
+
+    /** Those that can have a job of that key. */
+    List<Integer> partitions(@Nullable String key) {
+        return key == null
+                ? stream.indexes()
+                : List.of(Stream.partitionOf(key, stream.partitions()));
+    }
+
+    /** Oldest first. */
+    MergedList.Page<JobSnapshot> list(JobFilter filter, @Nullable String cursor, int limit)
+            throws StreamException {
+        return new MergedList<>(new Listing(filter, partitions(filter.key())), cursor).page(limit);
+    }
+
+    JobReply list(int partition, JobFilter filter, long from, int limit) throws StreamException {
+        return ask(
+                partition,
+                new JobRequest(Action.LIST, subscription.id(), filter, List.of(), from, limit));
+    }
+
+    /** The job at the place that an id names; null if the group has never had one there. */
+    @Nullable JobSnapshot at(JobId id, Action action) throws StreamException {
+        if (id.partition() >= stream.partitions()) {
+            return null;
+        }
+        JobFilter filter = new JobFilter(null, null, List.of(id));
+        List<JobSnapshot> found =
+                ask(
+                                id.partition(),
+                                new JobRequest(action, subscription.id(), filter, List.of(), 0, 1))
+                        .jobs();
+        return found.isEmpty() ? null : found.getFirst();
+    }
+
+    /** Looks for redriven jobs, which lie somewhere behind their first place in its partition. */
+    Search search(int partition, JobFilter filter, Duration patience) throws StreamException {
+        long deadline = System.nanoTime() + patience.toNanos();
+        List<JobSnapshot> found = new ArrayList<>();
+        int wanted = filter.ids().size();
+        long from = filter.ids().stream().mapToLong(JobId::offset).min().orElse(-1);
+        while (from >= 0 && found.size() < wanted) {
+            if (System.nanoTime() - deadline > 0) {
+                return new Search(found, false);
+            }
+            JobReply reply = list(partition, filter, from, wanted - found.size());
+            found.addAll(reply.jobs());
+            from = reply.next();
+        }
+        return new Search(found, true);
+    }
+
+    /** Returns the offsets that were retried or skipped. */
+    List<Long> decide(Action action, int partition, List<Long> offsets) throws StreamException {
+        return offsets.isEmpty()
+                ? List.of()
+                : ask(
+                                partition,
+                                new JobRequest(
+                                        action, subscription.id(), JobFilter.ALL, offsets, 0, 0))
+                        .decided();
+    }
+
+    private JobReply ask(int partition, JobRequest request) throws StreamException {
+        return Result.of(then -> streams.jobs(stream.name(), partition, request, then));
+    }
+
+    private final class Listing implements MergedList.Source<JobSnapshot> {
+        private final JobFilter filter;
+        private final List<Integer> partitions;
+
+        Listing(JobFilter filter, List<Integer> partitions) {
+            this.filter = filter;
+            this.partitions = partitions;
+        }
+
+        @Override
+        public List<String> partitions() {
+            return partitions.stream().map(each -> stream.id() + "-" + each).toList();
+        }
+
+        @Override
+        public long start() {
+            return 0;
+        }
+
+        @Override
+        public void fetch(
+                int index, long from, int limit, Callback<MergedList.Part<JobSnapshot>> then)
+                throws StreamException {
+            streams.jobs(
+                    stream.name(),
+                    partitions.get(index),
+                    new JobRequest(Action.LIST, subscription.id(), filter, List.of(), from, limit),
+                    then.after(
+                            reply -> then.done(new MergedList.Part<>(reply.jobs(), reply.next()))));
+        }
+
+        @Override
+        public long from(JobSnapshot job) {
+            return job.offset();
+        }
+
+        @Override
+        public long rank(JobSnapshot job) {
+            return record(job).time();
+        }
+
+        @Override
+        public int bytes(JobSnapshot job) {
+            return record(job).size();
+        }
+
+        private static StreamRecord record(JobSnapshot unfinished) {
+            return Objects.requireNonNull(unfinished.record());
+        }
+    }
+}

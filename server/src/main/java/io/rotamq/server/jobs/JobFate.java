@@ -1,0 +1,87 @@
+package io.rotamq.server.jobs;
+
+import io.rotamq.core.stream.deadletter.Findings.Decision;
+import io.rotamq.core.stream.dispatch.JobSnapshot;
+import io.rotamq.core.stream.dispatch.JobSnapshot.State;
+import io.rotamq.core.stream.failure.JobId;
+import io.rotamq.core.stream.jobs.JobFilter;
+import io.rotamq.core.stream.jobs.JobRequest.Action;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.server.stream.DeadLetterSearch.Found;
+import io.rotamq.server.stream.DeadLetterService;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What has become of a job.
+ *
+ * @param letter its latest dead letter; null if it has none, or is unfinished in its first place
+ */
+record JobFate(JobSnapshot job, @Nullable Found letter) {
+    private static final Duration SEARCH = Duration.ofSeconds(15);
+
+    /** For a job without a letter, which is redriven only if retention has removed that since. */
+    private static final Duration SHORT_SEARCH = Duration.ofMillis(500);
+
+    /** Follows a job from its first place through its dead letters and redrives. Blocks. */
+    static JobFate of(GroupJobs jobs, DeadLetterService letters, String text)
+            throws StreamException {
+        JobId id = jobs.parse("id", text);
+        JobSnapshot first = jobs.at(id, Action.SHOW);
+        if (first == null) {
+            throw StreamException.notFound(
+                    "%s has never had a job %s"
+                            .formatted(jobs.subscription().group(), text.strip()));
+        }
+        if (first.state() != State.FINISHED) {
+            return new JobFate(first, null);
+        }
+        Found letter = latestLetter(jobs, letters, first);
+        if (letter != null && letter.decision() != Decision.REDRIVEN) {
+            return new JobFate(first, letter);
+        }
+        GroupJobs.Search search =
+                jobs.search(
+                        first.partition(),
+                        new JobFilter(null, null, List.of(first.id())),
+                        letter == null ? SHORT_SEARCH : SEARCH);
+        if (!search.found().isEmpty()) {
+            JobSnapshot again = jobs.at(GroupJobs.placeOf(search.found().getFirst()), Action.SHOW);
+            if (again != null && again.state() != State.FINISHED) {
+                return new JobFate(again, letter);
+            }
+        } else if (letter != null && !search.complete()) {
+            throw StreamException.unavailable(
+                    "job %s was redriven, and the backlog is too long to search it; list the jobs of its key with rotamq groups jobs --key"
+                            .formatted(first.id()));
+        }
+        // It may have been given up again during the search.
+        return new JobFate(first, letter == null ? null : latestLetter(jobs, letters, first));
+    }
+
+    private static @Nullable Found latestLetter(
+            GroupJobs jobs, DeadLetterService letters, JobSnapshot job) throws StreamException {
+        JobId id = job.id();
+        Found found =
+                letters.search(jobs.subscription().group())
+                        .latestOf(
+                                id.toString(),
+                                jobs.stream().name() + "/" + id.partition() + "/" + id.offset());
+        // An origin may be in a deleted stream of that name. A stream's id is the time of its
+        // creation.
+        return found == null
+                        || (found.letter().stored().jobId() == null
+                                && found.letter().stored().record().time() < jobs.stream().id())
+                ? null
+                : found;
+    }
+
+    String state() {
+        if (job.state() != State.FINISHED) {
+            return job.state().name().toLowerCase(Locale.ROOT);
+        }
+        return letter == null || letter.decision() == Decision.REDRIVEN ? "done" : "dead";
+    }
+}

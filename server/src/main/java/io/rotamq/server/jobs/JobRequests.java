@@ -1,0 +1,110 @@
+package io.rotamq.server.jobs;
+
+import io.rotamq.core.stream.Streams;
+import io.rotamq.core.stream.dispatch.JobSnapshot;
+import io.rotamq.core.stream.jobs.JobFilter;
+import io.rotamq.core.stream.jobs.JobRequest.Action;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.mqtt.Internal;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.server.api.ApiException;
+import io.rotamq.server.api.ApiRequest;
+import io.rotamq.server.stream.MergedList;
+import io.rotamq.server.stream.Selections;
+import io.rotamq.server.stream.StreamService;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** Answers the HTTP requests about a durable group's jobs. */
+@Internal
+public record JobRequests(Streams streams, StreamService service) {
+    private static final int DEFAULT_PAGE = 100;
+    private static final int MAX_PAGE = 1_000;
+
+    public Map<String, ?> list(ApiRequest request, SubscriptionFilter group)
+            throws StreamException, ApiException {
+        String state = request.choice("state", "all", "waiting", "running", "failing");
+        JobFilter filter =
+                new JobFilter(
+                        state.equals("all")
+                                ? null
+                                : JobSnapshot.State.valueOf(state.toUpperCase(Locale.ROOT)),
+                        request.query("key").filter(text -> !text.isEmpty()).orElse(null),
+                        List.of());
+        GroupJobs jobs = GroupJobs.of(streams, group);
+        MergedList.Page<JobSnapshot> page =
+                jobs.list(
+                        filter,
+                        request.query("cursor").filter(text -> !text.isEmpty()).orElse(null),
+                        request.number("limit", DEFAULT_PAGE, 1, MAX_PAGE));
+        Map<String, @Nullable Object> view = new LinkedHashMap<>();
+        view.put("items", page.items().stream().map(JobViews::of).toList());
+        view.put("next-cursor", page.next());
+        view.put("counts", JobViews.counts(service.status(jobs.stream().name(), group)));
+        view.put(
+                "unavailable-partitions",
+                page.failed().stream().map(jobs.partitions(filter.key())::get).toList());
+        return view;
+    }
+
+    public Map<String, ?> show(ApiRequest request, SubscriptionFilter group)
+            throws StreamException, ApiException {
+        String id = request.required("id");
+        return JobViews.of(JobFate.of(GroupJobs.of(streams, group), service.deadLetters(), id));
+    }
+
+    public Map<String, ?> retry(ApiRequest request, SubscriptionFilter group)
+            throws StreamException, ApiException, IOException {
+        return decide(Action.RETRY, "retried", request, group);
+    }
+
+    public Map<String, ?> skip(ApiRequest request, SubscriptionFilter group)
+            throws StreamException, ApiException, IOException {
+        return decide(Action.SKIP, "skipped", request, group);
+    }
+
+    private Map<String, ?> decide(
+            Action action, String verb, ApiRequest request, SubscriptionFilter group)
+            throws StreamException, ApiException, IOException {
+        JsonNode body = Selections.body(request);
+        List<String> ids = Selections.ids(body, "jobs", "key", "cursor");
+        GroupJobs jobs = GroupJobs.of(streams, group);
+        JobDecision decision = new JobDecision(jobs, action);
+        JobDecision.Outcome outcome =
+                ids == null
+                        ? decision.all(
+                                Selections.text(body, "key"), Selections.text(body, "cursor"))
+                        : decision.named(ids);
+        if (ids != null && outcome.count() == 0) {
+            throw refusal(outcome.leftOut().getFirst(), verb, group);
+        }
+        Map<String, @Nullable Object> view = new LinkedHashMap<>();
+        view.put(verb, outcome.count());
+        view.put("left-out", ids == null ? List.of() : outcome.leftOut());
+        view.put("running", outcome.running());
+        view.put("next-cursor", outcome.next());
+        view.put("failing", service.status(jobs.stream().name(), group).failing().count());
+        return view;
+    }
+
+    private static ApiException refusal(
+            JobDecision.LeftOut job, String verb, SubscriptionFilter group) {
+        return switch (job.reason()) {
+            case "unknown" ->
+                    ApiException.notFound("%s has never had a job %s".formatted(group, job.id()));
+            case "running" ->
+                    ApiException.conflict(
+                            "job %s is running, so it was not %s; try again when its attempt has failed"
+                                    .formatted(job.id(), verb));
+            default ->
+                    ApiException.conflict(
+                            "job %s is %s; only a failing job can be %s"
+                                    .formatted(job.id(), job.reason(), verb));
+        };
+    }
+}

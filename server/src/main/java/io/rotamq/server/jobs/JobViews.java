@@ -1,0 +1,119 @@
+package io.rotamq.server.jobs;
+
+import io.rotamq.core.retry.JobHistory;
+import io.rotamq.core.stream.dispatch.JobSnapshot;
+import io.rotamq.core.stream.failure.JobId;
+import io.rotamq.core.stream.failure.RedrivenJob;
+import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.core.stream.model.SubscriptionStatus;
+import io.rotamq.mqtt.UserProperties;
+import io.rotamq.server.stream.DeadLetterRequests;
+import io.rotamq.server.stream.DeadLetterSearch;
+import io.rotamq.server.stream.StreamViews;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Jobs as the admin API shows them. */
+final class JobViews {
+    private static final List<String> CONTENT =
+            List.of(
+                    "payload",
+                    "payload-base64",
+                    "user-properties",
+                    "content-type",
+                    "response-topic",
+                    "correlation-data-base64",
+                    "payload-format");
+
+    private JobViews() {}
+
+    static Map<String, @Nullable Object> of(JobSnapshot job) {
+        StreamRecord record = job.record();
+        JobHistory history = job.history();
+        JobSnapshot.Run run = job.run();
+        Map<String, @Nullable Object> view = new LinkedHashMap<>();
+        view.put("id", job.id().toString());
+        view.put("state", job.state().name().toLowerCase(Locale.ROOT));
+        view.put("partition", job.partition());
+        view.put("offset", job.offset());
+        view.put("key", record == null ? null : record.key());
+        view.put("topic", record == null ? null : record.topic().toString());
+        view.put("publisher", record == null ? null : record.publisher());
+        view.put("time", record == null ? null : time(JobId.timeOf(record)));
+        view.put("attempts", job.attempts());
+        view.put("failing-since", history == null ? null : time(history.failingSince()));
+        view.put("next-try", history == null ? null : time(history.nextTry()));
+        view.put("last-error", history == null ? null : history.lastError());
+        view.put("behind", job.behind() < 0 ? null : Long.valueOf(job.behind()));
+        view.put("worker", run == null ? null : run.worker());
+        view.put("running-seconds", run == null ? null : Double.valueOf(run.age() / 1e3));
+        view.put("parked", job.parked());
+        return view;
+    }
+
+    /** With its content and attempts, from its dead letter if the stream no longer has them. */
+    static Map<String, @Nullable Object> of(JobFate fate) {
+        JobSnapshot job = fate.job();
+        Map<String, @Nullable Object> view = of(job);
+        view.put("state", fate.state());
+        view.put(
+                "history",
+                DeadLetterRequests.view(
+                        job.history() == null ? List.of() : job.history().attempts()));
+        view.put("dead-letter", null);
+        if (job.record() != null) {
+            copy(StreamViews.of(job.partition(), job.record()), CONTENT, view);
+            view.put("user-properties", UserProperties.decode(RedrivenJob.published(job.record())));
+        }
+        if (fate.letter() != null) {
+            addLetter(fate, fate.letter(), view);
+        }
+        return view;
+    }
+
+    private static void addLetter(
+            JobFate fate, DeadLetterSearch.Found found, Map<String, @Nullable Object> view) {
+        Map<String, @Nullable Object> letter = DeadLetterRequests.view(found.letter());
+        Map<String, @Nullable Object> summary = new LinkedHashMap<>();
+        copy(letter, List.of("id", "time", "reason"), summary);
+        summary.put("decision", found.decision().name().toLowerCase(Locale.ROOT));
+        view.put("dead-letter", summary);
+        if (fate.job().record() == null) {
+            copy(letter, List.of("key", "topic", "publisher"), view);
+            copy(letter, CONTENT, view);
+            view.put("time", letter.get("job-time"));
+        }
+        if (fate.state().equals("dead")) {
+            copy(letter, List.of("attempts", "history"), view);
+            view.put("last-error", found.letter().stored().error());
+        }
+    }
+
+    private static void copy(
+            Map<String, ? extends @Nullable Object> from,
+            List<String> keys,
+            Map<String, @Nullable Object> to) {
+        keys.stream().filter(from::containsKey).forEach(key -> to.put(key, from.get(key)));
+    }
+
+    static Map<String, Long> counts(SubscriptionStatus status) {
+        SubscriptionStatus.Failing failing = status.failing();
+        long busy = status.inFlight() + failing.count() - failing.running();
+        Map<String, Long> counts = new LinkedHashMap<>();
+        counts.put("backlog", status.lag());
+        counts.put("waiting", Math.max(0, status.lag() - busy));
+        counts.put("running", (long) status.inFlight());
+        counts.put("failing", failing.count());
+        counts.put("parked", failing.parked());
+        return counts;
+    }
+
+    /** Null for 0. */
+    private static @Nullable String time(long millis) {
+        return millis == 0 ? null : Instant.ofEpochMilli(millis).toString();
+    }
+}
