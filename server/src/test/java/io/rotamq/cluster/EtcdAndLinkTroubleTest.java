@@ -1,6 +1,7 @@
 package io.rotamq.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.core.port.Counter;
 import io.rotamq.launcher.EtcdProcess;
@@ -154,6 +155,24 @@ class EtcdAndLinkTroubleTest {
         awaitLinked();
         subscriber.subscribe("jobs", 1);
         assertReaches(publisher, subscriber);
+    }
+
+    @Test
+    void aNodeWithoutReplicasGoesBackToAFormerDiskOnlyIfItIsToldTo() throws IOException {
+        startEtcd();
+        String former = "node.data=" + directory.resolve("former");
+        TestBroker.administered(settings("N1", "storage.enabled=true", former)).close();
+        String later = "node.data=" + directory.resolve("later");
+TestBroker.administered(settings("N1", "storage.enabled=true", later)).close();
+        assertThat(log.text()).contains("The cluster knows N1 with another data directory");
+
+        Path number = directory.resolve("former/store.number");
+        assertThatThrownBy(() -> node("N1", "storage.enabled=true", former))
+                .hasStackTraceContaining("is outdated: N1 has run with another data directory")
+                .hasStackTraceContaining("remove " + number);
+
+        Files.delete(number);
+        node("N1", "storage.enabled=true", former).v5();
     }
 
     @Test

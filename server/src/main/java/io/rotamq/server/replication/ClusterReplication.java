@@ -16,6 +16,7 @@ import io.rotamq.replication.ReplicationSettings;
 import io.rotamq.replication.SupersededData;
 import io.rotamq.replication.placement.ClusterConflict;
 import io.rotamq.replication.raft.RaftEndpoint;
+import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.config.CurrentPeers;
 import io.rotamq.server.config.settings.ClusterSettings;
 import io.rotamq.storage.RocksDbStore;
@@ -110,6 +111,13 @@ public final class ClusterReplication implements AutoCloseable {
         MajorityRecovery.refuseWithoutReplication(settings.directory());
         RocksDbStore local = unreplicated.get();
         try {
+            try (EtcdRegistry disks = openRegistry(DiskSuccession.PREFIX)) {
+                DiskSuccession.check(
+                        disks,
+                        cluster.node(),
+                        settings.directory(),
+                        SteadyClock.SYSTEM.wallMillis());
+            }
             if (DataDirectory.hasReplicas(settings.directory())) {
                 start().awaitCluster();
             }
@@ -118,6 +126,17 @@ public final class ClusterReplication implements AutoCloseable {
             local.close();
             throw e;
         }
+    }
+
+    private EtcdRegistry openRegistry(String prefix) {
+        return new EtcdRegistry(
+                new EtcdSettings(
+                        etcd.endpoints(),
+                        etcd.tls(),
+                        etcd.login(),
+                        cluster.prefix() + prefix,
+                        etcd.leaseSeconds(),
+                        etcd.callTimeout()));
     }
 
     /** Returns if the node can start again without the operator's decision. */
@@ -134,15 +153,7 @@ public final class ClusterReplication implements AutoCloseable {
                     "The cluster that {} created must give way to this node's data: telling its"
                             + " nodes to stop",
                     supersedes.other().founder());
-            try (EtcdRegistry all =
-                    new EtcdRegistry(
-                            new EtcdSettings(
-                                    etcd.endpoints(),
-                                    etcd.tls(),
-                                    etcd.login(),
-                                    cluster.prefix(),
-                                    etcd.leaseSeconds(),
-                                    etcd.callTimeout()))) {
+            try (EtcdRegistry all = openRegistry("")) {
                 ClusterEviction.run(all, supersedes);
             }
         } else if (e.conflict() instanceof ClusterConflict.Superseded
