@@ -169,7 +169,7 @@ public final class Node {
                 cluster == null
                         ? PresenceDirectory.standalone(
                                 shared.ports().store(), shared.ports().clock(), ports)
-                        : PresenceDirectory.of(cluster, ports);
+                        : PresenceDirectory.of(cluster, shared.ports().store(), ports);
         for (Shard shard : shards) {
             shard.lifecycle()
                     .presence(new ShardPresence(shard.loop(), shard.pipeline(), directory));

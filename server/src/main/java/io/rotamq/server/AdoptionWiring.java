@@ -138,6 +138,11 @@ final class AdoptionWiring implements Adoptions.Survivor, AdoptedNode.Starter {
             running.followRules();
             running.streams.openAdopted(Objects.requireNonNull(own.store()));
             node.recover(new RecoveryProgress());
+            if (configuration.sys().presence()) {
+                // It has no clients, but gives etcd the records of its connections if they were
+                // lost.
+                node.enablePresence(_ -> 0);
+            }
             loops.start(node);
             membership.join(node, host::statefulNodes);
             return running;

@@ -49,6 +49,13 @@ public final class PresenceDirectory implements Registry.Watcher {
     private final AtomicLong disturbances = new AtomicLong();
 
     private volatile long highestNumber;
+
+    /** The highest number that a connection is known to have had. */
+    private volatile long latestConnection;
+
+    /** Null on a standalone node, whose registry is its store, and on a node without a store. */
+    private @Nullable StoredConnections stored;
+
     private volatile long revision;
     private volatile boolean current;
 
@@ -93,10 +100,15 @@ public final class PresenceDirectory implements Registry.Watcher {
         return directory;
     }
 
-    /** Before the node joins its cluster. */
-    public static PresenceDirectory of(Cluster cluster, ToIntFunction<String> ports) {
+    /** Before the node joins its cluster. Reads the store, so no shard calls it. */
+    public static PresenceDirectory of(
+            Cluster cluster, @Nullable Store store, ToIntFunction<String> ports) {
         PresenceDirectory directory =
                 new PresenceDirectory(cluster.ports().registry(), new ClusterNodes(cluster), ports);
+        if (store != null) {
+            directory.stored = new StoredConnections(store, directory.registry);
+            directory.highestNumber = directory.stored.highest();
+        }
         cluster.presenceWatcher(directory);
         return directory;
     }
@@ -120,8 +132,13 @@ public final class PresenceDirectory implements Registry.Watcher {
             apply(entry.key(), entry);
         }
         holders.keySet().removeAll(gone);
-        if (base + at < highestNumber) {
+        boolean rolledBack = base + at < highestNumber;
+        if (rolledBack) {
             minimumBase = highestNumber;
+        }
+        if (stored != null) {
+            stored.review(record -> rolledBack || record.base() != base);
+            stored.writeBack(); // before their clients can connect here
         }
         applied(at);
         disturbances.incrementAndGet();
@@ -155,10 +172,7 @@ public final class PresenceDirectory implements Registry.Watcher {
             baseRevision = entry == null ? Registry.ABSENT : entry.revision();
         } else if (key.startsWith(PresenceRecord.PREFIX)) {
             String clientId = key.substring(PresenceRecord.PREFIX.length());
-            Holder before =
-                    entry == null
-                            ? holders.remove(clientId)
-                            : holders.put(clientId, PresenceRecord.parse(entry).holder());
+            Holder before = entry == null ? holders.remove(clientId) : put(clientId, entry);
             if (entry != null && before != null) {
                 disturbances.incrementAndGet();
                 if (deferral(before) != null && !before.equals(holders.get(clientId))) {
@@ -167,6 +181,42 @@ public final class PresenceDirectory implements Registry.Watcher {
             }
         } else if (RegistryKey.parse(key) instanceof RegistryKey.OfNode) {
             disturbances.incrementAndGet();
+        }
+    }
+
+    private @Nullable Holder put(String clientId, Registry.Entry entry) {
+        PresenceRecord record = PresenceRecord.parse(entry);
+        latestConnection = Math.max(latestConnection, record.numberAt(entry.created()));
+        Holder before = holders.put(clientId, record.holder());
+        if (record.number() != 0) {
+            disturbances.incrementAndGet();
+        }
+        return before;
+    }
+
+    /** Keeps a copy of a record that the registry has created at that revision. */
+    void store(PresenceRecord record, long created) {
+        if (stored != null) {
+            stored.add(
+                    new PresenceRecord(
+                            record.holder(),
+                            record.base(),
+                            record.event(),
+                            record.numberAt(created)));
+        }
+    }
+
+    void unstore(PresenceRecord record) {
+        if (stored != null) {
+            stored.remove(record.holder());
+        }
+    }
+
+    /** Periodic work. */
+    void maintainStore() {
+        if (stored != null) {
+            stored.seen(latestConnection);
+            stored.writeBack();
         }
     }
 

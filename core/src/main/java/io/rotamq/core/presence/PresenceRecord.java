@@ -7,8 +7,9 @@ import io.rotamq.core.registry.Registry;
  * The registry's record of a connection whose {@code disconnected} event is still to be published.
  *
  * @param base added to the revision that created the record, it gives the connection's number
+ * @param number 0, unless the record was written back and so has another revision
  */
-record PresenceRecord(Holder holder, long base, ConnectionEvent event) {
+record PresenceRecord(Holder holder, long base, ConnectionEvent event, long number) {
 
     /** Followed by the client identifier. */
     static final String PREFIX = "p\0";
@@ -31,7 +32,13 @@ record PresenceRecord(Holder holder, long base, ConnectionEvent event) {
                         fields.number("incarnation", 0),
                         fields.number("serial", 0)),
                 fields.number("base", 0),
-                ConnectionEvent.read(entry.key().substring(PREFIX.length()), fields));
+                ConnectionEvent.read(entry.key().substring(PREFIX.length()), fields),
+                fields.number("number", 0));
+    }
+
+    /** The connection's number, if the registry created the record at that revision. */
+    long numberAt(long created) {
+        return number == 0 ? base + created : number;
     }
 
     String key() {
@@ -39,12 +46,12 @@ record PresenceRecord(Holder holder, long base, ConnectionEvent event) {
     }
 
     String encode() {
-        return event.writeTo(
-                        new RecordFields()
-                                .with("holder", holder.node())
-                                .with("incarnation", holder.incarnation())
-                                .with("serial", holder.serial())
-                                .with("base", base))
-                .toString();
+        RecordFields fields =
+                new RecordFields()
+                        .with("holder", holder.node())
+                        .with("incarnation", holder.incarnation())
+                        .with("serial", holder.serial())
+                        .with("base", base);
+        return event.writeTo(number == 0 ? fields : fields.with("number", number)).toString();
     }
 }

@@ -40,6 +40,7 @@ public final class PresenceSweeper {
 
     private void sweep() {
         shard.loop.schedule(shard.loop.now() + INTERVAL_MILLIS, this::sweep);
+        directory.maintainStore();
         boolean all = ++sweeps % FULL_SWEEP == 0;
         long disturbances = directory.disturbances();
         if (!all && disturbances == swept) {

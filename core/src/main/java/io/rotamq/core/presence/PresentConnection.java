@@ -135,7 +135,7 @@ public final class PresentConnection {
         }
         long highest = directory.highestNumber();
         Holder holder = directory.acquire();
-        PresenceRecord record = new PresenceRecord(holder, base, event);
+        PresenceRecord record = new PresenceRecord(holder, base, event, 0);
         shard.write(
                 new Registry.Write(record.key(), record.encode(), Registry.ABSENT, false),
                 created -> {
@@ -199,6 +199,7 @@ public final class PresentConnection {
     private void announce(PresenceRecord record, long created) {
         unrecorded = null;
         revision = created;
+        directory.store(record, created);
         Runnable deferred =
                 () -> {
                     withdrawIfCrowded();

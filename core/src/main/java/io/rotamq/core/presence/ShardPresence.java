@@ -56,8 +56,9 @@ public final class ShardPresence {
     void recover(Registry.Entry entry, String reason, Runnable then) {
         PresenceRecord found = PresenceRecord.parse(entry);
         Holder holder = directory.acquire();
-        PresenceRecord claimed = new PresenceRecord(holder, found.base(), found.event());
-        long number = found.base() + entry.created();
+        PresenceRecord claimed =
+                new PresenceRecord(holder, found.base(), found.event(), found.number());
+        long number = found.numberAt(entry.created());
         Publisher publisher = new Publisher(found.event().clientId());
         Runnable giveUp =
                 () -> {
@@ -129,6 +130,7 @@ public final class ShardPresence {
     void delete(PresenceRecord record, long revision, Runnable then) {
         Runnable done =
                 () -> {
+                    directory.unstore(record);
                     directory.release(record.holder());
                     then.run();
                 };

@@ -110,9 +110,21 @@ public final class SimRegistries {
         nodes.forEach(SimRegistry::disconnect);
     }
 
+    /** Takes a backup, and returns the action that puts the registry back to it. */
+    public Runnable backUp() {
+        Map<String, Stored> copy = new TreeMap<>(stored);
+        copy.values().removeIf(each -> each.lease() != 0);
+        long at = revision;
+        return () -> {
+            wipe();
+            stored.putAll(copy);
+            revision = at;
+        };
+    }
+
     /** Who sees each change at the moment when it is made. */
     public void observe(Consumer<Change> sink) {
-        observer = sink;
+        observer = observer.andThen(sink);
     }
 
     public boolean isServing() {

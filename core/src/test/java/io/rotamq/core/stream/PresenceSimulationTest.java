@@ -70,6 +70,47 @@ class PresenceSimulationTest {
                 .anyMatch(each -> each.contains("node_lost"));
     }
 
+    @ParameterizedTest(name = "all nodes die: {0}")
+    @ValueSource(booleans = {false, true})
+    void aNodeThatDiesWhileTheRegistryLosesItsDataReportsItsConnectionsOnItsReturn(boolean all) {
+        StreamCluster world = cluster(new Random(1));
+        declare(world);
+        world.at("n2").connect("device", 1, 0);
+        world.pass(500);
+        List<String> dead = all ? StreamCluster.NAMES : List.of("n2");
+
+        dead.forEach(world::kill);
+        world.etcd.wipe();
+        world.pass(5_000);
+        dead.forEach(world::start);
+        world.pass(15_000);
+
+        assertThat(online(world.at("n1").read(StreamWorld.STREAM, 0), true, 2)).isEmpty();
+    }
+
+    @Test
+    void numbersRiseAndConnectionsEndAfterTheRegistryIsRestoredWhileAllNodesAreDown() {
+        StreamCluster world = cluster(new Random(1));
+        declare(world);
+        world.connect("device", 1, 0).cut();
+        world.pass(500);
+        Runnable restore = world.etcd.backUp();
+        for (int i = 0; i < 20; i++) {
+            world.connect("device", 1, 0).cut();
+            world.pass(100);
+        }
+        world.connect("other", 1, 0);
+        world.pass(1_500);
+
+        StreamCluster.NAMES.forEach(world::kill);
+        restore.run();
+        StreamCluster.NAMES.forEach(world::start);
+        world.pass(5_000);
+        world.connect("device", 1, 0);
+
+        assertThat(online(world.read(StreamWorld.STREAM, 0), true)).containsExactly("device");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"0", "damaged", "-5"})
     void aDamagedBaseIsReplaced(String value) {
@@ -289,6 +330,10 @@ class PresenceSimulationTest {
 
     /** Checks the order of the events, and returns who is online after them. */
     private static Set<String> online(List<StreamRecord> records, boolean repeats) {
+        return online(records, repeats, 3);
+    }
+
+    private static Set<String> online(List<StreamRecord> records, boolean repeats, int least) {
         Map<String, Long> latest = new HashMap<>();
         Set<String> seen = new HashSet<>();
         Set<String> online = new TreeSet<>();
@@ -312,7 +357,7 @@ class PresenceSimulationTest {
                 assertThat(connection).isEqualTo(latest.get(client));
             }
         }
-        assertThat(seen).hasSizeGreaterThan(2);
+        assertThat(seen).hasSizeGreaterThanOrEqualTo(least);
         return online;
     }
 
