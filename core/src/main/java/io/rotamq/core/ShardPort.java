@@ -8,6 +8,7 @@ import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.durable.Receipts;
 import io.rotamq.core.durable.StoredMessage;
+import io.rotamq.core.index.Replay;
 import io.rotamq.core.lifecycle.AttachedClient;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.WaitingSessions;
@@ -32,8 +33,10 @@ import io.rotamq.core.share.RedeliveryOffer;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,15 +147,28 @@ final class ShardPort implements LocalShard, GroupPort {
     }
 
     @Override
-    public @Nullable Receipts receipts(String clientId) {
+    public @Nullable Receipts sessionReceipts() {
         Cluster cluster = node.cluster();
-        return cluster == null ? null : cluster.replicated().receipts(clientId);
+        return cluster == null || messageStore() == null
+                ? null
+                : cluster.replicated().storedReceipts();
     }
 
     @Override
     public boolean hasAllReceipts(String clientId) {
         Cluster cluster = node.cluster();
         return cluster != null && cluster.transfers().hasAllReceipts(clientId);
+    }
+
+    @Override
+    public Replay<Message> retained(TopicFilter filter) {
+        return shared.retained().matching(filter);
+    }
+
+    @Override
+    public boolean isAway(LongPredicate peer) {
+        Cluster cluster = node.cluster();
+        return cluster != null && cluster.replicated().isAway(peer, now());
     }
 
     @Override

@@ -399,18 +399,21 @@ class AdoptionTest {
     }
 
     @Test
-    void aMovedSessionGoesOnIfItsPreviousOwnerFallsSilent() {
+    void aMovedSessionWaitsUntilItsLostPreviousOwnerIsAdopted() {
         start(1);
         subscribeDevice(3_600).drop();
         ClusterClient publisher = connect("n2", "publisher");
         world.links.hold("n2", "n1");
         ClusterClient device = connect("n3", "device");
+        ClusterWorld.Box dead = world.box("n1");
         kill("n1");
 
         publisher.publish("t", 1, "held");
-        world.pass(5_000);
+        world.pass(20_000);
         assertThat(device.received).isEmpty();
-        world.pass(7_000);
+        world.adopt(dead, "n2");
+        world.links.release("n2", "n1");
+        world.pass(2_000);
 
         assertThat(device.received).containsExactly("held");
     }

@@ -5,7 +5,7 @@ import io.rotamq.core.index.TopicTrie;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 
-/** The filters for which other nodes have replicated plain subscribers. Any thread. */
+/** The filters for which other nodes have plain subscribers with stored sessions. Any thread. */
 public final class PersistentRoutes {
     private final TopicTrie<Long> slots;
 

@@ -79,7 +79,14 @@ public final class Cluster {
         long grace = ports.settings().peerWait();
         PlaceholderMembers placeholders =
                 new PlaceholderMembers(node, ports.registry(), grace, this::sessionExists);
-        this.index = new MembershipIndex(ports.node(), grace, peers, remoteRoutes, placeholders);
+        this.index =
+                new MembershipIndex(
+                        ports.node(),
+                        grace,
+                        peers,
+                        remoteRoutes,
+                        placeholders,
+                        new LostRoutes(ports.registry(), this::ownsSessions));
         this.announcer =
                 new RegistryAnnouncer(
                         ports.node(), ports.registry(), ports.settings().replicated());
@@ -358,6 +365,11 @@ public final class Cluster {
         node.execute(group.owner(), () -> shard.keyQueues().manage(group));
     }
 
+    private boolean ownsSessions(String name) {
+        OwnerListener owners = watcher.ownerListener;
+        return owners != null && owners.ownsSessions(name);
+    }
+
     private boolean sessionExists(RegistryKey.OfMember member) {
         OwnerListener owners = watcher.ownerListener;
         return replicated.contains(member.node())
@@ -423,6 +435,11 @@ public final class Cluster {
         /** The node that owns a client's session; null if none does. Any thread. */
         default @Nullable String ownerNode(String clientId) {
             return null;
+        }
+
+        /** Whether the node owns any persistent session; slow. */
+        default boolean ownsSessions(String node) {
+            return false;
         }
 
         /** The incarnation that wrote the record of a persistent session; otherwise 0. */

@@ -73,7 +73,7 @@ public final class ClusterShard {
         this.credits = new CreditUpdates(shard, ports.link());
         this.receiver =
                 new ForwardReceiver(
-                        shard, ports.link(), credits, cluster.replicated().groupReceipts());
+                        shard, ports.link(), credits, cluster.replicated().storedReceipts());
         this.keyQueues =
                 new KeyQueueOwnership(
                         shard,
@@ -86,7 +86,14 @@ public final class ClusterShard {
         this.backlogHandover = new BacklogHandover(shard, membership, deliveries);
         RequestIds flushIds = new RequestIds(ports.incarnation(), shard.index());
         this.flushBarriers =
-                new FlushBarriers(shard, node, membership, ports.link(), flushIds, settings);
+                new FlushBarriers(
+                        shard,
+                        node,
+                        membership,
+                        ports.link(),
+                        flushIds,
+                        settings,
+                        cluster.knownNodes());
     }
 
     /** Starts tracking the copies of a publish that are sent to other nodes. */
@@ -108,7 +115,8 @@ public final class ClusterShard {
                 plainForwarder.send(
                         peer,
                         message,
-                        peer.isReplicated() && (stored & Long.lowestOneBit(rest)) != 0,
+                        (peer.isReplicated() || !cluster.settings().replicated())
+                                && (stored & Long.lowestOneBit(rest)) != 0,
                         fromClient);
             }
         }
@@ -116,7 +124,7 @@ public final class ClusterShard {
 
     /** The subset of the nodes whose copies are stored here until those nodes confirm them. */
     public long storedCopies(long peers, Message message) {
-        return peers == 0 || message.qos() == 0 || !cluster.settings().replicated()
+        return peers == 0 || message.qos() == 0 || !hasStore()
                 ? 0
                 : peers & cluster.persistentRoutes().match(message.topic(), persistentPeers);
     }
@@ -222,7 +230,10 @@ public final class ClusterShard {
      */
     public boolean leave() {
         cluster.leave();
-        return backlogHandover.proceed() && inFlight() == 0 && keyQueues.isIdle();
+        return backlogHandover.proceed()
+                && deliveries.inFlight() == 0
+                && plainForwarder.isHandedOver()
+                && keyQueues.isIdle();
     }
 
     /** The number of unanswered messages sent to other nodes. */

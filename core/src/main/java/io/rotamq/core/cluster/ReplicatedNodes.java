@@ -26,7 +26,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,24 +73,16 @@ public final class ReplicatedNodes {
         return cluster.settings().replicated() ? receipts : null;
     }
 
-    /**
-     * The receipts of a client's session; null if it needs none. Without replicas, a message can
-     * come twice only while a previous owner still forwards.
-     */
+    /** The receipts of QoS 2 messages, which every node with a store keeps. */
     @Internal
-    public @Nullable Receipts receipts(String clientId) {
-        return cluster.transfers().expectsForwarding(clientId) ? receipts : receipts();
+    public Receipts storedReceipts() {
+        return receipts;
     }
 
     /** Reads an entry of the kind META, before the shards run. */
     @Internal
     public void restoreReceipt(byte[] key, byte[] value, Set<Long> uncommitted, Batch repairs) {
         receipts.restore(key, value, uncommitted, repairs);
-    }
-
-    /** Those of groups' QoS 2 messages, which every node with a store keeps. */
-    Receipts groupReceipts() {
-        return receipts;
     }
 
     public RegistryCompleteness completeness() {
@@ -122,6 +116,29 @@ public final class ReplicatedNodes {
     public boolean contains(String name) {
         Peer peer = peers.find(name);
         return peer != null && peer.isReplicated();
+    }
+
+    /**
+     * Whether a node cannot be heard now, but is registered, awaits adoption or was lost only a
+     * moment ago.
+     *
+     * @param scope tests the {@linkplain Receipts#scope hash} of its name
+     */
+    @Internal
+    public boolean isAway(LongPredicate scope, long now) {
+        if (!membership.isComplete()) {
+            return true;
+        }
+        Stream<String> silent =
+                membership.liveOrLost().stream().filter(this::isSilent).map(Peer::name);
+        return Stream.concat(silent, cluster.knownNodes().expectedSoon(now).stream())
+                .mapToLong(Receipts::scope)
+                .anyMatch(scope);
+    }
+
+    private boolean isSilent(Peer peer) {
+        return !peer.isReachable()
+                || cluster.ports().link().silence(peer.name()) > cluster.settings().takeoverWait();
     }
 
     /** Whether the registry shows this node's replicated store, if it has one. */

@@ -70,7 +70,7 @@ public final class ConnectHandler {
     }
 
     void connect(Connect connect, ClientConnection client) {
-        ConnectPolicy.Refusal refusal = policy.check(connect);
+        ConnectPolicy.Refusal refusal = policy.check(connect, sessions.cluster() != null);
         if (refusal != null) {
             refusals.refuse(connect, client, refusal.reasonCode(), refusal.reason());
             return;

@@ -2,6 +2,7 @@ package io.rotamq.core.connection;
 
 import io.rotamq.core.client.BridgeSessions;
 import io.rotamq.core.job.ConnectionJobs;
+import io.rotamq.core.lifecycle.ClusterSessions;
 import io.rotamq.core.lifecycle.ReplaceableSessions;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.port.CoreSettings;
@@ -65,7 +66,7 @@ final class ConnectPolicy {
         return Math.min(offered ? ReplaceableSessions.EXPIRY : requested, cap);
     }
 
-    @Nullable Refusal check(Connect connect) {
+    @Nullable Refusal check(Connect connect, boolean clustered) {
         CoreSettings.Protocol protocol = settings.protocol();
         if (connect.properties().authenticationMethod() != null) {
             return new Refusal(
@@ -94,6 +95,13 @@ final class ConnectPolicy {
             return ofName;
         }
         Will will = connect.will();
+        if (clustered && will != null && !ClusterSessions.isRecordable(will)) {
+            return new Refusal(
+                    ReasonCode.PACKET_TOO_LARGE,
+                    "in a cluster, the payload and properties of a will may have up to "
+                            + ClusterSessions.MAXIMUM_WILL_BYTES
+                            + " bytes");
+        }
         return will == null ? null : check(will, protocol);
     }
 

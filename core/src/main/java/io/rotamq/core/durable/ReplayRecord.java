@@ -24,7 +24,7 @@ public record ReplayRecord(
         return new ReplayRecord(session, number, null, filter);
     }
 
-    /** The record of a topic whose message was sent at QoS 1 or 2. */
+    /** The record of a topic whose message was sent. */
     public static ReplayRecord sentTopic(long session, long number, TopicName topic) {
         return new ReplayRecord(session, number, topic, null);
     }

@@ -63,17 +63,20 @@ public record SessionSnapshot(
      * @param gap identifies the latest loss of what the session had seen; 0 if there was none.
      *     Forwarded messages carry that of the sender's snapshot.
      * @param complete whether {@code seen} has every QoS 2 message since the session began
+     * @param replays the unfinished replays of retained messages, and the topics that they have
+     *     sent
      */
     public record History(
             List<Long> seen,
             List<Long> highWaterMarks,
             long gap,
             Waiting waiting,
-            boolean complete) {
+            boolean complete,
+            List<ReplayRecord> replays) {
         public static final History NONE = new History(List.of(), List.of(), 0);
 
         public History(List<Long> seen, List<Long> highWaterMarks, long gap) {
-            this(seen, highWaterMarks, gap, Waiting.NONE, false);
+            this(seen, highWaterMarks, gap, Waiting.NONE, false, List.of());
         }
     }
 
@@ -150,7 +153,7 @@ public record SessionSnapshot(
 
     /** Estimated size in bytes; never 0. */
     public long size() {
-        return RECORD * (1 + subscriptions.size() + deliveries.size())
+        return RECORD * (1 + subscriptions.size() + deliveries.size() + history.replays().size())
                 + messages.stream()
                         .mapToLong(each -> RECORD + each.content().publish().payload().length)
                         .sum();
@@ -164,6 +167,7 @@ public record SessionSnapshot(
         inbound.forEach(record -> record.put(batch));
         messages.forEach(record -> record.put(batch));
         deliveries.forEach(record -> record.put(batch));
+        history.replays().forEach(record -> record.put(batch));
         List<Item> items = new ArrayList<>(batch.entries());
         batch.forEach(new ItemCollector(items));
         items.add(numbers(SEEN, history.seen()));
@@ -269,6 +273,7 @@ public record SessionSnapshot(
                 case "inbound" -> snapshot.inbound.add(InboundRecord.read(key, value));
                 case "message" -> snapshot.messages.add(MessageRecord.read(key, value));
                 case "delivery" -> snapshot.deliveries.add(DeliveryRecord.read(key, value));
+                case "replay" -> snapshot.history.replays().add(ReplayRecord.read(key, value));
                 case USER -> username = new String(value, StandardCharsets.UTF_8);
                 case COUNT -> expected = number(value);
                 case SEEN -> readNumbers(value, snapshot.history.seen());
@@ -295,7 +300,8 @@ public record SessionSnapshot(
                 new ArrayList<>(),
                 gap(items),
                 waiting(items),
-                items.stream().anyMatch(item -> item.kind().equals(COMPLETE)));
+                items.stream().anyMatch(item -> item.kind().equals(COMPLETE)),
+                new ArrayList<>());
     }
 
     private static Waiting waiting(List<Item> items) {

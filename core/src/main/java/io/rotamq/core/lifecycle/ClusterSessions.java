@@ -5,6 +5,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The cluster's part in the lifecycle of one shard's sessions. Called on that shard. */
 public interface ClusterSessions {
+    /** The limit on a will's payload and properties, since the registry holds only small values. */
+    int MAXIMUM_WILL_BYTES = 128 * 1_024;
+
+    /** Whether the registry can hold the will, so that it survives its client's node. */
+    static boolean isRecordable(Will will) {
+        return will.payload().length + will.properties().length <= MAXIMUM_WILL_BYTES;
+    }
+
     /** Whether this node owns the session, so that a CONNECT need not wait. */
     boolean owns(String clientId);
 
@@ -22,13 +30,19 @@ public interface ClusterSessions {
     void update(SessionEntry entry, @Nullable Will will);
 
     /** Runs {@code publish} on this shard, unless another node publishes the will. */
-    void claimWill(SessionEntry entry, Will will, Runnable publish);
+    void claimWill(SessionEntry entry, Will will, WillPublisher publish);
 
     /** Gives up ownership; any will was claimed before. */
     void ended(String clientId);
 
     /** Goes on forwarding for a recovered session that has moved to another node. */
     default void resumeForwarding(SessionEntry entry) {}
+
+    /** Publishes a will that the registry has granted. */
+    interface WillPublisher {
+        /** Runs {@code settled} once a crash can no longer lose the will. */
+        void publish(Runnable settled);
+    }
 
     /** The outcome of an acquisition. */
     interface AcquireCallback {
@@ -43,7 +57,7 @@ public interface ClusterSessions {
         void record(long expiry, @Nullable Will will);
 
         /** Runs {@code publish} on the shard, unless another node took the will from the record. */
-        void claim(long expiry, Will will, Runnable publish);
+        void claim(long expiry, Will will, WillPublisher publish);
 
         /** Whether other nodes may have read that will from the record. */
         boolean hasExposed(Will will);

@@ -42,6 +42,7 @@ public final class SessionEntry {
 
     private @Nullable Registration registration;
     private @Nullable Runnable deferredWillClaim;
+    private @Nullable Will deferredWill;
     private boolean superseded;
     private Snapshots snapshots = Snapshots.NONE;
 
@@ -135,13 +136,19 @@ public final class SessionEntry {
     }
 
     /** Keeps the claim of a will that fell due before the session was registered. */
-    public void deferWillClaim(Runnable claim) {
+    public void deferWillClaim(Will will, Runnable claim) {
+        deferredWill = will;
         deferredWillClaim = claim;
+    }
+
+    public @Nullable Will deferredWill() {
+        return deferredWill;
     }
 
     public @Nullable Runnable takeDeferredWillClaim() {
         Runnable claim = deferredWillClaim;
         deferredWillClaim = null;
+        deferredWill = null;
         return claim;
     }
 

@@ -1,11 +1,14 @@
 package io.rotamq.core.lifecycle;
 
+import io.rotamq.core.cluster.forward.PendingRemoteAck;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.loop.Timers.Timer;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.publish.ControlCharacterPolicy;
+import io.rotamq.core.publish.PendingCommit;
 import io.rotamq.core.publish.PublishPipeline;
 import io.rotamq.core.publish.PublishResult;
 import io.rotamq.core.publish.PublishResult.Accepted;
@@ -17,10 +20,16 @@ import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.Will;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** Delays and publishes the wills of one shard [MQTT-3.1.2-8]. Owned by the shard. */
 public final class WillScheduler {
+    /**
+     * Its client cannot connect until a will is settled, so a hanging disk is not awaited for ever.
+     */
+    private static final long SETTLE_MILLIS = 15_000;
+
     private final EventLoop loop;
     private final PublishPipeline pipeline;
     private final SessionAuthorization authorization;
@@ -82,18 +91,24 @@ public final class WillScheduler {
         }
         entry.session().memory().replaceWill(null);
         if (cluster == null) {
-            publishClaimed(entry, will);
+            SessionRecord detached = detach(entry, will);
+            recordPendingWill(entry);
+            publishDetached(detached);
         } else {
-            cluster.claimWill(entry, will, () -> publishClaimed(entry, will));
+            cluster.claimWill(
+                    entry,
+                    will,
+                    settled -> {
+                        recordPendingWill(entry);
+                        publish(will, entry.clientId(), settled);
+                    });
         }
     }
 
-    private void publishClaimed(SessionEntry entry, Will will) {
-        SessionRecord detached = detach(entry, will);
+    private static void recordPendingWill(SessionEntry entry) {
         if (!entry.session().hasEnded() && entry.offlineSince() != SessionRecord.CONNECTED) {
             entry.session().state().will(entry.pendingWill);
         }
-        publishDetached(detached);
     }
 
     /**
@@ -145,6 +160,50 @@ public final class WillScheduler {
             accepted.commit().writeWith(() -> delete(detached.id()));
         } else {
             delete(detached.id());
+        }
+    }
+
+    /**
+     * Runs an action once the will is committed and other nodes have answered, or it has failed.
+     */
+    @Internal
+    public void publish(Will will, String clientId, Runnable settled) {
+        if (!(publish(will, new Publisher(clientId)) instanceof Accepted accepted)) {
+            settled.run();
+            return;
+        }
+        AtomicBoolean open = new AtomicBoolean(true);
+        Runnable once =
+                () -> {
+                    if (open.getAndSet(false)) {
+                        settled.run();
+                    }
+                };
+        Timer timeout = loop.schedule(loop.now() + SETTLE_MILLIS, once);
+        whenSettled(
+                accepted,
+                () -> {
+                    timeout.cancel();
+                    once.run();
+                });
+    }
+
+    /** Unlike {@link Accepted#whenSettled}, for a commit that is already submitted. */
+    private static void whenSettled(Accepted accepted, Runnable settled) {
+        PendingCommit commit = accepted.commit();
+        PendingRemoteAck answers = accepted.remoteAcks();
+        Runnable committed =
+                () -> {
+                    if (answers == null || answers.isSettled()) {
+                        settled.run();
+                    } else {
+                        answers.whenSettled(settled);
+                    }
+                };
+        if (commit == null || commit.isSettled()) {
+            committed.run();
+        } else {
+            commit.onSettled(committed);
         }
     }
 

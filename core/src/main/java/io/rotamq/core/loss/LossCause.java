@@ -58,7 +58,8 @@ public enum LossCause {
             "Use QoS 1 and a durable group, which delivers them again."),
     PEER_LOST(
             "The subscriber's node was lost, unreachable or too far behind.",
-            "Check that node and its link. Raise cluster.peer-wait, or set cluster.replicas to 3."),
+            "Check that node and its link. Messages for persistent sessions wait for it a day, or"
+                + " without loss if cluster.replicas is 3."),
     MAX_ATTEMPTS(
             "Their attempts were used up, and they could not be kept as dead letters.",
             "Enable storage, or subscribe to the group's dead-letter-topic."),

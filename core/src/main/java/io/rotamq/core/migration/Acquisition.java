@@ -1,6 +1,7 @@
 package io.rotamq.core.migration;
 
 import io.rotamq.core.registry.Registry;
+import io.rotamq.mqtt.Will;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,7 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
 
     private final String clientId;
     private final SessionOwners owners;
+    private final PeerView peers;
     private final MigrationLoop loop;
     private final Requester requester;
     private @Nullable OwnerRecord before;
@@ -47,6 +49,9 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
         /** Why the record must not be replaced yet; null if it may. */
         @Nullable String blocker(SessionOwners.@Nullable Known present);
 
+        /** The will that this acquisition may have to publish for the previous connection. */
+        @Nullable Will takesWill(OwnerRecord present);
+
         /** Reports whether the acquisition is waiting, with no write pending. */
         void waiting(boolean now);
 
@@ -58,9 +63,15 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
         void failed(String reason);
     }
 
-    Acquisition(String clientId, SessionOwners owners, MigrationLoop loop, Requester requester) {
+    Acquisition(
+            String clientId,
+            SessionOwners owners,
+            PeerView peers,
+            MigrationLoop loop,
+            Requester requester) {
         this.clientId = clientId;
         this.owners = owners;
+        this.peers = peers;
         this.loop = loop;
         this.requester = requester;
         this.deadline = loop.now() + MAXIMUM_WAIT_MILLIS;
@@ -96,7 +107,14 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
             return;
         }
         before = present;
-        written = present == null ? proposed : proposed.after(present, epoch);
+        written =
+                present == null
+                        ? proposed
+                        : proposed.after(present, epoch)
+                                .withClaimed(
+                                        owners.claim(
+                                                present.claimed()
+                                                        .and(requester.takesWill(present))));
         owners.change(clientId, written, epoch, this);
     }
 
@@ -107,7 +125,7 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
 
     @Override
     public void changed(long epoch) {
-        loop.execute(() -> owned(epoch));
+        loop.execute(() -> owned(epoch, false));
     }
 
     @Override
@@ -137,20 +155,22 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
         }
     }
 
-    private void owned(long epoch) {
-        requester.owned(
-                new Ownership(clientId, Objects.requireNonNull(written), epoch, owners, loop),
-                before);
+    /** With {@code overwritten}, another node has claimed the wills of this write in turn. */
+    private void owned(long epoch, boolean overwritten) {
+        Ownership ownership =
+                new Ownership(
+                        clientId, Objects.requireNonNull(written), epoch, owners, peers, loop);
+        ownership.begin(before == null ? ClaimedWills.NONE : before.claimed(), overwritten);
+        requester.owned(ownership, before);
     }
 
     private void evaluate(@Nullable OwnerRecord present, long epoch) {
         long serial = Objects.requireNonNull(written).serial();
         long own = present == null ? 0 : present.lastWriteOf(serial, epoch);
         if (own != 0) {
-            owned(own);
-        } else if (doubt
-                != null) { // After several changes, the record no longer shows who removed the
-            // will.
+            owned(own, own != epoch);
+        } else if (doubt != null) {
+            // After several changes, the record no longer shows who removed the will.
             if (before != null
                     && before.will() != null
                     && (present == null || present.lastWriteOf(before.serial(), epoch) == 0)) {

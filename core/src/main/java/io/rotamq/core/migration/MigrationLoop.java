@@ -10,7 +10,6 @@ import io.rotamq.core.paging.PageForwarding;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.share.MessageStore;
-import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.Will;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -49,6 +48,10 @@ final class MigrationLoop {
 
     long now() {
         return loop.now();
+    }
+
+    long wallMillis() {
+        return loop.clock().wallMillis();
     }
 
     void flush() {
@@ -124,8 +127,8 @@ final class MigrationLoop {
     }
 
     /** Publishes a will that this node has taken from the registry. */
-    void publish(Will will, String clientId) {
-        wills.publish(will, new Publisher(clientId));
+    void publish(Will will, String clientId, Runnable settled) {
+        wills.publish(will, clientId, settled);
     }
 
     /** Counts a will that may or may not have been published; it is not published again. */

@@ -294,6 +294,7 @@ public final class MigrationRouter {
 
         @Override
         public void peerLost(String peer) {
+            peers.lost(peer);
             onEveryShard(shard -> shard.dead(peer));
             orphans.review();
         }

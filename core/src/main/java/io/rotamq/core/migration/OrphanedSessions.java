@@ -136,7 +136,20 @@ final class OrphanedSessions {
                 close();
                 return;
             }
-            long seconds = record.will() == null ? record.expiry() : record.willDelay();
+            if (others.isPublishing(record.claimed(), loop.now())) {
+                loop.schedule(RETRY, this::read);
+            } else if (!record.claimed().isEmpty() && record.willDelay() > 0) {
+                // A write would take the later will too, whose delay has not passed.
+                publish(
+                        record.claimed().wills(),
+                        () -> awaitTime(record.withClaimed(ClaimedWills.NONE)));
+            } else {
+                awaitTime(record);
+            }
+        }
+
+        private void awaitTime(OwnerRecord record) {
+            long seconds = record.hasWills() ? record.willDelay() : record.expiry();
             if (seconds == Session.NEVER) {
                 close();
             } else {
@@ -148,14 +161,18 @@ final class OrphanedSessions {
             if (isLeft(clientId, record.node())
                     && !awaitsAdoption(SessionOwners.of(record, epoch))) {
                 writing++;
-                write(record);
+                write(
+                        record.hasWills()
+                                ? record.willPublishedBy(serial, epoch)
+                                        .withClaimed(
+                                                owners.claim(record.claimed().and(record.will())))
+                                : null);
             } else {
                 close();
             }
         }
 
-        private void write(OwnerRecord record) {
-            OwnerRecord next = record.will() == null ? null : record.willPublishedBy(serial, epoch);
+        private void write(@Nullable OwnerRecord next) {
             owners.change(
                     clientId,
                     next,
@@ -163,29 +180,46 @@ final class OrphanedSessions {
                     new SessionOwners.Changed() {
                         @Override
                         public void changed(long made) {
-                            loop.execute(() -> written(record, next, made));
+                            loop.execute(() -> written(next, made));
                         }
 
                         @Override
                         public void conflicted(@Nullable OwnerRecord present, long revision) {
-                            loop.execute(() -> written(record, present, revision));
+                            loop.execute(() -> written(present, revision));
                         }
 
                         @Override
                         public void failed(String reason) {
-                            loop.execute(() -> loop.schedule(RETRY, () -> write(record)));
+                            loop.execute(() -> loop.schedule(RETRY, () -> write(next)));
                         }
                     });
         }
 
         /** The record shows who wrote it, even if the answer to the write was lost. */
-        private void written(OwnerRecord before, @Nullable OwnerRecord present, long revision) {
-            writing--;
-            Will will = before.will();
-            if (will != null && present != null && present.willPublisher() == serial) {
-                loop.publish(will, clientId);
+        private void written(@Nullable OwnerRecord present, long revision) {
+            if (present == null
+                    || present.willPublisher() != serial
+                    || present.claimed().isEmpty()) {
+                writing--;
+                await(present, revision);
+                return;
             }
-            await(present, revision);
+            epoch = revision;
+            OwnerRecord rest = present.withClaimed(ClaimedWills.NONE);
+            boolean ends = !rest.isPersistent() && isLeft(clientId, rest.node());
+            publish(present.claimed().wills(), () -> write(ends ? null : rest));
+        }
+
+        /** One after the other, and then runs the action. */
+        private void publish(List<Will> wills, Runnable then) {
+            if (wills.isEmpty()) {
+                then.run();
+            } else {
+                loop.publish(
+                        wills.getFirst(),
+                        clientId,
+                        () -> publish(wills.subList(1, wills.size()), then));
+            }
         }
 
         private void close() {

@@ -107,10 +107,10 @@ final class OwnedSessions implements ClusterSessions {
     }
 
     @Override
-    public void claimWill(SessionEntry entry, Will will, Runnable publish) {
+    public void claimWill(SessionEntry entry, Will will, WillPublisher publish) {
         Registration registration = entry.registration();
         if (registration == null) {
-            entry.deferWillClaim(() -> claimWill(entry, will, publish));
+            entry.deferWillClaim(will, () -> claimWill(entry, will, publish));
         } else {
             registration.claim(entry.session().expiryInterval(), will, publish);
         }

@@ -1,10 +1,13 @@
 package io.rotamq.core.migration;
 
+import io.rotamq.core.lifecycle.ClusterSessions;
 import io.rotamq.core.registry.RecordFields;
 import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  *     otherwise 0
  * @param source the replicated node that has the session until the owner has stored it; otherwise
  *     null
+ * @param claimed due wills whose publish may not be committed. Every derived record is without
+ *     them.
  */
 record OwnerRecord(
         String node,
@@ -30,22 +35,53 @@ record OwnerRecord(
         @Nullable Will will,
         @Nullable Replaced replaced,
         long willPublisher,
-        @Nullable String source) {
-    /** Limit on payload and properties. A larger will is known only to its client's node. */
-    private static final int MAXIMUM_WILL_BYTES = 128 * 1_024;
+        @Nullable String source,
+        ClaimedWills claimed) {
+    private static final String WILL = "will";
+    private static final String CLAIMED = "claimed";
 
     /** The previous owner's last write, from which it learns the outcome of an unanswered one. */
     record Replaced(long serial, long epoch) {}
 
     OwnerRecord {
-        if (will != null && will.payload().length + will.properties().length > MAXIMUM_WILL_BYTES) {
+        // A session that an earlier release has accepted may have such a will.
+        if (will != null && !ClusterSessions.isRecordable(will)) {
             will = null;
         }
     }
 
+    /** A record that replaces none. */
+    OwnerRecord(String node, long incarnation, long serial, long expiry, @Nullable Will will) {
+        this(node, incarnation, serial, expiry, will, null, 0, null, ClaimedWills.NONE);
+    }
+
+    OwnerRecord withClaimed(ClaimedWills wills) {
+        return new OwnerRecord(
+                node, incarnation, serial, expiry, will, replaced, willPublisher, source, wills);
+    }
+
+    /** Whether its will, or its lack of one, equals this. */
+    boolean hasWill(@Nullable Will other) {
+        return willFingerprint() == with(0, other).willFingerprint();
+    }
+
+    /** Whether any will is left to publish. */
+    boolean hasWills() {
+        return will != null || !claimed.isEmpty();
+    }
+
     /** The same ownership with another expiry and will. */
     OwnerRecord with(long newExpiry, @Nullable Will newWill) {
-        return new OwnerRecord(node, incarnation, serial, newExpiry, newWill, replaced, 0, source);
+        return new OwnerRecord(
+                node,
+                incarnation,
+                serial,
+                newExpiry,
+                newWill,
+                replaced,
+                0,
+                source,
+                ClaimedWills.NONE);
     }
 
     /** The node that has the authoritative copy of the session. */
@@ -62,24 +98,50 @@ record OwnerRecord(
     }
 
     OwnerRecord withSource(@Nullable String holder) {
-        return new OwnerRecord(node, incarnation, serial, expiry, will, replaced, 0, holder);
+        return new OwnerRecord(
+                node, incarnation, serial, expiry, will, replaced, 0, holder, ClaimedWills.NONE);
     }
 
     /** The record of a failed migration, which names the source again but none of its processes. */
     OwnerRecord rolledBack(long oldExpiry, @Nullable Will keptWill) {
         return new OwnerRecord(
-                holder(), 0, serial, Math.max(1, oldExpiry), keptWill, replaced, 0, null);
+                holder(),
+                0,
+                serial,
+                Math.max(1, oldExpiry),
+                keptWill,
+                replaced,
+                0,
+                null,
+                ClaimedWills.NONE);
     }
 
     /** This record as the replacement of one with that epoch. */
     OwnerRecord after(OwnerRecord before, long epoch) {
         return new OwnerRecord(
-                node, incarnation, serial, expiry, will, before.last(epoch), 0, source);
+                node,
+                incarnation,
+                serial,
+                expiry,
+                will,
+                before.last(epoch),
+                0,
+                source,
+                ClaimedWills.NONE);
     }
 
     /** This record, of that epoch, after another node has removed its will to publish it. */
     OwnerRecord willPublishedBy(long other, long epoch) {
-        return new OwnerRecord(node, incarnation, serial, expiry, null, last(epoch), other, source);
+        return new OwnerRecord(
+                node,
+                incarnation,
+                serial,
+                expiry,
+                null,
+                last(epoch),
+                other,
+                source,
+                ClaimedWills.NONE);
     }
 
     private @Nullable Replaced last(long epoch) {
@@ -120,7 +182,12 @@ record OwnerRecord(
     long willFingerprint() {
         return will == null
                 ? 0
-                : (serial ^ (long) describe(will, new RecordFields()).toString().hashCode() << 1)
+                : (serial
+                                ^ (long)
+                                                describe(will, WILL, new RecordFields())
+                                                        .toString()
+                                                        .hashCode()
+                                        << 1)
                         | 1;
     }
 
@@ -132,14 +199,30 @@ record OwnerRecord(
                 fields.number("incarnation", 0),
                 fields.number("serial", 0),
                 fields.number("expiry", 0),
-                will(fields),
+                will(fields, WILL),
                 replacedAt == 0 ? null : new Replaced(fields.number("replaced", 0), replacedAt),
                 fields.number("executor", 0),
-                fields.text("source"));
+                fields.text("source"),
+                claimed(fields));
     }
 
-    private static @Nullable Will will(RecordFields fields) {
-        String topic = fields.text("will");
+    private static ClaimedWills claimed(RecordFields fields) {
+        String node = fields.text("claimed-by");
+        if (node == null) {
+            return ClaimedWills.NONE;
+        }
+        List<Will> wills = new ArrayList<>();
+        for (int i = 0; i < ClaimedWills.MAXIMUM; i++) {
+            Will will = will(fields, CLAIMED + i);
+            if (will != null) {
+                wills.add(will);
+            }
+        }
+        return new ClaimedWills(node, fields.number("claimed-incarnation", 0), wills);
+    }
+
+    private static @Nullable Will will(RecordFields fields, String prefix) {
+        String topic = fields.text(prefix);
         TopicName name =
                 topic == null ? null : TopicName.parse(topic.getBytes(StandardCharsets.UTF_8));
         if (name == null) {
@@ -147,13 +230,13 @@ record OwnerRecord(
         }
         return new Will(
                 name,
-                bytes(fields, "will-payload"),
-                (int) fields.number("will-qos", 0),
-                fields.number("will-retain", 0) != 0,
-                fields.number("will-delay", 0),
-                fields.number("will-expiry", -1),
-                bytes(fields, "will-properties"),
-                fields.text("will-user"));
+                bytes(fields, prefix + "-payload"),
+                (int) fields.number(prefix + "-qos", 0),
+                fields.number(prefix + "-retain", 0) != 0,
+                fields.number(prefix + "-delay", 0),
+                fields.number(prefix + "-expiry", -1),
+                bytes(fields, prefix + "-properties"),
+                fields.text(prefix + "-user"));
     }
 
     private static byte[] bytes(RecordFields fields, String name) {
@@ -182,21 +265,35 @@ record OwnerRecord(
         if (isWillPublished()) {
             fields.with("executor", willPublisher);
         }
-        if (will != null && will.username() != null) {
-            // Not part of the fingerprint, which nodes without this field must compute identically.
-            fields.with("will-user", will.username());
+        if (will != null) {
+            write(will, WILL, fields);
         }
-        return (will == null ? fields : describe(will, fields)).toString();
+        if (!claimed.isEmpty()) {
+            fields.with("claimed-by", claimed.node())
+                    .with("claimed-incarnation", claimed.incarnation());
+        }
+        for (int i = 0; i < claimed.wills().size(); i++) {
+            write(claimed.wills().get(i), CLAIMED + i, fields);
+        }
+        return fields.toString();
     }
 
-    private static RecordFields describe(Will last, RecordFields fields) {
+    private static void write(Will last, String prefix, RecordFields fields) {
+        if (last.username() != null) {
+            // Not part of the fingerprint, which nodes without this field must compute identically.
+            fields.with(prefix + "-user", last.username());
+        }
+        describe(last, prefix, fields);
+    }
+
+    private static RecordFields describe(Will last, String prefix, RecordFields fields) {
         Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
-        return fields.with("will", last.topic().toString())
-                .with("will-payload", base64.encodeToString(last.payload()))
-                .with("will-qos", last.qos())
-                .with("will-retain", last.retain() ? 1 : 0)
-                .with("will-delay", last.delay())
-                .with("will-expiry", last.messageExpiry())
-                .with("will-properties", base64.encodeToString(last.properties()));
+        return fields.with(prefix, last.topic().toString())
+                .with(prefix + "-payload", base64.encodeToString(last.payload()))
+                .with(prefix + "-qos", last.qos())
+                .with(prefix + "-retain", last.retain() ? 1 : 0)
+                .with(prefix + "-delay", last.delay())
+                .with(prefix + "-expiry", last.messageExpiry())
+                .with(prefix + "-properties", base64.encodeToString(last.properties()));
     }
 }

@@ -1,6 +1,7 @@
 package io.rotamq.core.migration;
 
 import io.rotamq.core.lifecycle.ClusterSessions.Registration;
+import io.rotamq.core.lifecycle.ClusterSessions.WillPublisher;
 import io.rotamq.mqtt.Will;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -14,13 +15,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A will is published once in the cluster [MQTT-3.1.2-10] because the registry decides who
  * publishes it: a will that was in the record when another node overwrote it belongs to that node,
- * and any other belongs to this one.
+ * and any other belongs to this one. It stays in the record as one of the {@link ClaimedWills}
+ * until its publish is committed.
  */
 final class Ownership implements Registration {
     private static final long RETRY_MILLIS = 500;
 
     private final String clientId;
     private final SessionOwners owners;
+    private final PeerView peers;
     private final MigrationLoop loop;
 
     /** Pending changes; the first is in flight. */
@@ -37,27 +40,95 @@ final class Ownership implements Registration {
     /** Whether the first change may already have been applied. */
     private boolean inDoubt;
 
+    /** The claimed wills in the record, and those in the change that is in flight. */
+    private ClaimedWills claimed;
+
+    private ClaimedWills claiming = ClaimedWills.NONE;
+
+    /** The publishes, and the decision on the previous will, for which the claimed wills stay. */
+    private int holds;
+
+    private boolean undecided;
+
+    /** Whether another node has claimed the previous connection's will from this acquisition. */
+    private boolean previousWillClaimed;
+
+    /** Whether the removal of the record waits for the holds. */
+    private boolean parked;
+
     /**
      * A pending change of the record.
      *
      * @param record null to remove it
-     * @param willFingerprint of a will that is due
-     * @param publish publishes that will; null if there is none
+     * @param due null unless the change claims a will
      */
-    private record Step(
-            @Nullable OwnerRecord record, long willFingerprint, @Nullable Runnable publish) {}
+    private record Step(@Nullable OwnerRecord record, @Nullable Due due) {}
+
+    private record Due(Will will, long fingerprint, WillPublisher publisher) {}
 
     Ownership(
             String clientId,
             OwnerRecord written,
             long epoch,
             SessionOwners owners,
+            PeerView peers,
             MigrationLoop loop) {
         this.clientId = clientId;
-        this.written = written;
+        this.written = written.withClaimed(ClaimedWills.NONE);
+        this.claimed = written.claimed();
         this.epoch = epoch;
         this.owners = owners;
+        this.peers = peers;
         this.loop = loop;
+    }
+
+    /**
+     * Publishes the wills that another process had claimed, and keeps that of the previous
+     * connection claimed until {@link #previousWillDecided}.
+     */
+    void begin(ClaimedWills inherited, boolean overwritten) {
+        if (claimed.isEmpty()) {
+            return;
+        }
+        previousWillClaimed = overwritten;
+        undecided = true;
+        hold();
+        inherited.wills().forEach(this::publishPrevious);
+    }
+
+    /** Publishes the will of an earlier connection, which the acquisition took from the record. */
+    void publishPrevious(Will will) {
+        if (!previousWillClaimed) {
+            loop.publish(will, clientId, hold());
+        }
+    }
+
+    void previousWillDecided() {
+        if (undecided) {
+            undecided = false;
+            endHold();
+        }
+    }
+
+    private Runnable hold() {
+        holds++;
+        owners.changeBegins();
+        return this::endHold;
+    }
+
+    private void endHold() {
+        holds--;
+        if (holds == 0 && parked) {
+            parked = false;
+            start();
+        } else if (steps.isEmpty() && hasPublishedWills()) {
+            add(new Step(written, null));
+        }
+        owners.changeEnds();
+    }
+
+    private boolean hasPublishedWills() {
+        return holds == 0 && !lost && !claimed.isEmpty();
     }
 
     long epoch() {
@@ -76,7 +147,7 @@ final class Ownership implements Registration {
 
     @Override
     public boolean isSettled() {
-        return steps.isEmpty();
+        return steps.isEmpty() && holds == 0;
     }
 
     @Override
@@ -96,12 +167,12 @@ final class Ownership implements Registration {
     @Override
     public void record(long expiry, @Nullable Will will) {
         OwnerRecord wanted = written.with(expiry, will);
-        if (steps.size() > 1 && steps.getLast().publish() == null) {
+        if (steps.size() > 1 && steps.getLast().due() == null) {
             steps.removeLast();
         }
         OwnerRecord latest = steps.isEmpty() ? written : steps.getLast().record();
         if (latest != null && !wanted.toString().equals(latest.toString())) {
-            add(new Step(wanted, 0, null));
+            add(new Step(wanted, null));
         }
     }
 
@@ -111,10 +182,19 @@ final class Ownership implements Registration {
     }
 
     @Override
-    public void claim(long expiry, Will will, Runnable publish) {
+    public void claim(long expiry, Will will, WillPublisher publish) {
         long fingerprint = written.with(expiry, will).willFingerprint();
         owners.dueWills().add(fingerprint);
-        add(new Step(written.with(expiry, null), fingerprint, publish));
+        add(new Step(written.with(expiry, null), new Due(will, fingerprint, publish)));
+    }
+
+    /** Claims and publishes a will of which the session knows nothing. */
+    void claim(long expiry, Will will) {
+        claim(expiry, will, settled -> loop.publish(will, clientId, settled));
+    }
+
+    boolean isPersistent() {
+        return written.isPersistent();
     }
 
     /** Whether the session still belongs to the replicated node that it is migrating from. */
@@ -130,7 +210,7 @@ final class Ownership implements Registration {
             then.run();
         } else if (steps.isEmpty()) {
             onSettled = then;
-            add(new Step(written.withSource(null), 0, null));
+            add(new Step(written.withSource(null), null));
         } else {
             onSettled = () -> commit(then);
         }
@@ -138,12 +218,12 @@ final class Ownership implements Registration {
 
     /** Gives a provisional ownership back to the source. */
     void rollBack(long expiry, boolean keepWill) {
-        add(new Step(written.rolledBack(expiry, keepWill ? written.will() : null), 0, null));
+        add(new Step(written.rolledBack(expiry, keepWill ? written.will() : null), null));
     }
 
     /** Removes the record, because the session has ended. */
     void release() {
-        add(new Step(null, 0, null));
+        add(new Step(null, null));
     }
 
     private void add(Step step) {
@@ -156,22 +236,38 @@ final class Ownership implements Registration {
         steps.add(step);
         if (steps.size() == 1) {
             owners.changeBegins();
-            write();
+            start();
         }
+    }
+
+    private void start() {
+        Step step = steps.element();
+        if (step.record() == null && holds > 0) {
+            parked = true;
+            return;
+        }
+        Due due = step.due();
+        Will will =
+                due == null || due.fingerprint() == 0 || takenWills.contains(due.fingerprint())
+                        ? null
+                        : due.will();
+        claiming = owners.claim((holds > 0 ? claimed : ClaimedWills.NONE).and(will));
+        write();
     }
 
     private void write() {
         assert !lost : "a node that has lost a session does not write its record";
+        OwnerRecord record = steps.element().record();
         owners.change(
                 clientId,
-                steps.element().record(),
+                record == null ? null : record.withClaimed(claiming),
                 epoch,
                 new SessionOwners.Changed() {
                     @Override
                     public void changed(long revision) {
                         loop.execute(
                                 () -> {
-                                    done(revision);
+                                    done(revision, false);
                                     next();
                                 });
                     }
@@ -198,6 +294,9 @@ final class Ownership implements Registration {
     }
 
     private void next() {
+        if (steps.isEmpty() && hasPublishedWills()) {
+            steps.add(new Step(written, null));
+        }
         if (steps.isEmpty()) {
             owners.changeEnds();
             Runnable then = onSettled;
@@ -206,30 +305,37 @@ final class Ownership implements Registration {
                 then.run();
             }
         } else {
-            write();
+            start();
         }
     }
 
-    private void done(long revision) {
+    /** With {@code overwritten}, another node has claimed the wills of this change in turn. */
+    private void done(long revision, boolean overwritten) {
         assert !lost : "a lost ownership is never regained";
         Step step = steps.element();
         OwnerRecord record = step.record();
         inDoubt = false;
         epoch = revision;
+        claimed = claiming;
         lost = record == null;
         written = record == null ? written.with(0, null) : record;
         if (written.will() != null) {
             takenWills.clear();
+        }
+        Due due = step.due();
+        if (overwritten && due != null && !takenWills.contains(due.fingerprint())) {
+            owners.dueWills().take(due.fingerprint());
+            markWillTaken(due.fingerprint());
         }
         settle(step);
         steps.remove();
     }
 
     private void settle(Step step) {
-        Runnable publish = step.publish();
-        if (publish != null && !takenWills.remove(Long.valueOf(step.willFingerprint()))) {
-            owners.dueWills().take(step.willFingerprint());
-            publish.run();
+        Due due = step.due();
+        if (due != null && !takenWills.remove(Long.valueOf(due.fingerprint()))) {
+            owners.dueWills().take(due.fingerprint());
+            due.publisher().publish(hold());
         }
     }
 
@@ -237,10 +343,16 @@ final class Ownership implements Registration {
         long own = present == null ? 0 : present.lastWriteOf(written.serial(), revision);
         if (own > epoch) {
             // This node's own write, whose answer was lost.
-            done(own);
+            done(own, own != revision);
             next();
             return;
         }
+        boolean presumedDead = present != null && present.serial() == written.serial();
+        if (present != null && presumedDead && peers.isPublishing(present.claimed(), loop.now())) {
+            loop.schedule(RETRY_MILLIS, this::write);
+            return;
+        }
+
         markWillTaken(written.willFingerprint());
         if (inDoubt && own == 0) {
             markWillTaken(fingerprintInFlight());
@@ -248,9 +360,12 @@ final class Ownership implements Registration {
         }
         inDoubt = false;
         written = written.with(written.expiry(), null);
-        if (present != null && present.serial() == written.serial()) {
-            // This node was presumed dead: the will is gone, but the session is not.
+        if (present != null
+                && presumedDead) { // This node was presumed dead: the will is gone, but the session
+            // is not.
             epoch = revision;
+            claimed = present.claimed();
+            claimed.wills().forEach(will -> loop.publish(will, clientId, hold()));
         } else {
             lost = true;
             while (!steps.isEmpty()) {

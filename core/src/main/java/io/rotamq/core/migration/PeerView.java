@@ -7,11 +7,16 @@ import io.rotamq.core.registry.NodeRecord;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** The liveness of the other nodes, and the link to them. Any thread. */
 final class PeerView {
     private final Cluster cluster;
+
+    /** For an unregistered node, when its claimed wills were first found. */
+    private final Map<String, Long> missedSince = new ConcurrentHashMap<>();
 
     PeerView(Cluster cluster) {
         this.cluster = cluster;
@@ -42,6 +47,29 @@ final class PeerView {
         }
         NodeRecord process = cluster.replicated().process(record.node());
         return process != null && process.incarnation() > record.incarnation();
+    }
+
+    /**
+     * Whether the process that has claimed these wills may yet publish them, or have done so. One
+     * that has only lost its lease gets {@code cluster.peer-wait} to come back and say so.
+     */
+    boolean isPublishing(ClaimedWills claimed, long now) {
+        String node = claimed.node();
+        if (claimed.isEmpty() || node.equals(self())) {
+            return !claimed.isEmpty() && claimed.incarnation() == cluster.ports().incarnation();
+        }
+        NodeRecord registered = cluster.replicated().process(node);
+        if (registered != null) {
+            return registered.incarnation() <= claimed.incarnation();
+        }
+        return process(node) <= claimed.incarnation()
+                && now - missedSince.computeIfAbsent(node, _ -> now)
+                        < cluster.settings().peerWait();
+    }
+
+    /** The node has just lost its registration. */
+    void lost(String node) {
+        missedSince.remove(node);
     }
 
     /** Changes whenever the link goes up or down; no frame is lost in between. */

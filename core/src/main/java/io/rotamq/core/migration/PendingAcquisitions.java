@@ -1,6 +1,7 @@
 package io.rotamq.core.migration;
 
 import io.rotamq.core.lifecycle.ClusterSessions.AcquireCallback;
+import io.rotamq.mqtt.Will;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -166,7 +167,7 @@ final class PendingAcquisitions {
 
         void begin() {
             attempts.put(clientId, this);
-            new Acquisition(clientId, owners, loop, this).begin();
+            new Acquisition(clientId, owners, peers, loop, this).begin();
         }
 
         @Override
@@ -193,7 +194,19 @@ final class PendingAcquisitions {
             if (present == null && awaitsRecord()) {
                 return "the session's record is being restored: connect again";
             }
+            if (present != null && peers.isPublishing(present.claimed(), loop.now())) {
+                return "node "
+                        + present.claimed().node()
+                        + " is publishing the client's will: connect again";
+            }
             return peers.claimBlocker(present);
+        }
+
+        @Override
+        public @Nullable Will takesWill(OwnerRecord present) {
+            return mode.hasClient() && present.isWillDue(mode == FetchMode.CLEAN)
+                    ? present.will()
+                    : null;
         }
 
         /** Whether a replicated session may exist although it has no record. */

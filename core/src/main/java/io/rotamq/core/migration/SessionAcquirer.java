@@ -1,5 +1,6 @@
 package io.rotamq.core.migration;
 
+import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
@@ -71,15 +72,24 @@ final class SessionAcquirer {
                 install(clientId, () -> {});
             } else if (local == null && router.cluster.knownNodes().awaitsNode()) {
                 // An absent node may have an earlier session, whose messages must be deduplicated.
+                if (router.isStoredUnreplicated() && ownership.isPersistent()) {
+                    router.cluster
+                            .knownNodes()
+                            .awaited()
+                            .forEach(node -> inbound.skipped(clientId, new Request(node, 0)));
+                }
                 admit(clientId);
             } else {
                 owned.acquisitions.complete(clientId);
                 finish(clientId);
             }
+            ownership.previousWillDecided();
         } else if (mode == FetchMode.NOTHING && local != null && copies.isReclaiming(local)) {
+            ownership.previousWillDecided();
             copies.revive(local);
             admit(clientId);
         } else if (mode == FetchMode.NOTHING) {
+            ownership.previousWillDecided();
             install(clientId, () -> {});
         } else if (ownership.isProvisional()) {
             fetchReplicated(clientId, ownership, before, mode);
@@ -102,7 +112,7 @@ final class SessionAcquirer {
         fetcher.take(
                 clientId,
                 before,
-                ownership.epoch(),
+                ownership,
                 clean,
                 (request, snapshot) -> {
                     slow.cancel();
@@ -156,7 +166,7 @@ final class SessionAcquirer {
                 fetcher.search(
                         clientId,
                         node,
-                        ownership.epoch(),
+                        ownership,
                         (request, snapshot) -> {
                             if (snapshot == null) {
                                 search(clientId, ownership, nodes);
@@ -180,7 +190,7 @@ final class SessionAcquirer {
         fetcher.takeReplicated(
                 clientId,
                 before,
-                ownership.epoch(),
+                ownership,
                 mode,
                 (request, snapshot) -> {
                     slow.cancel();
@@ -242,7 +252,7 @@ final class SessionAcquirer {
             if (before != null
                     && recorded != null
                     && router.owners.leftWillDue(before, mode != FetchMode.ALL)) {
-                ownership.claim(before.expiry(), recorded, () -> loop.publish(recorded, clientId));
+                ownership.publishPrevious(recorded);
             }
         } else if (before == null
                 && !(router.isReplicated(entry) && (mode == FetchMode.NOTHING || wiped))
@@ -251,16 +261,41 @@ final class SessionAcquirer {
         } else {
             if ((recorded == null && !wiped) || hasOtherWill(before, entry)) {
                 owned.discardPublishedWill(entry);
+            } else if (before != null && recorded != null && isForgotten(before, entry)) {
+                publishForgotten(ownership, before, recorded, mode);
             }
             resume(entry, ownership);
         }
     }
 
+    /** Whether the record has a will that fell due before a crash, and so has left the store. */
+    private boolean isForgotten(OwnerRecord before, SessionEntry entry) {
+        // A delayed will is cancelled if the client was back in time.
+        boolean due =
+                before.willDelay() == 0
+                        || (entry.will() == null
+                                && entry.deferredWill() == null
+                                && entry.offlineSince() != SessionRecord.CONNECTED
+                                && loop.wallMillis() - entry.offlineSince()
+                                        >= before.willDelay() * 1_000);
+        return due
+                && !router.owners.isOfThisProcess(before)
+                && !before.hasWill(entry.will())
+                && !before.hasWill(entry.deferredWill());
+    }
+
+    private static void publishForgotten(
+            Ownership ownership, OwnerRecord before, Will will, FetchMode mode) {
+        if (mode.hasClient()) {
+            ownership.publishPrevious(will);
+        } else {
+            ownership.claim(before.expiry(), will);
+        }
+    }
+
     /** A node that died while fetching the session had replaced its will with the new client's. */
     private static boolean hasOtherWill(@Nullable OwnerRecord before, SessionEntry entry) {
-        return before != null
-                && before.source() != null
-                && before.willFingerprint() != before.with(0, entry.will()).willFingerprint();
+        return before != null && before.source() != null && !before.hasWill(entry.will());
     }
 
     private void resume(SessionEntry entry, Ownership ownership) {

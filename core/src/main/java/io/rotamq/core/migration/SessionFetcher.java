@@ -74,10 +74,16 @@ final class SessionFetcher {
      *
      * @param clean whether that node should discard the session
      */
-    void take(String clientId, OwnerRecord before, long epoch, boolean clean, Found found) {
+    void take(
+            String clientId, OwnerRecord before, Ownership ownership, boolean clean, Found found) {
         Frame.Take takeFrame =
-                new Frame.Take(loop.request(), clientId, epoch, clean, before.willFingerprint());
-        start(new Fetch(before, takeFrame, found, null));
+                new Frame.Take(
+                        loop.request(),
+                        clientId,
+                        ownership.epoch(),
+                        clean,
+                        before.willFingerprint());
+        start(new Fetch(before, ownership, takeFrame, found, null));
     }
 
     /**
@@ -86,7 +92,7 @@ final class SessionFetcher {
     void takeReplicated(
             String clientId,
             OwnerRecord before,
-            long epoch,
+            Ownership ownership,
             FetchMode mode,
             Found found,
             Runnable failed) {
@@ -95,24 +101,26 @@ final class SessionFetcher {
                 new Frame.Take(
                         loop.request(),
                         clientId,
-                        epoch,
+                        ownership.epoch(),
                         mode == FetchMode.CLEAN,
                         offline ? ReplicatedTransfers.KEEP_WILL : before.willFingerprint());
         start(
                 new Fetch(
                         offline ? before.with(before.expiry(), null) : before,
+                        ownership,
                         takeFrame,
                         found,
                         failed));
     }
 
     /** Asks a node for a copy that the recorded owner had not committed when it crashed. */
-    void search(String clientId, String node, long epoch, Found found) {
-        OwnerRecord holder = new OwnerRecord(node, 0, 0, 1, null, null, 0, null);
+    void search(String clientId, String node, Ownership ownership, Found found) {
+        OwnerRecord holder = new OwnerRecord(node, 0, 0, 1, null);
         start(
                 new Fetch(
                         holder,
-                        new Frame.Take(loop.request(), clientId, epoch, false, SEARCH),
+                        ownership,
+                        new Frame.Take(loop.request(), clientId, ownership.epoch(), false, SEARCH),
                         found,
                         null));
     }
@@ -151,6 +159,7 @@ final class SessionFetcher {
 
     private final class Fetch {
         private final OwnerRecord before;
+        private final Ownership ownership;
         private final Frame.Take takeFrame;
         private final Found found;
         private final @Nullable Runnable failed;
@@ -172,10 +181,16 @@ final class SessionFetcher {
         private boolean willPublished;
         private long askAgain = begun;
 
-        Fetch(OwnerRecord before, Frame.Take takeFrame, Found found, @Nullable Runnable failed) {
+        Fetch(
+                OwnerRecord before,
+                Ownership ownership,
+                Frame.Take takeFrame,
+                Found found,
+                @Nullable Runnable failed) {
             this.failed = failed;
             this.process = others.process(before.holder());
             this.before = before;
+            this.ownership = ownership;
             this.takeFrame = takeFrame;
             this.found = found;
             this.request = new Request(before.holder(), takeFrame.id());
@@ -250,6 +265,9 @@ final class SessionFetcher {
             if (knows && chunk.willDue()) {
                 publishWill();
             }
+            if (knows) {
+                ownership.previousWillDecided();
+            }
             promised = true;
             answered = loop.now();
             if (isWanted() || !chunk.items().isEmpty()) {
@@ -291,13 +309,14 @@ final class SessionFetcher {
             if (willDue) {
                 publishWill();
             }
+            ownership.previousWillDecided();
         }
 
         private void publishWill() {
             Will will = before.will();
             if (will != null && !willPublished) {
                 willPublished = true;
-                loop.publish(will, takeFrame.clientId());
+                ownership.publishPrevious(will);
             }
         }
     }

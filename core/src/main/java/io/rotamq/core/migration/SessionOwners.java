@@ -72,7 +72,8 @@ final class SessionOwners implements OwnerListener {
             boolean persistent,
             boolean hasWill,
             boolean rolledBack,
-            @Nullable Move move) {
+            @Nullable Move move,
+            ClaimedWills claimed) {
         /** The node that has the authoritative copy of the session. */
         String holder() {
             return move == null ? node : move.source();
@@ -173,7 +174,8 @@ final class SessionOwners implements OwnerListener {
     }
 
     private static Known unrestored(String holder) {
-        return new Known(holder, 0, Registry.ABSENT, false, true, false, false, null);
+        return new Known(
+                holder, 0, Registry.ABSENT, false, true, false, false, null, ClaimedWills.NONE);
     }
 
     int size() {
@@ -192,7 +194,12 @@ final class SessionOwners implements OwnerListener {
 
     /** The record for one attempt of this process to own a session. */
     OwnerRecord record(long expiry, @Nullable Will will) {
-        return new OwnerRecord(self, incarnation, serial(), expiry, will, null, 0, null);
+        return new OwnerRecord(self, incarnation, serial(), expiry, will);
+    }
+
+    /** These wills, as claimed by this process. */
+    ClaimedWills claim(List<Will> wills) {
+        return wills.isEmpty() ? ClaimedWills.NONE : new ClaimedWills(self, incarnation, wills);
     }
 
     long serial() {
@@ -397,9 +404,10 @@ final class SessionOwners implements OwnerListener {
                 epoch,
                 record.isWillPublished(),
                 record.isPersistent(),
-                record.will() != null,
+                record.hasWills(),
                 record.isRolledBack(),
-                source == null ? null : new Move(source, record.incarnation(), after));
+                source == null ? null : new Move(source, record.incarnation(), after),
+                record.claimed());
     }
 
     private static String key(String clientId) {
@@ -420,5 +428,11 @@ final class SessionOwners implements OwnerListener {
     public long ownerProcess(String clientId) {
         Known owner = known.get(clientId);
         return owner == null || !owner.persistent() ? 0 : owner.incarnation();
+    }
+
+    @Override
+    public boolean ownsSessions(String node) {
+        return known.values().stream()
+                .anyMatch(each -> each.persistent() && each.holder().equals(node));
     }
 }

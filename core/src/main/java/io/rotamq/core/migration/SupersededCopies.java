@@ -375,7 +375,9 @@ final class SupersededCopies {
                             Counter.CLUSTER_UNCERTAIN,
                             entry.session().transfer().returnStranded(true));
             SessionOwners.Known owner = router.owners.owner(entry.clientId());
+            // A lagging watch still names this node for the copy itself.
             if (owner != null
+                    && !(owner.node().equals(router.peers.self()) && isCurrent(entry))
                     && !owned.isAcquiring(entry.clientId())
                     && open.stream().noneMatch(each -> each.node().equals(owner.node()))
                     && (resumable || entry.session().transfer().forwardsPlain())) {

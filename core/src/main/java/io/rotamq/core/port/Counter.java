@@ -52,7 +52,8 @@ public enum Counter {
                     + " keys"),
     CLUSTER_MOVES_UNHEARD(
             "cluster_moves_unheard",
-            "Migrated sessions released before all nodes had confirmed the new route"),
+            "Moves of sessions that stopped waiting for a node, whose messages may be late or"
+                    + " lost"),
     CLUSTER_WILLS_UNCERTAIN(
             "cluster_wills_uncertain",
             "Wills left unpublished because another node may have published them"),

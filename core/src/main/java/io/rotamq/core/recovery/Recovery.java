@@ -111,6 +111,7 @@ public final class Recovery {
                 Kind.META,
                 (key, value) -> {
                     cluster.replicated().restoreReceipt(key, value, sessions.uncommitted, repairs);
+                    sessions.waiting(key, value);
                     cluster.transfers().restore(key, value, id -> sessions.find(id) != null);
                     if (!cluster.settings().replicated()) {
                         cluster.knownNodes().restore(key);

@@ -7,6 +7,7 @@ import io.rotamq.core.durable.InboundRecord;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.SubscriptionRecord;
+import io.rotamq.core.durable.WaitRecord;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.paging.Pager;
 import io.rotamq.core.port.Batch;
@@ -146,6 +147,17 @@ final class SessionRecovery {
             redispatch(record, message);
         } else {
             uncommitted.add(record.message());
+        }
+    }
+
+    /** Reads an entry of the kind META, after the deliveries. */
+    void waiting(byte[] key, byte[] value) {
+        WaitRecord record = WaitRecord.read(key, value);
+        Session session = record == null ? null : find(record.session());
+        if (record != null && session != null) {
+            session.restorer().restore(record);
+        } else if (record != null) {
+            WaitRecord.delete(repairs, record.session());
         }
     }
 

@@ -25,13 +25,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps this node's records in the registry up to date: its registration, the filters of its plain
- * subscribers and its group members. Records are leased, except those of persistent members, which
- * outlive their node. Shards report changes, and each record is rewritten until the registry
- * confirms it. All state is guarded by the monitor; writes of one key are issued in order.
+ * subscribers and its group members. Records are leased, except those of persistent members and
+ * stored sessions' routes, which outlive their node. Shards report changes, and each record is
+ * rewritten until the registry confirms it. All state is guarded by the monitor; writes of one key
+ * are issued in order.
  */
 public final class RegistryAnnouncer implements Announcer {
     /** The value of a route with subscribers that outlive their node. */
     public static final String PERSISTENT_ROUTE = "persistent=1";
+
+    /** The same on a node without replicas, whose subscribers are away for as long as it is. */
+    public static final String STORED_ROUTE = "stored=1";
 
     /** Set in a store's record by releases that write a {@link RegistryKey.OfMarker}. */
     public static final String WRITES_MARKER = "marker";
@@ -53,7 +57,6 @@ public final class RegistryAnnouncer implements Announcer {
     /** The highest revision that the watch has reported; 0 before the first snapshot. */
     private long watched;
 
-    /** With a {@code replicated} store, the routes of persistent sessions are not leased either. */
     public RegistryAnnouncer(String node, Registry registry, boolean replicated) {
         this.replicated = replicated;
         this.node = node;
@@ -143,21 +146,17 @@ public final class RegistryAnnouncer implements Announcer {
     }
 
     @Override
-    public void persistent(TopicFilter filter, int change) {
-        if (replicated) {
-            synchronized (this) {
-                AnnouncedRecord announced =
-                        recordFor(new RegistryKey.OfRoute(node, filter.toString()));
-                announced.persistent += change;
-                setRoute(announced);
-            }
-        }
+    public synchronized void persistent(TopicFilter filter, int change) {
+        AnnouncedRecord announced = recordFor(new RegistryKey.OfRoute(node, filter.toString()));
+        announced.persistent += change;
+        setRoute(announced);
     }
 
     private void setRoute(AnnouncedRecord announced) {
         announced.leased = announced.persistent == 0;
         String leasedValue = announced.shards == 0 ? null : "";
-        set(announced, announced.leased ? leasedValue : PERSISTENT_ROUTE);
+        String lastingValue = replicated ? PERSISTENT_ROUTE : STORED_ROUTE;
+        set(announced, announced.leased ? leasedValue : lastingValue);
     }
 
     @Override

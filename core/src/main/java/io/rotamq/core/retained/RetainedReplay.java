@@ -18,7 +18,7 @@ public final class RetainedReplay {
     private final Replay<Message> messages;
     private final Grant grant;
 
-    /** Whether it was recovered after a restart. */
+    /** Whether it continues after a restart, or on another node. */
     private final boolean resumed;
 
     private @Nullable Message next;
@@ -26,7 +26,7 @@ public final class RetainedReplay {
     /** The id of its records in the store; 0 while it has none. */
     private long id;
 
-    /** The topics sent before it was recorded, or before the restart. */
+    /** The topics that a persistent session was sent. */
     private final Set<TopicName> sentTopics = new LinkedHashSet<>();
 
     public RetainedReplay(
@@ -46,10 +46,7 @@ public final class RetainedReplay {
         return grant;
     }
 
-    /**
-     * The next unexpired message; null at the end. QoS 0 sends are not recorded, so a resumed
-     * replay skips all QoS 0 messages rather than risk duplicates.
-     */
+    /** The next unexpired message; null at the end. */
     public @Nullable Message peek(long now) {
         while (next == null && !messages.done()) {
             messages.advance(1, Integer.MAX_VALUE, message -> next = message);
@@ -62,18 +59,16 @@ public final class RetainedReplay {
     }
 
     private boolean wasSent(Message message) {
-        return resumed && (grant.qosOf(message) == 0 || sentTopics.contains(message.topic()));
+        return resumed && sentTopics.contains(message.topic());
     }
 
     public void advance() {
         next = null;
     }
 
-    /** Notes that the topic's message was sent at QoS 1 or 2. */
+    /** Notes that the topic's message was sent. */
     public void sent(TopicName topic) {
-        if (id == 0) {
-            sentTopics.add(topic);
-        }
+        sentTopics.add(topic);
     }
 
     public Set<TopicName> sentTopics() {

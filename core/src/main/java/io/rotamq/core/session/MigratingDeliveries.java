@@ -3,8 +3,10 @@ package io.rotamq.core.session;
 import io.rotamq.core.durable.DeliveryRecord;
 import io.rotamq.core.durable.SegmentRecord;
 import io.rotamq.core.durable.StoredMessage;
+import io.rotamq.core.durable.WaitRecord;
 import io.rotamq.core.migration.snapshot.HeldMessages;
 import io.rotamq.core.migration.snapshot.SnapshotBuilder;
+import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
@@ -128,6 +130,44 @@ final class MigratingDeliveries {
         }
         byIdentity.values().forEach(this::requeue);
         session.outbox.sendQueued();
+    }
+
+    /** Records how far the wait for earlier owners has come, or that it is over. */
+    void storeWait() {
+        if (!session.isDurable()) {
+            return;
+        }
+        Batch batch = Objects.requireNonNull(port.messageStore()).journal().record();
+        HeldMessages held = session.outbox.held;
+        if (held == null) {
+            WaitRecord.delete(batch, session.storeId());
+        } else {
+            new WaitRecord(session.storeId(), state.writer.lastSequence(), held.handOn(port.now()))
+                    .put(batch);
+        }
+    }
+
+    /** Continues that wait after a restart; call once the deliveries are restored. */
+    void restoreWait(WaitRecord record) {
+        HeldMessages held =
+                new HeldMessages(
+                        state.subscriptions.values().stream()
+                                .map(each -> each.record(session.storeId()))
+                                .toList(),
+                        record.waiting(),
+                        port.now());
+        held.postpone(port.now());
+        for (QueuedDelivery each : queue.select(queued -> queued.member() == null)) {
+            Message message = each.message();
+            if (each.ref() != null && each.ref().sequence() > record.lastSequence()) {
+                held.add(message);
+            } else {
+                held.hold(message, record.waiting().ranks().getOrDefault(message.identity(), 0));
+            }
+        }
+        state.writer.skipSequences(record.lastSequence());
+        session.outbox.held = held;
+        session.outbox.schedulePurge();
     }
 
     /** Their records get new sequence numbers, so that the order survives a restart. */

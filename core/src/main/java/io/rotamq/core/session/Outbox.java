@@ -207,6 +207,12 @@ final class Outbox {
         quota.close();
     }
 
+    void subscribedPlain() {
+        if (session.deduplicator != null) {
+            session.deduplicator.subscribed(port.hasAllReceipts(session.clientId()));
+        }
+    }
+
     /** Like {@link #deliverPlain}, for a message that must not overtake forwarded ones. */
     void deliverDirect(Message message, Grant grant) {
         if (held != null && grant.qosOf(message) > 0) {
@@ -219,7 +225,9 @@ final class Outbox {
         deliverPlain(message, grant);
     }
 
-    /** Stops waiting for previous owners that are silent, or for all if memory has run out. */
+    /**
+     * Stops waiting for previous owners that have nothing to say, or for all if memory has run out.
+     */
     private void reviewHeld(long now) {
         if (held == null) {
             return;
@@ -228,9 +236,11 @@ final class Outbox {
         if (pages != null && port.memory().isExhausted()) {
             // Held messages are not paged, and their order is not worth their loss.
             held = null;
+            port.meter().count(Counter.CLUSTER_MOVES_UNHEARD);
             releaseHeld();
         } else if (held.isOverdue(now) && (pages == null || !pages.awaitsSenders())) {
             held.endOverdue(now);
+            port.meter().count(Counter.CLUSTER_MOVES_UNHEARD);
             releaseHeld();
         }
     }
@@ -240,6 +250,7 @@ final class Outbox {
         if (held != null && held.isOver()) {
             held = null;
         }
+        new MigratingDeliveries(session).storeWait();
         sendQueued();
         SessionPages pages = queue.pages();
         if (pages != null) {
@@ -307,6 +318,10 @@ final class Outbox {
             pages.end();
         }
         unfinished().end();
+        if (held != null) {
+            held = null;
+            new MigratingDeliveries(session).storeWait();
+        }
         replays = null; // their records are deleted with the session's
     }
 
@@ -368,6 +383,11 @@ final class Outbox {
      * again.
      */
     boolean purge(long now) {
+        if (held != null
+                && held.postponeAway(node -> port.isAway(each -> each == node), now)
+                && session.deduplicator != null) {
+            session.deduplicator.heard(now);
+        }
         reviewHeld(now);
         boolean awaitsAck = failures().checkAckTimeout(now);
         boolean trimLater = inflight.trim();

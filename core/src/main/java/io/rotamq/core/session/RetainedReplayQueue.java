@@ -1,5 +1,7 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.durable.ReplayRecord;
+import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.flow.SendQuota;
 import io.rotamq.core.index.Replay;
 import io.rotamq.core.port.Connection;
@@ -8,8 +10,13 @@ import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The retained messages still to be sent to a session's new subscriptions, one replay per SUBSCRIBE
@@ -65,13 +72,52 @@ final class RetainedReplayQueue {
         replays.add(replay);
     }
 
+    /** The unfinished replays, for the session's next node; each is followed by its sent topics. */
+    List<ReplayRecord> snapshot() {
+        List<ReplayRecord> records = new ArrayList<>();
+        long number = 0;
+        for (RetainedReplay replay : replays) {
+            records.add(ReplayRecord.of(SessionSnapshot.SESSION, ++number, replay.filter()));
+            for (TopicName topic : replay.sentTopics()) {
+                records.add(ReplayRecord.sentTopic(SessionSnapshot.SESSION, number, topic));
+            }
+        }
+        return records;
+    }
+
+    /** Continues those replays with this node's retained messages. */
+    void importSnapshot(List<ReplayRecord> records) {
+        Map<Long, RetainedReplay> byId = new TreeMap<>();
+        for (ReplayRecord record : records) {
+            SubscriptionFilter filter = record.filter();
+            Subscription subscription = filter == null ? null : state.subscriptions.get(filter);
+            if (filter != null && subscription != null) {
+                byId.put(
+                        record.id(),
+                        new RetainedReplay(
+                                filter,
+                                port.retained(filter.filter()),
+                                subscription.grant(),
+                                true));
+            }
+        }
+        for (ReplayRecord record : records) {
+            RetainedReplay replay = byId.get(record.id());
+            if (replay != null && record.sentTopic() != null) {
+                replay.sent(record.sentTopic());
+            }
+        }
+        replays.addAll(byId.values());
+        record();
+    }
+
     /** Stores the unfinished replays of a durable session, so that they survive a restart. */
     void record() {
         if (!state.writer.isDurable()) {
             return;
         }
         for (RetainedReplay replay : replays) {
-            if (replay.id() == 0 && replay.grant().qos() > 0) {
+            if (replay.id() == 0) {
                 state.execute(new SessionChange.ReplayRecorded(replay, state.writer.nextId()));
             }
         }
@@ -97,7 +143,7 @@ final class RetainedReplayQueue {
         }
         replay.advance();
         sender.send(to, new QueuedDelivery(message, replay.grant(), null, null, null), true);
-        if (usesCredit && state.writer.isDurable()) {
+        if (state.record().expiry() > 0) {
             state.execute(new SessionChange.ReplayAdvanced(replay, message.topic()));
         }
         return true;

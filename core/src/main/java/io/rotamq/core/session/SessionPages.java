@@ -445,8 +445,10 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
      */
     private void checkSenders(long now) {
         if (!overdue) {
+            // Segments do not name their node, so any that is expected back may have the pages.
+            boolean excused = isFrozen() || (awaitsSenders() && session.port.isAway(_ -> true));
             waitingSince =
-                    isFrozen() ? now : Math.max(waitingSince, pager.forwarding().lastReceived());
+                    excused ? now : Math.max(waitingSince, pager.forwarding().lastReceived());
             overdue =
                     now - waitingSince
                             >= (session.port.receipts() == null

@@ -3,6 +3,7 @@ package io.rotamq.core.session;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.durable.Receipts;
 import io.rotamq.core.durable.StoredMessage;
+import io.rotamq.core.index.Replay;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
@@ -13,7 +14,9 @@ import io.rotamq.core.share.Member;
 import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** What a session needs from the shard that owns it. */
@@ -34,13 +37,27 @@ public interface SessionPort {
         return null;
     }
 
-    /** Null unless another node may send this client's QoS 2 messages again. */
-    default @Nullable Receipts receipts(String clientId) {
-        return receipts();
+    /** Null unless the node has a store, and other nodes may send QoS 2 messages again. */
+    default @Nullable Receipts sessionReceipts() {
+        return null;
     }
 
     /** Whether those receipts go back to the beginning of the client's session. */
     default boolean hasAllReceipts(String clientId) {
+        return false;
+    }
+
+    /** The retained messages that match, for a replay that has moved here with its session. */
+    default Replay<Message> retained(TopicFilter filter) {
+        throw new UnsupportedOperationException("only a node's shard receives sessions");
+    }
+
+    /**
+     * Whether a session's previous owner cannot be heard now, but is expected back.
+     *
+     * @param node tests the {@linkplain Receipts#scope hash} of its name
+     */
+    default boolean isAway(LongPredicate node) {
         return false;
     }
 

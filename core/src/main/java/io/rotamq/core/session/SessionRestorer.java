@@ -7,6 +7,7 @@ import io.rotamq.core.durable.SegmentRecord;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.durable.SubscriptionRecord;
+import io.rotamq.core.durable.WaitRecord;
 import io.rotamq.core.index.Replay;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.retained.RetainedReplay;
@@ -15,6 +16,7 @@ import io.rotamq.core.share.KeyLock;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.Arrays;
@@ -112,6 +114,12 @@ public final class SessionRestorer {
         Member member = member(record.group(), grant);
         KeyLock keyLock = member == null ? null : member.group().restoreLock(message);
         changes(record, new QueuedDelivery(message, grant, member, keyLock, ref), state::apply);
+    }
+
+    /** Restores the wait for earlier owners; call after restoring the deliveries. */
+    @Internal
+    public void restore(WaitRecord record) {
+        new MigratingDeliveries(session).restoreWait(record);
     }
 
     /** Adds a delivery of a migration snapshot; call in sequence order. */

@@ -85,7 +85,7 @@ public final class SessionTransfer {
         SessionSnapshot.History history = known.past(highWaterMarks);
         outbox.snapshotGap = history.gap();
         Set<Long> seen = new LinkedHashSet<>(history.seen());
-        Receipts receipts = port.receipts(session.clientId());
+        Receipts receipts = port.sessionReceipts();
         if (receipts != null) {
             receipts.forEach(session.storeId(), seen::add);
             renewReceipts(receipts, 1);
@@ -96,7 +96,8 @@ public final class SessionTransfer {
                         history.highWaterMarks(),
                         history.gap(),
                         outbox.held == null ? Waiting.NONE : outbox.held.handOn(port.now()),
-                        port.hasAllReceipts(session.clientId()));
+                        port.hasAllReceipts(session.clientId()),
+                        outbox.hasReplays() ? outbox.replays().snapshot() : List.of());
         SessionSnapshot snapshot =
                 builder.session(state.record(), will, history)
                         .withForwarding(
@@ -115,7 +116,7 @@ public final class SessionTransfer {
 
     /** False for a QoS 2 message that another node has sent before; else records its receipt. */
     static boolean isFirstCopy(Session session, SessionPort port, Message message) {
-        Receipts receipts = port.receipts(session.clientId());
+        Receipts receipts = port.sessionReceipts();
         StoredMessage stored = message.stored();
         if (receipts == null || (stored == null && !session.isDurable())) {
             return true;
@@ -306,13 +307,19 @@ public final class SessionTransfer {
             state.queue.beginPaging(new SessionPages(session, List.of())).await(manifest);
             importDeliveries(all.subList(ahead, all.size()), messages);
         }
-        Receipts receipts = port.receipts(session.clientId());
+        Receipts receipts = port.sessionReceipts();
         if (receipts != null) {
             for (long identity : snapshot.history().seen()) {
                 receipts.add(session.storeId(), identity, 0);
                 receipts.put(batch(port), session.storeId(), identity, 0);
             }
             renewReceipts(receipts, 2);
+        }
+        if (!snapshot.history().replays().isEmpty()) {
+            outbox.replays().importSnapshot(snapshot.history().replays());
+        }
+        if (outbox.held != null) {
+            deliveries.storeWait();
         }
         // Written last: the records may go in several batches, and a crash must not leave half a
         // session.
@@ -402,6 +409,8 @@ public final class SessionTransfer {
         if (snapshot.forwarding() == Forwarding.ENDED) {
             held.ended(from);
             outbox.releaseHeld();
+        } else if (!forwarded.isEmpty()) {
+            deliveries.storeWait();
         }
     }
 
@@ -410,11 +419,14 @@ public final class SessionTransfer {
         if (!matches(message)) {
             port.meter()
                     .dropMessage(DropReason.SESSION_ENDED, session, message, session.clientId());
-        } else if ((deduplicator == null || deduplicator.admits(message)) && isNew(message)) {
+        } else if ((deduplicator == null
+                        || ((following || !deduplicator.isSentDirectly(message))
+                                && deduplicator.admits(message)))
+                && isNew(message)) {
             boolean certainlyNew =
                     ((following || port.hasAllReceipts(session.clientId()))
                                     && message.qos() == 2
-                                    && port.receipts(session.clientId()) != null
+                                    && port.sessionReceipts() != null
                                     && session.isDurable())
                             || (remembered
                                     && deduplicator != null
@@ -438,7 +450,7 @@ public final class SessionTransfer {
     }
 
     private boolean isNew(Message forwarded) {
-        Receipts receipts = port.receipts(session.clientId());
+        Receipts receipts = port.sessionReceipts();
         return receipts == null
                 || (!receipts.contains(session.storeId(), forwarded.identity())
                         && (forwarded.qos() < 2 || isFirstCopy(session, port, forwarded)));

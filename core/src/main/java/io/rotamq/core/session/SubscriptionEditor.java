@@ -69,6 +69,9 @@ public final class SubscriptionEditor {
                                         || filter.isShared() && outbox.sender.explicit != null)
                         .withJobDetails(jobDetails)
                         .withEnrollment(enrollment);
+        if (!filter.isShared() && state.subscriptions.get(filter) == null) {
+            outbox.subscribedPlain();
+        }
         return state.execute(SessionCommands.subscribe(state, filter, grant, keys));
     }
 

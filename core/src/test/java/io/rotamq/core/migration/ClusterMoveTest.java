@@ -93,11 +93,27 @@ class ClusterMoveTest {
     }
 
     @Test
-    void aNodeThatNeverSaysThatItKnowsOfAMoveIsGivenUpAndThatIsCounted() {
+    void aMovedSessionWaitsForWhatANodeThatIsCutOffHasStoredForIt() {
         subscriber("n1", "a", "t");
         world.links.cut("n3", "n1");
-        client("n2", "a");
+        publish(2, "stored at n3");
+        ClusterClient after = client("n2", "a");
         world.pass(ClusterWorld.SETTINGS.peerWait() + 1_000);
+
+        world.links.heal("n3", "n1");
+        world.pass(2_000);
+
+        assertThat(after.news()).containsExactly("stored at n3");
+        assertThat(world.box("n1").node.sessionMemoryUsed()).isZero();
+    }
+
+    @Test
+    void aNodeThatNeverSaysThatItKnowsOfAMoveIsGivenUpAndThatIsCounted() {
+        subscriber("n1", "a", "t");
+        world.pass(1_000);
+        world.kill("n3");
+        client("n2", "a");
+        world.pass(ClusterWorld.SETTINGS.peerWait() + 5_000);
         assertThat(world.total(Counter.CLUSTER_MOVES_UNHEARD)).isEqualTo(1);
         assertThat(world.box("n1").node.sessionMemoryUsed()).isZero();
     }

@@ -7,11 +7,13 @@ import io.rotamq.core.ClusterWorld;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Wills, and what a session holds, when it changes its node just as it ends or is left. */
@@ -128,5 +130,71 @@ class ClusterWillTest {
         back.drop();
         world.settle();
         assertThat(witness.news()).as("the will of the next connection").containsExactly("gone");
+    }
+
+    /** The node that dies is the client's own, or the one that it has just connected to. */
+    @ParameterizedTest(name = "client is back elsewhere: {0}, node restarts: {1}")
+    @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+    void aWillSurvivesACrashAtAnyStepOfItsPublishing(boolean moves, boolean restarts) {
+        for (int steps = 0; steps < 25; steps++) {
+            world = new ClusterWorld(steps, 1, GroupSettings.DEFAULTS, true, "n1", "n2", "n3");
+            ClusterClient witness = witness();
+            ClusterClient a = connect("n1", false, 0);
+            world.settle();
+            if (moves) {
+                world.kill("n1");
+                new ClusterClient(world.box("n2").node, 0, "a").connect(100, 3_600, false, null);
+            } else {
+                a.drop();
+            }
+            world.work(steps);
+
+            crash(moves ? "n2" : "n1", restarts);
+
+            assertThat(witness.news()).as("after %d steps", steps).containsOnly("gone");
+            assertThat(world.registries.values().values())
+                    .noneMatch(each -> each.contains("claimed"));
+        }
+    }
+
+    private void crash(String node, boolean restarts) {
+        ClusterWorld.Box box = world.box(node);
+        world.kill(node);
+        if (restarts) {
+            world.restart(node, box);
+        }
+        world.pass(restarts ? 10_000 : 40_000);
+    }
+
+    @Test
+    void aWillSurvivesThePeerThatWasPublishingItForADeadNode() {
+        world = new ClusterWorld(1, 1, GroupSettings.DEFAULTS, true, "n1", "n2", "n3");
+        ClusterClient witness = witness();
+        for (int i = 0; i < 20; i++) {
+            new ClusterClient(world.box("n1").node, 0, "a" + i).connect(100, 0, true, will(0));
+        }
+        world.settle();
+        world.links.cut("n2", "n3");
+        world.box("n2").storing = false;
+        world.kill("n1");
+        world.pass(6_000);
+        assertThat(witness.received).hasSizeBetween(1, 19);
+
+        world.links.heal("n2", "n3");
+        crash("n2", true);
+
+        assertThat(witness.news()).hasSize(20);
+    }
+
+    @Test
+    void aWillThatNoPeerCouldPublishIsRefused() {
+        Will huge =
+                new Will(TopicName.of("w"), new byte[60_000], 1, false, 0, -1, new byte[80_000]);
+
+        ClusterClient a =
+                new ClusterClient(world.box("n1").node, 0, "a").connect(100, 0, true, huge);
+        world.settle();
+
+        assertThat(a.connack.reasonCode()).isEqualTo(ReasonCode.PACKET_TOO_LARGE);
     }
 }

@@ -14,7 +14,7 @@ class SessionOwnersTest {
 
     private final List<Registry.Answer> answers = new ArrayList<>();
     private final SessionOwners owners = new SessionOwners("n1", 1, new SilentRegistry(), true);
-    private final OwnerRecord other = new OwnerRecord("n2", 1, 1, 60, null, null, 0, null);
+    private final OwnerRecord other = new OwnerRecord("n2", 1, 1, 60, null);
 
     @Test
     void aLateConflictDoesNotRestoreARemovedRecord() {

@@ -181,7 +181,7 @@ class ClusterPagingTest {
         ClusterClient moved = beginMove("n2");
         ClusterWorld.Box previous = world.box("n1");
         world.kill("n1");
-        world.pass(17_000);
+        world.pass(world.cluster.peerWait() + 21_000);
         publish("n2", "t", 2, COUNT + 1, COUNT + 1);
         List<Integer> received = new ArrayList<>(drain(moved));
         assertThat(received).contains(COUNT + 1).doesNotContain(COUNT);

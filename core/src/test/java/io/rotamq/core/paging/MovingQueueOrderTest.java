@@ -154,4 +154,50 @@ class MovingQueueOrderTest {
 
         assertAllArriveInOrder();
     }
+
+    /** Older messages are still on their way through the first owner, and newer ones are stored. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aQueueKeepsItsOrderIfItsNewOwnerCrashesDuringTheForwarding(long seed) {
+        start(seed, seed % 4 >= 2);
+        world.links.hold("n2", "n1");
+        publish(20);
+        moveTo("n3");
+        publish(20);
+        world.pass(1_100);
+
+        world.restart("n3", kill("n3"));
+        world.pass(1_000);
+        moveTo(seed % 8 >= 4 ? "n4" : "n3");
+        publish(20);
+        world.links.release("n2", "n1");
+        publish(20);
+
+        assertAllArriveInOrder();
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aQueueKeepsItsOrderWhileItsPreviousOwnerIsCutOffOrRestarts(long seed) {
+        start(seed, seed % 4 >= 2);
+        world.links.hold("n2", "n1");
+        publish(20);
+        moveTo("n3");
+        device.unstuck();
+        world.pass(2_000);
+        ClusterWorld.Box dead = seed % 8 >= 4 ? kill("n1") : null;
+        world.links.cut("n1", "n3");
+        world.links.release("n2", "n1");
+        publish(20);
+        world.pass(dead == null ? 100_000 : 25_000);
+        publish(20);
+
+        if (dead != null) {
+            world.restart("n1", dead);
+        }
+        world.links.heal("n1", "n3");
+        publish(20);
+
+        assertAllArriveInOrder();
+    }
 }

@@ -12,8 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The last message of a topic is the same on all nodes, whatever happens to them. */
@@ -341,5 +343,43 @@ class ClusterRetainedTest {
         store.known("", 1 << 20)
                 .forEach(known -> all.add(known + " " + replayed(world, node, known.topic())));
         return all;
+    }
+
+    @ParameterizedTest(name = "QoS {0}, with stores: {1}")
+    @CsvSource({"0,false", "0,true", "1,false", "1,true"})
+    void anUnfinishedReplayMovesWithItsSession(int qos, boolean durable) {
+        ClusterWorld nodes =
+                new ClusterWorld(1, 1, GroupSettings.DEFAULTS, durable, "n1", "n2", "n3");
+        ClusterClient publisher = nodes.box("n3").client(0, "publisher");
+        List<String> all = IntStream.range(0, 12).mapToObj(String::valueOf).toList();
+        for (String each : all) {
+            // One message of QoS 1 fills the window, so that the replay stops there.
+            publisher.retain("r/" + each, Integer.parseInt(each) % 2 == 0 ? 1 : qos, each);
+        }
+        nodes.pass(500);
+        ClusterClient device =
+                new ClusterClient(nodes.box("n1").node, 0, "a").stuck().connect(1, 3_600);
+        nodes.settle();
+        device.subscribe("r/#", 1);
+        nodes.settle();
+        List<String> received = new ArrayList<>(device.news());
+
+        device = new ClusterClient(nodes.box("n2").node, 0, "a").stuck().connect(2, 3_600);
+        nodes.pass(500);
+        received.addAll(device.news());
+        assertThat(received).hasSizeLessThan(all.size());
+        if (durable) {
+            ClusterWorld.Box dead = nodes.box("n2");
+            nodes.kill("n2");
+            nodes.restart("n2", dead);
+            nodes.pass(500);
+        }
+        device = nodes.box("n3").client(0, "a");
+        nodes.pass(500);
+        received.addAll(device.news());
+
+        assertThat(received)
+                .filteredOn(each -> !each.endsWith("!"))
+                .containsExactlyInAnyOrderElementsOf(all);
     }
 }

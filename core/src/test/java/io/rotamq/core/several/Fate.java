@@ -18,6 +18,9 @@ final class Fate {
     /** How often it may be published: again, if the process that did so was killed just then. */
     int most = 1;
 
+    /** The registry has had it. */
+    boolean recorded;
+
     /** A witness got it. */
     boolean seen;
 

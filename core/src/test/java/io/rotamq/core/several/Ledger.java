@@ -60,6 +60,7 @@ final class Ledger implements Account, Bystander {
     private long endedExchanges;
     private long sessionDrops;
     private long uncertain;
+    private long unheard;
 
     /** Messages that a crash may have taken with it. */
     private long crashed;
@@ -247,9 +248,12 @@ final class Ledger implements Account, Bystander {
         }
     }
 
-    /** Plain routes are leased; a persistent member's group is owed messages whatever happens. */
+    /**
+     * Without stores, plain routes are leased; a persistent member's group is owed messages
+     * whatever happens.
+     */
     private boolean isKnown(Device.Wanted wanted, Message message, Host at) {
-        return world.plan.replicated()
+        return world.plan.durable()
                 || !excluded
                 || wanted.isShared()
                 || NodeInternals.peers(at.node(), message.topic) == world.plan.nodes() - 1;
@@ -307,6 +311,7 @@ final class Ledger implements Account, Bystander {
         endedExchanges = world.dropped(DropReason.QOS2_SESSION_ENDED);
         sessionDrops = drops(OF_SESSIONS);
         uncertain = world.total(Counter.CLUSTER_UNCERTAIN);
+        unheard = world.total(Counter.CLUSTER_MOVES_UNHEARD);
         crashed = 0;
     }
 
@@ -340,7 +345,9 @@ final class Ledger implements Account, Bystander {
             account(
                     "sessions",
                     ofSessions,
-                    rough ? drops(OF_SESSIONS) - sessionDrops + crashed : 0);
+                    rough && !world.plan.durable()
+                            ? drops(OF_SESSIONS) - sessionDrops + crashed
+                            : 0);
         }
         if (doubled.size() > doubtful) {
             throw violation(
@@ -418,6 +425,8 @@ final class Ledger implements Account, Bystander {
         return device.generation != due.generation()
                 || (excluded
                         && !world.plan.replicated()
+                        && (!world.plan.durable()
+                                || world.total(Counter.CLUSTER_MOVES_UNHEARD) > unheard)
                         && (hopped || world.plan.faults().contains(Plan.Fault.STOP)))
                 || erased;
     }

@@ -3,6 +3,7 @@ package io.rotamq.core.several;
 import io.rotamq.core.NodeInternals;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.registry.RecordFields;
+import io.rotamq.core.registry.Registry;
 import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.core.several.Device.Wanted;
 import io.rotamq.core.several.Messages.Message;
@@ -74,6 +75,13 @@ final class Wills implements Account, Bystander {
             testators.add(new Device(world, this, "mortal-" + i, expiry, null));
         }
         world.bystanders.add(this);
+        world.registries.observe(
+                change -> {
+                    if (change instanceof Registry.Change.Written(var entry)) {
+                        fates.forEach(
+                                fate -> fate.recorded |= !fate.over && holds(entry.value(), fate));
+                    }
+                });
     }
 
     List<Device> devices() {
@@ -238,36 +246,42 @@ final class Wills implements Account, Bystander {
     /** Whether the registry still has it. */
     private boolean isRecorded(Fate fate) {
         String key = new RegistryKey.OfOwner(fate.device.id).text();
-        String record = world.registries.values().get(key);
-        String payload =
-                Base64.getUrlEncoder().withoutPadding().encodeToString(fate.will.payload());
-        return record != null && payload.equals(RecordFields.parse(record).text("will-payload"));
+        return holds(world.registries.values().get(key), fate);
     }
 
-    /**
-     * Whoever had claimed a will takes it along when it is killed; or publishes it again if it has
-     * a store and was not finished.
-     */
+    private static boolean holds(@Nullable String record, Fate fate) {
+        String payload =
+                Base64.getUrlEncoder().withoutPadding().encodeToString(fate.will.payload());
+        return record != null
+                && RecordFields.parse(record).all().entrySet().stream()
+                        .anyMatch(
+                                each ->
+                                        each.getKey().endsWith("-payload")
+                                                && each.getValue().equals(payload));
+    }
+
+    /** A will that the process had claimed may be published again, but is never lost. */
     @Override
     public void ends(Host host) {
         passing();
         for (Fate fate : fates) {
             // A client that connects again at the same node does not wait for the registry.
             if (!fate.over
+                    && !fate.recorded
                     && fate.wire.host == host
-                    && !NodeInternals.isAtRest(host.node())
-                    && (fate.isGone() || !isRecorded(fate))) {
+                    && !NodeInternals.isAtRest(host.node())) {
                 fate.open();
             }
-            if (!fate.over
-                    && (fate.isDue(world.now())
-                            || (fate.isRunning(world.now()) && !isRecorded(fate)))) {
-                fate.most = world.plan.durable() ? 2 : 1;
-                if (!fate.seen) {
-                    fate.open();
-                }
+            if (!fate.over && isClaimed(fate, host)) {
+                fate.most++;
             }
         }
+    }
+
+    private boolean isClaimed(Fate fate, Host host) {
+        String record =
+                world.registries.values().get(new RegistryKey.OfOwner(fate.device.id).text());
+        return record != null && host.name.equals(RecordFields.parse(record).text("claimed-by"));
     }
 
     // ---- what witnesses see

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.SequencedMap;
 
 /**
- * The copies for one replicated peer that are stored here only if the peer does not confirm them
- * soon. Until one of the two happens, their publishers get no acknowledgement. This saves a
- * replicated commit on the publisher's node. Owned by the publisher's shard.
+ * The copies for one peer that are stored here only if the peer does not confirm them soon. Until
+ * one of the two happens, their publishers get no acknowledgement. This saves a commit on the
+ * publisher's node. Owned by the publisher's shard.
  */
 final class DeferredCopies {
     private static final long MAX_WAIT_MILLIS = 200;

@@ -3,6 +3,7 @@ package io.rotamq.core.cluster.forward;
 import io.rotamq.core.cluster.membership.LocalNode;
 import io.rotamq.core.cluster.membership.Membership;
 import io.rotamq.core.cluster.membership.Peer;
+import io.rotamq.core.cluster.transfer.KnownNodes;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Link;
 import io.rotamq.core.link.RequestIds;
@@ -28,6 +29,7 @@ public final class FlushBarriers {
     private final Link link;
     private final ForwardSettings settings;
     private final RequestIds ids;
+    private final KnownNodes knownNodes;
     private final Deque<Barrier> barriers = new ArrayDeque<>(0);
 
     /** The id of the latest request that each peer has answered. */
@@ -43,7 +45,9 @@ public final class FlushBarriers {
             Membership membership,
             Link link,
             RequestIds ids,
-            ForwardSettings settings) {
+            ForwardSettings settings,
+            KnownNodes knownNodes) {
+        this.knownNodes = knownNodes;
         this.shard = shard;
         this.node = node;
         this.membership = membership;
@@ -54,7 +58,7 @@ public final class FlushBarriers {
 
     /**
      * Runs an action once all nodes have applied a revision and their earlier messages have reached
-     * this shard's sessions. Without replication it runs at the latest when the peers would have
+     * this shard's sessions. Without a store it runs at the latest when the peers would have
      * dropped those messages.
      */
     public void await(long revision, Runnable done) {
@@ -65,7 +69,9 @@ public final class FlushBarriers {
         barriers.add(
                 new Barrier(
                         new Frame.Flush(ids.next(), wanted),
-                        settings.replicated() ? Long.MAX_VALUE : shard.now() + settings.peerWait(),
+                        shard.messageStore() != null
+                                ? Long.MAX_VALUE
+                                : shard.now() + settings.peerWait(),
                         done));
         tick(shard.now());
     }
@@ -118,10 +124,15 @@ public final class FlushBarriers {
         for (Barrier first = barriers.peek(); first != null; first = barriers.peek()) {
             if (!membership.isComplete()
                     || !membership.hasApplied(first.request().revision())
-                    || !unansweredPeers(first.request()).isEmpty()) {
+                    || !unansweredPeers(first.request()).isEmpty()
+                    || (!membership.isLeaving()
+                            && !knownNodes.expectedSoon(shard.now()).isEmpty())) {
                 if (shard.now() < first.deadline()) {
                     return;
                 }
+                shard.meter().count(Counter.CLUSTER_MOVES_UNHEARD);
+            } else if (!knownNodes.areAllRegistered()) {
+                // A node without replicas may never return, though its disk may hold such messages.
                 shard.meter().count(Counter.CLUSTER_MOVES_UNHEARD);
             }
             node.afterAllShards(shard.index(), barriers.remove().done());

@@ -2,6 +2,7 @@ package io.rotamq.core.cluster.forward;
 
 import io.rotamq.core.cluster.forward.CreditUpdates.PeerCredit;
 import io.rotamq.core.cluster.membership.Peer;
+import io.rotamq.core.cluster.transfer.TransferLedger;
 import io.rotamq.core.durable.ForwardKey;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.MessageRef;
@@ -88,7 +89,6 @@ public final class ForwardReceiver {
     private void deliver(Peer peer, Frame.Plain frame) {
         if (!unstorableTopics.isEmpty()
                 && frame.id() != Frame.UNANSWERED
-                && peer.isReplicated()
                 && unstorableTopics.contains(frame.message().publish().topic())) {
             awaitSpace(peer, frame);
             return;
@@ -108,7 +108,9 @@ public final class ForwardReceiver {
 
                     @Override
                     public void failed() {
-                        if (peer.isReplicated() && shard.receipts() != null) {
+                        if (peer.isReplicated()
+                                ? shard.receipts() != null
+                                : TransferLedger.keepsReceipts(peer)) {
                             // The sender keeps its copy, and refuses publishes once it has too
                             // many.
                             awaitSpace(peer, frame);

@@ -128,6 +128,9 @@ abstract sealed class PendingForward {
         /** Whether it is kept until the peer confirms it, however long that takes. */
         boolean durable;
 
+        /** Whether an earlier process has stored it. */
+        boolean recovered;
+
         /** The acknowledgement that must wait until this copy is committed, here or at the peer. */
         @Nullable PendingRemoteAck withheld;
 

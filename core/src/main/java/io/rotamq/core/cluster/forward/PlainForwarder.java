@@ -2,6 +2,7 @@ package io.rotamq.core.cluster.forward;
 
 import io.rotamq.core.cluster.forward.PendingForward.ToNode;
 import io.rotamq.core.cluster.membership.Peer;
+import io.rotamq.core.cluster.transfer.KnownNodes;
 import io.rotamq.core.durable.ForwardKey;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.link.Carried;
@@ -32,8 +33,9 @@ import org.jspecify.annotations.Nullable;
  * and 2 copies are kept until they are answered, within limits of bytes and time, and are resent
  * when the link to the same process comes back. Owned by the publisher's shard.
  *
- * <p>Between replicated nodes, copies for persistent subscribers are stored, at once or as {@link
- * DeferredCopies}, and resent to whichever process has the peer's store, for as long as it takes.
+ * <p>Between nodes with stores, copies for persistent subscribers are stored, at once or as {@link
+ * DeferredCopies}, and resent to whichever process has the peer's store. A replicated peer is
+ * awaited for as long as it takes, and any other for a day.
  */
 public final class PlainForwarder {
     private static final String UNREACHABLE = "the node cannot be reached";
@@ -53,7 +55,7 @@ public final class PlainForwarder {
         final Peer peer;
         final Map<Long, ToNode> inFlight = new LinkedHashMap<>();
 
-        /** Waiting for a commit or for room in {@link #inFlight}; with replication only. */
+        /** Waiting for a commit or for room in {@link #inFlight}. */
         final Deque<ToNode> queued = new ArrayDeque<>(0);
 
         /** The stored and deferred copies among those in flight and those queued, in order. */
@@ -110,6 +112,19 @@ public final class PlainForwarder {
         return queues.values().stream().mapToInt(PeerQueue::size).sum();
     }
 
+    /**
+     * Whether this node may stop. Without replicas, stored copies wait on its disk for a lost peer.
+     */
+    public boolean isHandedOver() {
+        return queues.values().stream()
+                .allMatch(
+                        each ->
+                                each.size() == 0
+                                        || (!settings.replicated()
+                                                && !each.peer.isLive()
+                                                && each.bytes == 0));
+    }
+
     /** Runs an action after all earlier copies, or never: the peer repeats its request. */
     public void whenFlushed(Peer peer, Runnable action) {
         PeerQueue queue = queue(peer);
@@ -133,7 +148,8 @@ public final class PlainForwarder {
 
     public void restore(Peer peer, Message message, MessageRef ref) {
         countPossibleDuplicate(message);
-        addStored(queue(peer), message, ref);
+        peer.recoveredCopies().incrementAndGet();
+        addStored(queue(peer), message, ref).recovered = true;
     }
 
     /** Across a crash, only QoS 2 is deduplicated. */
@@ -167,6 +183,10 @@ public final class PlainForwarder {
     }
 
     private void advance(PeerQueue queue) {
+        // Recovered copies are all on the first shard, and their publishers may be on any now.
+        if (shard.index() > 0 && queue.peer.recoveredCopies().get() > 0) {
+            return;
+        }
         while (queue.up
                 && !queue.queued.isEmpty()
                 && queue.inFlight.size() < RequestIds.MAXIMUM_IN_FLIGHT
@@ -191,7 +211,7 @@ public final class PlainForwarder {
     /**
      * Forwards a copy.
      *
-     * @param store whether the peer is replicated and may have a persistent subscriber
+     * @param store whether the peer may have a subscriber with a stored session
      * @param fromClient whether the publisher sends it again unless it gets an acknowledgement
      */
     public void send(Peer peer, Message message, boolean store, boolean fromClient) {
@@ -202,7 +222,7 @@ public final class PlainForwarder {
             return;
         }
         MessageStore messageStore = store ? shard.messageStore() : null;
-        if (messageStore != null) {
+        if (messageStore != null && !isForgotten(queue, shard.now())) {
             sendDurable(queue, message, messageStore, fromClient);
             return;
         }
@@ -226,7 +246,7 @@ public final class PlainForwarder {
         copy.incarnation = registered == null ? peer.incarnation() : registered.incarnation();
         queue.bytes += message.size();
         shard.memory().charge(message.size());
-        if (settings.replicated() && message.qos() == 2) {
+        if (shard.messageStore() != null && message.qos() == 2) {
             enqueue(queue, copy);
             return;
         }
@@ -309,6 +329,9 @@ public final class PlainForwarder {
         if (!copy.durable) {
             queue.bytes -= copy.message.size();
         } else {
+            if (copy.recovered) {
+                queue.peer.recoveredCopies().decrementAndGet();
+            }
             queue.stored.remove(copy);
             queue.storedBytes -= copy.message.size();
             queue.deferred.remove(copy);
@@ -334,15 +357,28 @@ public final class PlainForwarder {
                 if (queue.stalled) {
                     sendUnsent(queue);
                 }
-            } else if (peersKnown
-                    && !queue.stored.isEmpty()
-                    && !queue.peer.isReplicated()
-                    && !queue.peer.isLive()) {
+                advance(queue);
+            } else if (peersKnown && !queue.stored.isEmpty() && isGone(queue, now)) {
                 drop(queue, _ -> true, UNREACHABLE);
             } else if (now - queue.downSince >= settings.peerWait()) {
                 dropUnstored(queue);
             }
         }
+    }
+
+    /** Whether the peer has handed its sessions over, or is no longer expected. */
+    private boolean isGone(PeerQueue queue, long now) {
+        Peer peer = queue.peer;
+        return isForgotten(queue, now)
+                || (!peer.isReplicated()
+                        && !peer.isLive()
+                        && (settings.replicated() || (peer.hasLeft() && !peer.hasRoutes())));
+    }
+
+    private static boolean isForgotten(PeerQueue queue, long now) {
+        return !queue.up
+                && !queue.peer.isReplicated()
+                && now - queue.downSince >= KnownNodes.FORGET_MILLIS;
     }
 
     /**

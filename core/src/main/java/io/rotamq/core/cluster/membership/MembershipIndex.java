@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A subscription ends immediately only if its node removed it. One that is lost with a lease, a
  * process or the registry's data stays for a grace period in {@link PlaceholderMembers} or {@link
- * StaleRoutes}.
+ * StaleRoutes}. That period is extended for as long as a stored session is away with its node.
  */
 public final class MembershipIndex {
     private static final Comparator<Entry> BY_AGE =
@@ -36,16 +36,28 @@ public final class MembershipIndex {
     private final Map<String, Entry> entries = new HashMap<>();
     private final PlaceholderMembers placeholders;
     private final StaleRoutes staleRoutes;
+    private final LostNodes lostNodes;
 
     /** Whether a grace period is running; if not, {@link #tick} skips the monitor. */
     private volatile boolean inGracePeriod;
+
+    /** What the index needs to end the routes of a node that does not come back. */
+    public interface LostNodes {
+        /** Whether the registry names the node for a persistent session. */
+        boolean hasSessions(String node);
+
+        /** Deletes the record unless it has changed. */
+        void delete(Entry record);
+    }
 
     public MembershipIndex(
             String self,
             long grace,
             Peers peers,
             RemoteRoutes remoteRoutes,
-            PlaceholderMembers placeholders) {
+            PlaceholderMembers placeholders,
+            LostNodes lostNodes) {
+        this.lostNodes = lostNodes;
         this.self = self;
         this.placeholders = placeholders;
         this.staleRoutes = new StaleRoutes(grace);
@@ -152,10 +164,17 @@ public final class MembershipIndex {
     private void apply(Entry entry) {
         switch (RegistryKey.parse(entry.key())) {
             case RegistryKey.OfRoute route
-                    when peers.get(route.node()).isLive() || isPersistent(route, entry) -> {
+                    when peers.get(route.node()).isLive()
+                            || isPersistent(route, entry)
+                            || isStored(entry) -> {
                 staleRoutes.remove(route);
                 remoteRoutes.addRoute(
-                        peers.get(route.node()), route.filter(), isPersistent(route, entry));
+                        peers.get(route.node()),
+                        route.filter(),
+                        isPersistent(route, entry) || isStored(entry));
+                if (!peers.get(route.node()).isLive()) {
+                    startGracePeriod(entry);
+                }
             }
             case RegistryKey.OfMember member when peers.get(member.node()).isLive() -> {
                 MemberRecord record = MemberRecord.parse(entry.value());
@@ -166,6 +185,10 @@ public final class MembershipIndex {
             case RegistryKey.OfMember _ -> startGracePeriod(entry);
             case null, default -> {}
         }
+    }
+
+    private static boolean isStored(Entry route) {
+        return route.value().equals(RegistryAnnouncer.STORED_ROUTE);
     }
 
     private boolean isPersistent(RegistryKey.OfRoute route, Entry entry) {
@@ -201,7 +224,9 @@ public final class MembershipIndex {
     /** Whether a record predates its node's registration, or the node has none. */
     private boolean isLeftOver(String key) {
         Entry record = entries.get(key);
-        if (record != null && record.value().equals(RegistryAnnouncer.PERSISTENT_ROUTE)) {
+        if (record != null
+                && (record.value().equals(RegistryAnnouncer.PERSISTENT_ROUTE)
+                        || isStored(record))) {
             return false;
         }
         Entry registration =
@@ -229,7 +254,10 @@ public final class MembershipIndex {
                 reclaimSlots();
             }
             case RegistryKey.OfStore(String node) -> retired(peers.get(node));
-            case RegistryKey.OfRoute route when !lost -> removeRoute(route);
+            case RegistryKey.OfRoute route when !lost -> {
+                staleRoutes.remove(route);
+                removeRoute(route);
+            }
             case RegistryKey.OfMember(String node, String group, String clientId) ->
                     remoteRoutes.removeMember(peers.get(node), group, clientId);
             case null, default -> {}
@@ -272,7 +300,19 @@ public final class MembershipIndex {
             return;
         }
         placeholders.expire(now, entries);
-        staleRoutes.removeExpired(now).forEach(this::removeRoute);
+        Map<String, Boolean> awaited = new HashMap<>();
+        for (RegistryKey.OfRoute route : staleRoutes.removeExpired(now)) {
+            Entry record = entries.get(route.text());
+            if (record == null || !isStored(record)) {
+                removeRoute(route);
+                continue;
+            }
+            // It ends when the watch shows its record gone. The node may be back by then.
+            staleRoutes.add(route);
+            if (!awaited.computeIfAbsent(route.node(), lostNodes::hasSessions)) {
+                lostNodes.delete(record);
+            }
+        }
         reclaimSlots();
         inGracePeriod = !placeholders.isEmpty() || !staleRoutes.isEmpty();
     }

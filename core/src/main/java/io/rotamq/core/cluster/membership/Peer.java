@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,8 @@ public final class Peer implements LogSubject {
 
     /** The latest messages received from it for plain subscribers. */
     private final MessageIds received = new MessageIds();
+
+    private final AtomicInteger recoveredCopies = new AtomicInteger();
 
     /** Its plain filters in this node's routes. Guarded by the index. */
     final Set<TopicFilter> routes = new HashSet<>();
@@ -198,6 +201,16 @@ public final class Peer implements LogSubject {
     /** Whether it has a replicated store that it has not handed over. */
     public boolean isReplicated() {
         return replicated;
+    }
+
+    /** Whether it is registered, or publishes still match its plain subscriptions. */
+    public boolean hasRoutes() {
+        return slot >= 0;
+    }
+
+    /** The unconfirmed copies for its plain subscribers that an earlier process has stored. */
+    public AtomicInteger recoveredCopies() {
+        return recoveredCopies;
     }
 
     /** The sequence number of its next answer or credit update. */

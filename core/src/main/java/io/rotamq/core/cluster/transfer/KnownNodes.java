@@ -7,6 +7,7 @@ import io.rotamq.core.port.Store.Kind;
 import io.rotamq.mqtt.Internal;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -69,6 +70,27 @@ public final class KnownNodes {
     /** Whether none of them is down or cut off, and so may ask about the past later. */
     public synchronized boolean areAllReachable() {
         return lastSeen.keySet().stream().allMatch(membership::isReachable);
+    }
+
+    /**
+     * Those that have been missed for less than {@code peerWait}. They may be back in a moment,
+     * with messages that they have stored.
+     */
+    public synchronized List<String> expectedSoon(long now) {
+        return lastSeen.entrySet().stream()
+                .filter(each -> now - Math.min(each.getValue(), now) < peerWait)
+                .map(Map.Entry::getKey)
+                .filter(name -> !membership.isLive(name) && !membership.peer(name).hasLeft())
+                .toList();
+    }
+
+    public synchronized boolean areAllRegistered() {
+        return lastSeen.keySet().stream().allMatch(membership::isLive);
+    }
+
+    /** The nodes that have yet to return, sorted. */
+    public synchronized List<String> awaited() {
+        return awaited.stream().sorted().toList();
     }
 
     /** Whether a node has yet to return. */

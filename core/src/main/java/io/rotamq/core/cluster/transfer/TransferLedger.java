@@ -118,11 +118,6 @@ public final class TransferLedger {
         return record.request() == request && record.node().equals(node);
     }
 
-    /** Whether a previous owner of the client's session may still forward messages. */
-    public boolean expectsForwarding(String clientId) {
-        return records.containsKey(clientId) && receipts(clientId).findAny().isPresent();
-    }
-
     /** Whether the client's session has kept receipts of its messages since it began. */
     public boolean hasAllReceipts(String clientId) {
         return of(clientId).anyMatch(each -> each.stage() == Stage.SKIPPED);

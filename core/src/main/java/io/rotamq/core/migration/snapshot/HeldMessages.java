@@ -13,6 +13,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 
 /**
  * The plain messages that must wait while a session's previous owners may still forward older ones.
@@ -59,18 +60,22 @@ public final class HeldMessages {
      */
     public HeldMessages(
             SessionSnapshot snapshot, String from, Collection<Message> messages, long now) {
+        this(snapshot.subscriptions(), snapshot.history().waiting(), now);
+        sources.add(new Source(Receipts.scope(from), now, now));
+        for (Message message : messages) {
+            hold(message, snapshot.history().waiting().ranks().getOrDefault(message.identity(), 0));
+        }
+    }
+
+    /** Waits for these earlier owners, as yet without any messages. */
+    public HeldMessages(List<SubscriptionRecord> subscriptions, Waiting earlier, long now) {
         filters =
-                snapshot.subscriptions().stream()
+                subscriptions.stream()
                         .filter(SubscriptionRecord::queuesPlain)
                         .map(SubscriptionRecord::filter)
                         .toList();
-        Waiting earlier = snapshot.history().waiting();
         for (Waiting.Source each : earlier.sources()) {
             sources.add(new Source(each.node(), now - each.age(), now - each.silence()));
-        }
-        sources.add(new Source(Receipts.scope(from), now, now));
-        for (Message message : messages) {
-            hold(message, earlier.ranks().getOrDefault(message.identity(), 0));
         }
     }
 
@@ -167,6 +172,19 @@ public final class HeldMessages {
             each.begun = now;
             each.heard = now;
         }
+    }
+
+    /** Starts them again for the owners that cannot be heard now; false if there is none. */
+    public boolean postponeAway(LongPredicate isAway, long now) {
+        boolean any = false;
+        for (Source each : sources) {
+            if (!each.ended && isAway.test(each.node)) {
+                each.begun = now;
+                each.heard = now;
+                any = true;
+            }
+        }
+        return any;
     }
 
     /** Whether the session must go on without the oldest source. */

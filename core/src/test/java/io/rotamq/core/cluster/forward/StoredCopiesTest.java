@@ -1,0 +1,159 @@
+package io.rotamq.core.cluster.forward;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.core.ClusterClient;
+import io.rotamq.core.ClusterWorld;
+import io.rotamq.core.cluster.ClusterSettings;
+import io.rotamq.core.cluster.transfer.KnownNodes;
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupSettings;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Without replicas, messages for a stored session on another node wait on the publisher's disk. */
+class StoredCopiesTest {
+    private static final long LONG = 3 * ClusterWorld.SETTINGS.peerWait();
+
+    private final ClusterWorld world =
+            new ClusterWorld(1, 2, GroupSettings.DEFAULTS, true, "n1", "n2", "n3");
+
+    private ClusterClient client(String node, String id) {
+        ClusterClient client = world.box(node).client(1, id);
+        world.pass(500);
+        return client;
+    }
+
+    private ClusterClient subscriber(String node, String id) {
+        ClusterClient client = client(node, id).subscribe("t", 2);
+        world.settle();
+        return client;
+    }
+
+    private void publish(ClusterClient publisher, int qos, String payload) {
+        publisher.publish("t", qos, payload);
+        world.pass(1_500);
+    }
+
+    private ClusterWorld.Box kill(String node) {
+        ClusterWorld.Box box = world.box(node);
+        world.kill(node);
+        return box;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void anAcknowledgedMessageSurvivesItsPublishersNodeAndKeepsItsPlace(int qos) {
+        ClusterClient subscriber = subscriber("n1", "a");
+        ClusterClient publisher = client("n2", "p");
+        world.links.cut("n1", "n2");
+        publish(publisher, qos, "1");
+        assertThat(publisher.answers()).isNotEmpty();
+
+        world.restart("n2", kill("n2"));
+        publish(client("n2", "p"), qos, "2");
+        world.links.heal("n1", "n2");
+        world.pass(2_000);
+
+        assertThat(subscriber.news()).containsExactly("1", "2");
+        assertThat(world.dropped()).isZero();
+    }
+
+    @Test
+    void aLostNodesSubscriptionsMatchUntilItReturnsAlsoOnANodeThatStartsLater() {
+        subscriber("n1", "a");
+        ClusterWorld.Box lost = kill("n1");
+        world.pass(LONG);
+        world.start("n4");
+        world.pass(LONG);
+        publish(client("n2", "p"), 1, "1");
+        publish(client("n4", "q"), 2, "2");
+        world.pass(LONG);
+
+        world.restart("n1", lost);
+        world.pass(2_000);
+
+        assertThat(client("n1", "a").news()).containsExactlyInAnyOrder("1", "2");
+        assertThat(world.dropped()).isZero();
+    }
+
+    @Test
+    void aClientThatHasBegunAnewElsewhereGetsWhatItMissedAndNothingTwice() {
+        subscriber("n1", "a");
+        subscriber("n1", "stays");
+        ClusterClient publisher = client("n3", "p");
+        ClusterWorld.Box lost = kill("n1");
+        publish(publisher, 1, "missed");
+        world.pass(5_000);
+        ClusterClient back = subscriber("n2", "a");
+        publish(publisher, 1, "direct");
+        world.pass(LONG);
+        publish(publisher, 1, "much later");
+
+        world.restart("n1", lost);
+        world.pass(10_000);
+
+        assertThat(back.news()).containsExactly("direct", "much later", "missed");
+    }
+
+    @Test
+    void theRoutesOfALostNodeEndWithItsSessions() {
+        new ClusterClient(world.box("n1").node, 0, "a").connect(100, 10).subscribe("t", 1);
+        world.settle();
+        assertThat(world.registries.values()).containsValue("stored=1");
+
+        kill("n1");
+        world.pass(LONG);
+
+        assertThat(world.registries.values()).doesNotContainValue("stored=1");
+    }
+
+    @Test
+    void aPublishIsRefusedOnceNoMoreCanBeKept() {
+        world.cluster = new ClusterSettings(2_000, 1_000, 30_000, 2_000, 1_500, 1);
+        world.start("n4");
+        subscriber("n1", "a");
+        ClusterClient publisher = client("n4", "p");
+        kill("n1");
+        world.pass(LONG);
+
+        publish(publisher, 1, "kept");
+        publish(publisher, 1, "refused");
+
+        assertThat(publisher.answers()).containsExactly("PUBACK 1", "NO PUBACK 2");
+    }
+
+    @Test
+    void afterADayEveryMessageForTheLostNodeIsCounted() {
+        new ClusterClient(world.box("n1").node, 0, "a")
+                .connect(100, 0xFFFF_FFFFL)
+                .subscribe("t", 1);
+        ClusterClient publisher = client("n2", "p");
+        kill("n1");
+        world.pass(LONG);
+        publish(publisher, 1, "1");
+
+        world.skip(KnownNodes.FORGET_MILLIS);
+        world.pass(LONG);
+        publish(publisher, 1, "2");
+
+        assertThat(world.box("n2").dropped(DropReason.PEER_LOST)).isEqualTo(2);
+    }
+
+    @Test
+    void aNodeStopsWithoutWaitingForALostOneAndDeliversAfterItsRestart() {
+        subscriber("n1", "a");
+        ClusterWorld.Box lost = kill("n1");
+        world.pass(5_000);
+        publish(client("n2", "p"), 1, "1");
+        ClusterWorld.Box stopped = world.box("n2");
+
+        world.stop("n2");
+        world.restart("n1", lost);
+        world.restart("n2", stopped);
+        world.pass(2_000);
+
+        assertThat(client("n1", "a").news()).containsExactly("1");
+    }
+}
