@@ -3,11 +3,11 @@ package io.rotamq.workers.runner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.launcher.Commands;
+import io.rotamq.testkit.Guard;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.TestBroker;
 import io.rotamq.workers.trial.TrialBrokers;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -83,22 +83,19 @@ class NamedPoolTest {
     }
 
     @Test
-    void aClientThatMayNotJoinAPoolDoesNotLearnItsFilter() throws IOException {
-        Path file =
-                Files.writeString(
-                        directory.resolve("rotamq.yaml"), "security.acl: [{topic: other/#}]\n");
+    void aClientThatMayNotJoinAPoolDoesNotLearnItsFilter() {
         try (TestBroker guarded =
-                TestBroker.configured(
-                        file,
+                TestBroker.guarded(
                         "admin.enabled=true",
                         "admin.port=0",
                         "storage.enabled=true",
                         "storage.reserve=0",
-                        "node.data=" + directory.resolve("data"))) {
-            Pool secret = new Pool(guarded, Pool.Kind.PLAIN).create();
+                        "node.data=" + directory)) {
+            Pool secret = new Pool(guarded, Pool.Kind.PLAIN);
+            secret.rotamq("groups", "create", secret.name, Guard.FORBIDDEN + "hidden");
             try (var work = secret.workByName("--", "true")) {
                 assertThat(work.exitStatus()).isEqualTo(1);
-                assertThat(work.log()).contains("may not subscribe").doesNotContain("/#");
+                assertThat(work.log()).contains("may not subscribe").doesNotContain("hidden");
             }
         }
     }
