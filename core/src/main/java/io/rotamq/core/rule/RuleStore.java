@@ -14,35 +14,33 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of share groups that hold in the whole cluster, and how they change. What the registry
- * has is the truth; a change counts when the registry has it. A rule that was written later is
- * asked earlier, by the revisions of the registry and so on all nodes alike.
+ * The cluster-wide rules of share groups. The registry is authoritative, and a change takes effect
+ * once it is written there. Later rules are matched first, by revision, so all nodes agree.
  *
- * <p>A mark in the registry says that it has the rules. Where it is missing – the cluster is new,
- * or the registry lost its data – each node that has rules brings them, without replacing any that
- * is there, and puts the mark behind them. Where it is, a node's own rules from earlier count for
- * nothing.
+ * <p>A marker key says that the registry has been seeded. If it is missing, because the cluster is
+ * new or the registry has lost its data, each node writes those of its stored rules that are
+ * absent, and then the marker. If it is present, a node's stored rules are ignored.
  *
- * <p>Any thread; everything under the monitor, but for what others are told.
+ * <p>Thread-safe. Callbacks run outside the monitor.
  */
 @Internal
 public final class RuleStore implements RecordListener {
-    /** How often a rule may be contended for before a change of it is given up. */
-    private static final int TRIES = 16;
+    /** How many conflicting writes a change retries before it is refused. */
+    private static final int MAX_RETRIES = 16;
 
-    private static final String MARK = new RegistryKey.OfRules().text();
+    private static final String MARKER = new RegistryKey.OfRules().text();
 
     private final String self;
     private final Registry registry;
-    private final Map<String, Known> known = new HashMap<>();
+    private final Map<String, Version> versions = new HashMap<>();
     private Runnable listener = () -> {};
-    private List<Rule> own = List.of();
-    private @Nullable Bringing bringing;
-    private boolean told;
-    private boolean marked;
+    private List<Rule> storedRules = List.of();
+    private @Nullable Seeding seeding;
+    private boolean hasSnapshot;
+    private boolean seeded;
 
-    /** The latest that the registry told of itself. */
-    private long watched;
+    /** The latest revision that the watch has reported. */
+    private long watchRevision;
 
     public RuleStore(String self, Registry registry) {
         this.self = self;
@@ -50,27 +48,27 @@ public final class RuleStore implements RecordListener {
     }
 
     /**
-     * What is known of a rule.
+     * The latest known version of a rule.
      *
      * @param rule null if it was removed at that revision
      */
-    private record Known(long revision, String key, @Nullable Rule rule) {
-        static final Comparator<Known> BY_AGE =
-                Comparator.comparingLong(Known::revision).thenComparing(Known::key);
+    private record Version(long revision, String key, @Nullable Rule rule) {
+        static final Comparator<Version> BY_REVISION =
+                Comparator.comparingLong(Version::revision).thenComparing(Version::key);
     }
 
-    /** What a rule shall say, given what it says now; null if there is, or shall be, none. */
+    /** Computes a rule's new options from its current ones; null stands for no rule. */
     @FunctionalInterface
     public interface Change {
         @Nullable Map<String, String> of(@Nullable Map<String, String> present);
     }
 
-    /** What became of a {@link Change}; one of the methods is called, once; must not wait. */
+    /** The outcome of a {@link Change}. Exactly one method is called, and it must not block. */
     public interface Changed {
-        /** The registry has it, and {@link RuleStore#rules} too. */
+        /** The change is in the registry and in {@link RuleStore#rules}. */
         void changed();
 
-        /** There was no such rule, and none was wanted. */
+        /** The rule to remove did not exist. */
         void unchanged();
 
         /** Nothing was changed. */
@@ -81,154 +79,156 @@ public final class RuleStore implements RecordListener {
     }
 
     /**
-     * The rules that this node had before it hears the registry, the oldest first, and who is told
-     * on the registry's thread that there are others. Before the node joins the cluster.
+     * Must be called before the node joins the cluster.
+     *
+     * @param stored this node's stored rules, the oldest first
+     * @param onChange runs on the registry's thread when the rules have changed
      */
-    public synchronized void begin(List<Rule> earlier, Runnable hearer) {
-        own = List.copyOf(earlier);
-        listener = hearer;
+    public synchronized void begin(List<Rule> stored, Runnable onChange) {
+        storedRules = List.copyOf(stored);
+        listener = onChange;
     }
 
     /** All rules, the oldest first; null while they are not known. */
     public synchronized @Nullable List<Rule> rules() {
-        return isAgreed() ? current() : null;
+        return isSynchronized() ? current() : null;
     }
 
-    private boolean isAgreed() {
-        return told && bringing == null;
+    private boolean isSynchronized() {
+        return hasSnapshot && seeding == null;
     }
 
     private List<Rule> current() {
-        return known.values().stream()
-                .sorted(Known.BY_AGE)
-                .map(Known::rule)
+        return versions.values().stream()
+                .sorted(Version.BY_REVISION)
+                .map(Version::rule)
                 .filter(Objects::nonNull)
                 .toList();
     }
 
     @Override
     public void snapshot(List<Entry> entries, long revision) {
-        Bringing begun = null;
+        Seeding started = null;
         synchronized (this) {
-            List<Rule> mine = isAgreed() ? current() : own;
-            take(entries, revision);
-            told = true;
-            if (marked || mine.isEmpty()) {
-                bringing = null;
+            List<Rule> local = isSynchronized() ? current() : storedRules;
+            applySnapshot(entries, revision);
+            hasSnapshot = true;
+            if (seeded || local.isEmpty()) {
+                seeding = null;
             } else {
-                own = mine;
-                begun = new Bringing(mine);
-                bringing = begun;
+                storedRules = local;
+                started = new Seeding(local);
+                seeding = started;
             }
         }
-        if (begun == null) {
+        if (started == null) {
             listener.run();
         } else {
-            begun.next();
+            started.next();
         }
     }
 
-    private void take(List<Entry> entries, long revision) {
-        if (revision < watched) {
-            known.clear(); // it began anew: its revisions say nothing of what was
+    private void applySnapshot(List<Entry> entries, long revision) {
+        if (revision < watchRevision) {
+            versions.clear(); // the registry was reset, so its revisions are not comparable
         }
-        watched = revision;
-        known.values().removeIf(each -> each.revision() <= revision);
-        marked = false;
+        watchRevision = revision;
+        versions.values().removeIf(each -> each.revision() <= revision);
+        seeded = false;
         for (Entry entry : entries) {
-            learn(entry);
+            apply(entry);
         }
     }
 
-    private void learn(Entry entry) {
+    private void apply(Entry entry) {
         switch (RegistryKey.parse(entry.key())) {
             case RegistryKey.OfRule key ->
-                    learn(entry.key(), entry.revision(), Rule.of(key, entry.value()));
-            case RegistryKey.OfRules() -> marked = true;
+                    apply(entry.key(), entry.revision(), Rule.of(key, entry.value()));
+            case RegistryKey.OfRules() -> seeded = true;
             case null, default -> {}
         }
     }
 
-    /** What is newer stays: answers and changes come on different threads. */
-    private void learn(String key, long revision, @Nullable Rule rule) {
-        known.merge(
+    /** Keeps the higher revision, since responses and watch events can be reordered. */
+    private void apply(String key, long revision, @Nullable Rule rule) {
+        versions.merge(
                 key,
-                new Known(revision, key, rule),
+                new Version(revision, key, rule),
                 (before, now) -> now.revision() >= before.revision() ? now : before);
     }
 
     @Override
     public void changed(List<Registry.Change> changes, long revision) {
-        boolean agreed;
+        boolean inSync;
         synchronized (this) {
-            watched = Math.max(watched, revision);
+            watchRevision = Math.max(watchRevision, revision);
             for (Registry.Change change : changes) {
                 switch (change) {
-                    case Registry.Change.Written(Entry entry) -> learn(entry);
+                    case Registry.Change.Written(Entry entry) -> apply(entry);
                     case Registry.Change.Removed(String key) -> removed(key, revision);
                 }
             }
-            agreed = isAgreed();
+            inSync = isSynchronized();
         }
-        if (agreed) {
+        if (inSync) {
             listener.run();
         }
     }
 
     private void removed(String key, long revision) {
-        if (key.equals(MARK)) {
-            marked = false;
+        if (key.equals(MARKER)) {
+            seeded = false;
         } else {
-            learn(key, revision, null);
+            apply(key, revision, null);
         }
     }
 
     @Override
     public void tick(long now) {
-        Bringing stuck;
+        Seeding pending;
         synchronized (this) {
-            stuck = bringing;
+            pending = seeding;
         }
-        if (stuck != null) {
-            stuck.retry(now);
+        if (pending != null) {
+            pending.retry(now);
         }
     }
 
-    /** Gives the registry the rules of this node, one after the other, and the mark. */
-    private final class Bringing implements Registry.Answer {
-        private static final long PAUSE = 1_000;
+    /** Writes this node's stored rules to the registry one by one, and then the marker. */
+    private final class Seeding implements Registry.Answer {
+        private static final long RETRY_MILLIS = 1_000;
 
         private final List<Rule> all;
         private int done;
         private boolean failed;
-        private long nextTry;
+        private long retryAt;
 
-        Bringing(List<Rule> all) {
+        Seeding(List<Rule> all) {
             this.all = all;
         }
 
         void next() {
             Write write;
             synchronized (RuleStore.this) {
-                if (bringing != this) {
+                if (seeding != this) {
                     return;
                 }
-                write = done < all.size() ? bring(all.get(done)) : mark();
+                write = done < all.size() ? createIfAbsent(all.get(done)) : marker();
             }
             registry.write(write, this);
         }
 
-        private Write bring(Rule rule) {
+        private Write createIfAbsent(Rule rule) {
             return new Write(rule.key(), rule.value(), Registry.ABSENT, false);
         }
 
         void retry(long now) {
             synchronized (RuleStore.this) {
-                if (!failed || now < nextTry) {
+                if (!failed || now < retryAt) {
                     return;
                 }
                 failed = false;
-                nextTry = now + PAUSE;
+                retryAt = now + RETRY_MILLIS;
             }
             next();
         }
@@ -236,22 +236,22 @@ public final class RuleStore implements RecordListener {
         @Override
         public void written(long revision) {
             synchronized (RuleStore.this) {
-                if (bringing == this && done < all.size()) {
+                if (seeding == this && done < all.size()) {
                     Rule rule = all.get(done);
-                    learn(rule.key(), revision, rule);
+                    apply(rule.key(), revision, rule);
                 }
             }
-            follow();
+            advance();
         }
 
         @Override
         public void conflicted(@Nullable Entry present) {
             synchronized (RuleStore.this) {
-                if (bringing == this && present != null) {
-                    learn(present);
+                if (seeding == this && present != null) {
+                    apply(present);
                 }
             }
-            follow();
+            advance();
         }
 
         @Override
@@ -261,19 +261,19 @@ public final class RuleStore implements RecordListener {
             }
         }
 
-        private void follow() {
-            boolean over;
+        private void advance() {
+            boolean finished;
             synchronized (RuleStore.this) {
-                if (bringing != this) {
+                if (seeding != this) {
                     return;
                 }
-                over = done++ == all.size();
-                if (over) {
-                    marked = true;
-                    bringing = null;
+                finished = done++ == all.size();
+                if (finished) {
+                    seeded = true;
+                    seeding = null;
                 }
             }
-            if (over) {
+            if (finished) {
                 listener.run();
             } else {
                 next();
@@ -281,19 +281,19 @@ public final class RuleStore implements RecordListener {
         }
     }
 
-    private Write mark() {
-        return new Write(MARK, "by=" + self, Registry.ABSENT, false);
+    private Write marker() {
+        return new Write(MARKER, "by=" + self, Registry.ABSENT, false);
     }
 
-    /** Changes the rule of these patterns, or makes it, or removes it. */
+    /** Creates, updates or removes the rule for these patterns. */
     public void change(String share, String filter, Change change, Changed changed) {
         String problem = null;
         boolean first;
         synchronized (this) {
-            first = !marked;
-            if (!told) {
+            first = !seeded;
+            if (!hasSnapshot) {
                 problem = "the rules in etcd are not known yet";
-            } else if (bringing != null) {
+            } else if (seeding != null) {
                 problem = "the rules of this node are on their way to etcd";
             }
         }
@@ -303,14 +303,14 @@ public final class RuleStore implements RecordListener {
         }
         Attempt attempt = new Attempt(share, filter, change, changed);
         if (first) {
-            registry.write(mark(), new Marking(attempt));
+            registry.write(marker(), new MarkerWrite(attempt));
         } else {
             attempt.begin();
         }
     }
 
-    /** Before the first rule: so that no node brings old ones on top of it. */
-    private record Marking(Attempt attempt) implements Registry.Answer {
+    /** Writes the marker before the first rule, so that no node seeds stale rules later. */
+    private record MarkerWrite(Attempt attempt) implements Registry.Answer {
         @Override
         public void written(long revision) {
             attempt.begin();
@@ -327,7 +327,7 @@ public final class RuleStore implements RecordListener {
         }
     }
 
-    /** One change under way. */
+    /** One change: a read, and a compare-and-set that is retried on conflict. */
     private final class Attempt implements Registry.Answer {
         private final String share;
         private final String filter;
@@ -335,7 +335,7 @@ public final class RuleStore implements RecordListener {
         private final Change change;
         private final Changed changed;
         private @Nullable Rule wanted;
-        private int tries = TRIES;
+        private int retriesLeft = MAX_RETRIES;
 
         Attempt(String share, String filter, Change change, Changed changed) {
             this.share = share;
@@ -385,14 +385,14 @@ public final class RuleStore implements RecordListener {
         @Override
         public void written(long revision) {
             synchronized (RuleStore.this) {
-                learn(key, revision, wanted);
+                apply(key, revision, wanted);
             }
             changed.changed();
         }
 
         @Override
         public void conflicted(@Nullable Entry present) {
-            if (tries-- == 0) {
+            if (retriesLeft-- == 0) {
                 changed.refused("others change the same rule all the time");
             } else {
                 found(present);
