@@ -2,7 +2,7 @@
 image: rotamq:local
 imagePullSecrets: []
 
-# 3 or 1. It cannot be changed by an upgrade.
+# 3, 5 or 1. It cannot be changed by an upgrade.
 nodes: 3
 
 # The Secret with the folder of `rotamq cluster init`; by default it has the release's name.
@@ -43,6 +43,33 @@ resources:
   limits: {memory: 2Gi}
 nodeSelector: {}
 tolerations: []
+affinity: {}
+# The nodes prefer different machines anyway. This also requires an even spread over zones.
+spreadOverZones: false
+podAnnotations: {}
+
+# For the nodes, as of a pod and of a container. Use them for files that settings name.
+extraVolumes: []
+extraVolumeMounts: []
+
+# An existing ServiceAccount for all pods, such as one with a cloud role for the cold tier.
+serviceAccountName: ""
+
+# The user and group of all pods. With `auto` the platform assigns them, as OpenShift does.
+userId: 10001
+
+# Downloads a backup of the cluster into a volume, on a schedule.
+backup:
+  # In cron's format, such as "0 2 * * *"; empty for never.
+  schedule: ""
+  # An existing PersistentVolumeClaim for the archives.
+  claim: ""
+  # A Secret whose key `token` is an admin's token.
+  tokenSecret: ""
+  # How many archives to keep.
+  keep: 7
+  # The archive to restore, only for `helm template`; see docs/operations/deploy.md.
+  restore: ""
 
 # Closes the ports between the nodes to other pods.
 networkPolicy: true

@@ -34,17 +34,45 @@ websocket: 8083
 
 {{- define "rotamq.pod" -}}
 automountServiceAccountToken: false
+{{- with .Values.serviceAccountName }}
+serviceAccountName: {{ quote . }}
+{{- end }}
 enableServiceLinks: false
 {{- with .Values.imagePullSecrets }}
 imagePullSecrets: {{ toJson . }}
 {{- end }}
 securityContext:
   runAsNonRoot: true
-  runAsUser: 10001
-  runAsGroup: 10001
-  fsGroup: 10001
+  {{- $id := .Values.userId | default 10001 }}
+  {{- if ne (toString $id) "auto" }}
+  runAsUser: {{ int $id }}
+  runAsGroup: {{ int $id }}
+  fsGroup: {{ int $id }}
+  {{- end }}
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: {type: RuntimeDefault}
+{{- end }}
+
+{{/* Where a node may run, and so where its volume is made. */}}
+{{- define "rotamq.placement" -}}
+{{- range $key := list "nodeSelector" "tolerations" "affinity" }}
+{{- with index $.Values $key }}
+{{ $key }}: {{ toJson . }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "rotamq.dataClaim" -}}
+accessModes: [ReadWriteOnce]
+{{- with .Values.storage.className }}
+storageClassName: {{ quote . }}
+{{- end }}
+resources:
+  requests: {storage: {{ .Values.storage.size }}}
+{{- end }}
+
+{{- define "rotamq.backupClaim" -}}
+{{ required "backup.claim must name a PersistentVolumeClaim for the archives" .Values.backup.claim | quote }}
 {{- end }}
 
 {{- define "rotamq.container" -}}

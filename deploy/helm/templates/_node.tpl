@@ -3,14 +3,14 @@
 {{- $name := .Release.Name -}}
 metadata:
   labels: {app: {{ $name }}}
+  {{- with .Values.podAnnotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
 spec:
   {{- include "rotamq.pod" . | nindent 2 }}
   terminationGracePeriodSeconds: 120
-  {{- with .Values.nodeSelector }}
-  nodeSelector: {{ toJson . }}
-  {{- end }}
-  {{- with .Values.tolerations }}
-  tolerations: {{ toJson . }}
+  {{- with include "rotamq.placement" . | trim }}
+  {{- nindent 2 . }}
   {{- end }}
   topologySpreadConstraints:
     - maxSkew: 1
@@ -18,6 +18,13 @@ spec:
       whenUnsatisfiable: ScheduleAnyway
       labelSelector:
         matchLabels: {app: {{ $name }}}
+    {{- if .Values.spreadOverZones }}
+    - maxSkew: 1
+      topologyKey: topology.kubernetes.io/zone
+      whenUnsatisfiable: DoNotSchedule
+      labelSelector:
+        matchLabels: {app: {{ $name }}}
+    {{- end }}
   containers:
     - name: rotamq
       image: {{ quote .Values.image }}
@@ -75,6 +82,9 @@ spec:
         - {name: tls, mountPath: /etc/rotamq-tls, readOnly: true}
         {{- end }}
         - {name: tmp, mountPath: /tmp} # native libraries are unpacked here
+        {{- range .Values.extraVolumeMounts }}
+        - {{ toJson . }}
+        {{- end }}
       {{- include "rotamq.container" . | nindent 6 }}
   volumes:
     - {name: folder, secret: {secretName: {{ include "rotamq.folderSecret" . }}, defaultMode: 288}} # r--r-----
@@ -82,16 +92,20 @@ spec:
     - {name: tls, secret: {secretName: {{ quote . }}, defaultMode: 288}}
     {{- end }}
     - {name: tmp, emptyDir: {}}
+    {{- range .Values.extraVolumes }}
+    - {{ toJson . }}
+    {{- end }}
 {{- end }}
 
 {{/*
 Fails if a rollout would take the cluster's majority away. With podManagementPolicy: Parallel, Kubernetes
 deletes the last pod whether or not the others are ready. That does no harm if the last pod is the unready
-one, or if there is no majority to lose.
+one, or if there is no majority to lose. Of five nodes too only one may be down, since a store has three replicas.
 */}}
 {{- define "rotamq.requireSafeRollout" -}}
 {{- $unready := list }}
-{{- range until 3 }}
+{{- $nodes := int .Values.nodes }}
+{{- range until $nodes }}
 {{- $name := printf "%s-%d" $.Release.Name . }}
 {{- $pod := lookup "v1" "Pod" $.Release.Namespace $name }}
 {{- $ready := false }}
@@ -102,7 +116,8 @@ one, or if there is no majority to lose.
 {{- $unready = append $unready $name }}
 {{- end }}
 {{- end }}
-{{- if and (eq (len $unready) 1) (not (has (print .Release.Name "-2") $unready)) }}
-{{- fail (printf "%s is not ready, and this upgrade would restart a second pod, which stops the cluster. Wait for it. If it needs this change to get ready, see Upgrades in docs/operations/deploy.md" (first $unready)) }}
+{{- $others := without $unready (printf "%s-%d" .Release.Name (sub $nodes 1)) }}
+{{- if and $others (le (len $unready) (div $nodes 2)) }}
+{{- fail (printf "%s is not ready, and this upgrade would restart a second pod, which stops the cluster. Wait for it. If it needs this change to get ready, see Upgrades in docs/operations/deploy.md" (first $others)) }}
 {{- end }}
 {{- end }}

@@ -7,7 +7,7 @@
 {{- fail (printf "nodes: this release has %s, and an upgrade cannot change the peers of its cluster" $installed) }}
 {{- end }}
 {{- $changes := ne $rollout (dig "metadata" "annotations" "rotamq.io/rollout" "" .) }}
-{{- if and $changes (eq .spec.updateStrategy.type "RollingUpdate") (eq (int $.Values.nodes) 3) }}
+{{- if and $changes (eq .spec.updateStrategy.type "RollingUpdate") (gt (int $.Values.nodes) 1) }}
 {{- include "rotamq.requireSafeRollout" $ }}
 {{- end }}
 {{- end -}}
@@ -31,12 +31,7 @@ spec:
     - metadata:
         name: data
       spec:
-        accessModes: [ReadWriteOnce]
-        {{- with .Values.storage.className }}
-        storageClassName: {{ quote . }}
-        {{- end }}
-        resources:
-          requests: {storage: {{ .Values.storage.size }}}
+        {{- include "rotamq.dataClaim" . | nindent 8 }}
 {{- if gt (int .Values.nodes) 1 }}
 ---
 apiVersion: policy/v1
