@@ -274,12 +274,9 @@ final class ExplanationView {
         return Views.join(
                 delivery.path("subscriptions"),
                 each ->
-                        "%s (%sgeneration %s)"
-                                .formatted(
-                                        each.path("filter").asString(),
-                                        each.has("identifier")
-                                                ? "identifier " + each.path("identifier") + ", "
-                                                : "",
-                                        each.path("generation")));
+                        each.path("filter").asString()
+                                + (each.has("identifier")
+                                        ? " (identifier " + each.path("identifier") + ")"
+                                        : ""));
     }
 }
