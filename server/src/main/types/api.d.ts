@@ -18,6 +18,19 @@ declare namespace Api {
     "x-pool-default"?: string | number | boolean;
   }
 
+  interface StreamOption {
+    key: string;
+    section: string;
+    label: string;
+    help: string;
+    type: string;
+    default?: string | null;
+    choices?: string[];
+    fixed: boolean;
+    required: boolean;
+    needs?: string;
+  }
+
   interface User {
     name: string;
     role: "viewer" | "admin";
@@ -67,9 +80,12 @@ declare namespace Api {
     sent: number;
     redispatched: number;
     dropped: number;
+    failed?: number;
+    "job-seconds"?: number;
   }
   interface History {
     time: number;
+    "interval-seconds": number;
     samples: Sample[];
   }
 
@@ -112,6 +128,8 @@ declare namespace Api {
     "in-flight": number;
     "dead-letters": { kept?: boolean; stream: string | null; waiting: number | null };
     scale: { "oldest-job-seconds": number; "job-seconds": number | null; "useful-workers": number };
+    failing?: { jobs: number; "oldest-seconds": number } | null;
+    retries?: string;
     problems: Problem[];
     strategy: string;
     stream?: string | null;
@@ -140,30 +158,10 @@ declare namespace Api {
     command: string;
     strategies: string[];
     "read-only": string | null;
-    jobs: Job[];
     cursors: Cursor[];
     unreachable: string[];
     total: number;
     "next-cursor": string | null;
-  }
-  interface Job {
-    "client-id": string;
-    partition: number;
-    offset: number;
-    key: string | null;
-    attempt: number;
-    "running-seconds": number;
-  }
-  interface DeadLetter extends Message {
-    id: string;
-    time: string;
-    reason: string;
-    detail?: string;
-    attempts: number;
-    consumer?: string;
-    publisher?: string;
-    key?: string;
-    origin?: { stream: string; partition: number; offset: number } | null;
   }
   interface Member extends DeliveryCounts {
     state: string;
@@ -258,7 +256,6 @@ declare namespace Api {
     filter: string;
     qos: number;
     identifier?: number | null;
-    generation: number;
     "no-local"?: boolean;
     "retain-as-published"?: boolean;
   }
@@ -284,10 +281,30 @@ declare namespace Api {
   }
   type SubscriberEvent =
     LiveMessage | { type: "subscribed" } | { type: "skipped"; messages: number } | { type: "ended"; reason: string };
-  interface ListedSubscription extends Omit<Subscription, "generation"> {
+  interface ListedSubscription extends Subscription {
     "client-id": string;
     node: string;
     connected: boolean;
+  }
+  interface TopicLevel {
+    topic: string;
+    messages: number;
+    branch: boolean;
+    unlisted: number | null;
+    last: {
+      time: number | null;
+      bytes: number;
+      retained: boolean;
+      payload: string | null;
+      "payload-base64": string | null;
+      complete: boolean;
+    } | null;
+  }
+  interface TopicTree {
+    unlisted: number | null;
+    items: TopicLevel[];
+    complete: boolean;
+    unreachable: string[];
   }
   interface DelayedMessage extends RetainedSummary {
     id: string;
@@ -376,7 +393,6 @@ declare namespace Api {
     lag: number;
     "in-flight": number;
     "active-consumer"?: string;
-    blocked: { key: string; offset: number; queued: number; reason: string }[];
   }
 
   interface Cluster {

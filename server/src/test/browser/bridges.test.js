@@ -33,6 +33,16 @@ test("shows why a bridge is down, and what it has queued", async (t) => {
   await checkLayout("bridge-down");
 });
 
+test("does not show the queue of a bridge that is down as a connected client", async () => {
+  await open("clients", { search: "backup" });
+  assert.deepEqual([await column("State"), await column("Address")], [["Queue of a bridge"], ["–"]]);
+  for (const [view, query] of [["client", { id: "$bridge/backup" }], ["subscriptions"]]) {
+    await open(view, query);
+    await see("sensors/#");
+    assert.doesNotMatch(await page.locator("main").textContent(), /127\.0\.0\.1:0|Connected|\$SYS\/bridges/);
+  }
+});
+
 test("pauses a bridge, and discards its dead letter", async () => {
   await open("bridge", { bridge: "far" });
   await see("exceed the Maximum Packet Size", card("Dead letters"));

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { button, checkLayout, eventually, logIn, open, page, see } from "../support/page.js";
+import { DESKTOP, PHONE, button, checkLayout, eventually, logIn, open, page, see } from "../support/page.js";
 
 test("refuses a wrong token and accepts one pasted with spaces", async () => {
   await page.goto(process.env.ADMIN_URL);
@@ -27,6 +27,22 @@ test("empty views say what to do next", async () => {
     await see(text);
   }
   await checkLayout("standalone");
+});
+
+test("the menu is grouped, and folds away on a phone", async (t) => {
+  const menu = page.getByRole("navigation", { name: "Views" });
+  const jobs = menu.getByRole("group", { name: "Jobs" }).getByRole("link");
+  assert.deepEqual(await jobs.allTextContents(), ["Groups", "Streams", "Delayed"]);
+  assert.ok(await button("Menu").isHidden());
+  await page.setViewportSize(PHONE);
+  t.after(() => page.setViewportSize(DESKTOP));
+  assert.ok(await menu.isHidden());
+  await button("Menu").click();
+  await checkLayout("menu");
+  await page.setViewportSize(PHONE);
+  await jobs.first().click();
+  await see("No groups yet");
+  assert.ok(await menu.isHidden());
 });
 
 test("follows the system's theme until the user switches", async () => {

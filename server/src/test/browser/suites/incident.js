@@ -15,41 +15,16 @@ import {
   property,
   see,
   stat,
+  tab,
 } from "../support/page.js";
+import { startWorker, visit } from "./incident-begins.js";
 
-const SUBSCRIPTION = "$share/alarms/site/+/alarm";
-
-const visit = (section) => page.getByRole("navigation").getByRole("link", { name: section }).click();
 const row = (name, scope) => scope.getByRole("row", { name });
-
-/** `answer` gives a job's reason code, or undefined to hang. */
-async function startWorker(t, id, answer) {
-  const jobs = [];
-  const customHandleAcks = (_topic, payload, _packet, acknowledge) => {
-    jobs.push(String(payload));
-    const code = answer(String(payload));
-    if (code !== undefined) acknowledge(code);
-  };
-  const client = await connect(t, id, { customHandleAcks, properties: { receiveMaximum: 1 } });
-  await client.subscribeAsync(SUBSCRIPTION, { qos: 1 });
-  return jobs;
-}
-
-async function makeDurable() {
-  await visit("Groups");
-  await link("alarms").click();
-  await confirm("Make durable", { Type: "shared", Partitions: "4", Key: "topic-level:2", "Maximum age": "7d" });
-  await link("Stream alarms").waitFor();
-  await confirm(
-    "Edit options",
-    { "On rejection": "dead_letter", "Dead-letter topic": "dead-letters/alarms" },
-    { submit: "Save" },
-  );
-  await eventually(() => property("On rejection"), "dead_letter");
-}
 
 async function findMessagesOfOneDevice() {
   const results = card("Find messages");
+  await visit("Groups");
+  await link("alarms").click();
   await link("Stream alarms").click();
   await field("Key").fill("pump-2");
   await button("Find").click();
@@ -76,24 +51,19 @@ async function findHungWorker() {
   await stuck.waitFor();
   await checkLayout("attention");
   await stuck.getByRole("link").click();
-  await see("Stuck", row("hung", card("Members")));
-  assert.deepEqual(await column("Worker", card("Longest-running jobs")), ["hung"]);
+  await see("Stuck", row("hung", card("Workers")));
   await checkLayout("durable-group");
-  await card("Longest-running jobs").getByRole("button").click();
+  await tab("Jobs").click();
+  await row("on hung", card("Jobs")).getByRole("button").click();
   await see("pump-0 low", page.getByRole("dialog"));
   await page.keyboard.press("Escape");
   await link("hung").click();
   await confirm("Disconnect");
 }
 
-test("makes a group durable, finds a device's messages and a hung worker, redrives, and changes the type", async (t) => {
+test("finds a device's messages and a hung worker, redrives, and changes the type", async (t) => {
   const devices = await connect(t, "gateway");
   const report = (device, text) => devices.publishAsync(`site/${device}/alarm`, `${device} ${text}`, { qos: 1 });
-  const hung = await startWorker(t, "hung", () => undefined);
-  await makeDurable();
-  await report("pump-0", "low");
-  await eventually(() => hung, ["pump-0 low"]);
-
   let repaired = false;
   const first = await startWorker(t, "first", (job) => (job.endsWith("garbled") && !repaired ? 0x80 : 0));
   for (const text of ["low", "high", "off"]) for (const n of [1, 2, 3, 4]) await report(`pump-${n}`, text);
@@ -105,10 +75,13 @@ test("makes a group durable, finds a device's messages and a hung worker, redriv
   repaired = true;
   await visit("Groups");
   await link("alarms").click();
+  await tab("Dead letters").click();
   await confirm("Redrive", {}, { scope: row("pump-5", card("Dead letters")) });
   await eventually(() => column("Payload", card("Dead letters")), ["pump-6 garbled"]);
   await eventually(() => first.filter((job) => job === "pump-5 garbled").length, 2);
+  await tab("Overview").click();
   assert.equal(await stat("Dead letters"), "1");
+  await tab("Options").click();
 
   const second = await startWorker(t, "second", () => 0);
   const workersOf = async (device) => {

@@ -90,10 +90,19 @@ test("charts open with the broker's history, whatever its clock says, and name t
   const time = Date.parse("2001-01-01T00:00:00Z");
   const rates = { backlog: 7, received: 1, sent: 1, redispatched: 0, dropped: 0 };
   const samples = Array.from({ length: 180 }, (_, i) => ({ time: time - 5000 * (180 - i), ...rates }));
-  await page.route("**/api/v1/history", (route) => route.fulfill({ json: { time, samples } }));
+  const json = { time, "interval-seconds": 5, samples };
+  await page.route("**/api/v1/history?range=15m", (route) => route.fulfill({ json }));
+  const day = Array.from({ length: 1440 }, (_, i) => ({ time: time - 60_000 * (1440 - i), ...rates }));
+  await page.route("**/api/v1/history?range=24h", (route) =>
+    route.fulfill({ json: { time, "interval-seconds": 60, samples: day } }),
+  );
   t.after(() => page.unrouteAll());
   await open("overview");
-  const since = await card("Messages per second").getByText("since").textContent();
-  assert.match(since, / \+05:30$/);
-  assert.equal(Math.round((Date.now() - Date.parse(since.slice("since ".length))) / 60_000), 15);
+  const since = async () => (await card("Messages per second").getByText("since").textContent()).slice("since ".length);
+  const minutes = async () => Math.round((Date.now() - Date.parse(await since())) / 60_000);
+  assert.match(await since(), / \+05:30$/);
+  assert.equal(await minutes(), 15);
+  await field("Range of the charts").selectOption("Last 24 hours");
+  await eventually(minutes, 24 * 60);
+  await checkLayout("day");
 });

@@ -40,7 +40,7 @@ test("markup in ids, groups, topics, payloads and errors stays text", async (t) 
 
   await open("groups");
   await link(MARKUP).click();
-  await seeAsText(card("Members"));
+  await seeAsText(card("Workers"));
   await checkLayout("markup");
   await link(MARKUP).click();
   await seeAsText(card("Subscriptions"));

@@ -15,9 +15,10 @@ import {
   property,
   see,
   stat,
+  tab,
 } from "../support/page.js";
 
-test("creates a durable group; shows its lag, blocked keys and dead letters; pauses, redrives and seeks", async (t) => {
+test("creates a durable group; shows its backlog, blocked keys and dead letters; pauses, redrives and seeks", async (t) => {
   await api("POST", "/streams", { name: "orders", topics: ["orders/#"], key: "topic-level:2" });
   await open("groups");
   const options = {
@@ -47,7 +48,9 @@ test("creates a durable group; shows its lag, blocked keys and dead letters; pau
   await checkLayout("stream");
   await link("billing").click();
   await eventually(() => stat("Backlog"), "2");
-  await see("stuck", card("Oldest blocked keys"));
+  await tab("Jobs").click();
+  await see("1 job behind it", card("Jobs").getByRole("row", { name: "stuck" }));
+  await tab("Dead letters").click();
   await button("orders/invalid").click();
   assert.equal(await property("Origin"), "stream orders, partition 0, offset 0");
   await checkLayout("message");
@@ -56,6 +59,7 @@ test("creates a durable group; shows its lag, blocked keys and dead letters; pau
   await confirm("Pause");
   await button("Resume").waitFor();
   await confirm("Redrive all");
+  await tab("Overview").click();
   await eventually(() => stat("Backlog"), "3");
   await confirm("Seek", { Position: "latest" });
   await eventually(() => stat("Backlog"), "0");
@@ -90,7 +94,7 @@ test("lists the keys that wait for a number, and skips a gap", async () => {
 test("older links to a durable group lead to its page", async () => {
   for (const view of ["subscription", "settings"]) {
     await open(view, { stream: "orders", share: "billing", filter: "orders/#" });
-    await see("Options in force");
+    await tab("Options").waitFor();
   }
 });
 
@@ -108,14 +112,14 @@ test("marks a standby, discards a selection of dead letters and then all, and de
   for (let i = 0; i < 23; i++) await api("POST", "/publish", { topic: "orders/old", payload: String(i) });
   await open("group", { share: "archive" });
   await eventually(async () => (await column("State")).sort(), ["Available", "Standby"]);
+  await tab("Dead letters").click();
   await see("1–20 of 23");
   await button("Next").click();
-  await eventually(() => column("Payload"), ["20", "21", "22"]);
+  await eventually(() => column("Payload"), ["2", "1", "0"]);
   await page.getByRole("checkbox").first().check();
   await page.getByRole("checkbox").last().check();
-  await checkLayout("dead-letters");
   await confirm("Discard selected");
-  await eventually(() => column("Payload"), ["21"]);
+  await eventually(() => column("Payload"), ["1"]);
   await confirm("Discard all");
   await see("No dead letters");
   await confirm("Delete group");
@@ -127,23 +131,40 @@ test("creates a pool and its stream in one form, keeps the input after a refusal
   await button("Create durable group").click();
   const dialog = page.getByRole("dialog");
   await field("Share name").fill("pool");
-  await field("Topic filter").fill("+/jobs");
-  await field("Keep order by").fill("topic-level:2");
+  await field("Topic filter").fill("renders/#/x");
+  await field("Keep order by").fill("json:scene.id");
   await checkLayout("create-group");
   await button("Create durable group", dialog).click();
-  await see("stream orders captures", dialog);
+  await see("renders/#/x", dialog.locator(".notice.bad"));
   await field("Topic filter").fill("renders/#");
-  await dialog.getByText("More options").click();
+  await dialog.getByText("More options", { exact: true }).click();
+  await field("Attempts").fill("3");
+  await field("Maximum rate").fill("100/s");
+  await field("Running jobs").fill("8");
+  await dialog.getByText("Repeats and sequence numbers").click();
+  assert.ok(await field("Numbers wrap at").isHidden());
+  await field("Order by number in").fill("json:seq");
+  await field("Numbers wrap at").fill("256");
   await checkLayout("create-group-options");
   await button("Create durable group", dialog).click();
 
   await see("rotamq work '$share/pool/renders/#' -- COMMAND");
-  const shown = ["Type", "Routing key", "Attempts", "On rejection"].map((label) => property(label));
-  assert.deepEqual(await Promise.all(shown), ["key_shared", "topic-level:2", "10", "redeliver"]);
-  await api("POST", "/publish", { topic: "renders/a", payload: "job" });
+  await api("POST", "/publish", { topic: "renders/a", payload: '{"seq": 0}' });
   await eventually(() => stat("Backlog"), "1");
-  await checkLayout("pool");
+  await tab("Options").click();
+  const shown = ["Type", "Routing key", "Attempts", "Maximum rate", "Running jobs", "On rejection"].map((label) =>
+    property(label),
+  );
+  assert.deepEqual(await Promise.all(shown), ["key_shared", "json:scene.id", "3", "100/s", "8", "redeliver"]);
+  assert.equal(await property("Jobs per worker"), "the broker's default");
+  await checkLayout("pool-options");
+  assert.equal((await api("GET", "/group?share=pool")).settings["retry-for"], "0s");
+  assert.equal((await api("GET", "/streams/pool")).sequence.modulus, 256);
+  await open("overview");
+  assert.doesNotMatch(await page.locator(".stats").textContent(), /0 B on disk/);
+  await open("group", { share: "pool" });
   await confirm("Delete group");
+  await api("DELETE", "/streams/pool-rejected");
   assert.equal((await api("GET", "/streams?search=pool")).total, 0);
 });
 

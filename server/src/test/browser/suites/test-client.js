@@ -1,5 +1,5 @@
 import { test } from "node:test";
-import { connect } from "../support/broker.js";
+import { api, connect } from "../support/broker.js";
 import { button, card, checkLayout, column, eventually, field, open, page, property, see } from "../support/page.js";
 
 test("the test client shows a device's message and its own, and unsubscribes when it is left", async (t) => {
@@ -22,6 +22,8 @@ test("the test client shows a device's message and its own, and unsubscribes whe
   await eventually(() => property("Content type"), "text/html");
   await page.keyboard.press("Escape");
 
+  await open("retained");
+  await eventually(async () => (await api("GET", "/subscriptions?topic=probe/commands")).total, 1);
   await open("subscriptions", { topic: "probe/commands" });
   await eventually(() => column("Filter"), ["probe/commands"]);
   await field("Matching a topic").fill("");

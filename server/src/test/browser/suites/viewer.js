@@ -11,7 +11,7 @@ test("a viewer can read, but has no enabled control that changes anything", asyn
     ["Delete session", "client", { id: "tenants" }],
     ["Seek", "subscription", { stream: "orders", share: "billing" }],
     ["Edit options", "group", { share: "alarms" }],
-    ["Redrive all", "group", { share: "alarms" }],
+    ["Redrive all", "group", { share: "alarms", tab: "dead-letters" }],
     ["Create stream", "streams"],
     ["Delete stream", "stream", { stream: "orders" }],
     ["Delete", "retained"],
@@ -30,6 +30,8 @@ test("a viewer can read, but has no enabled control that changes anything", asyn
     assert.ok(await button(label).isDisabled(), label);
     assert.deepEqual(await page.locator(".notices .notice").allTextContents(), []);
   }
+  await open("topics");
+  await see("needs the admin role");
 });
 
 test("returns to the login when the token is no longer valid", async () => {

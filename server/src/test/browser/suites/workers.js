@@ -49,7 +49,7 @@ test("shows three workers sharing a feed, the redispatch after a kill, and a cha
   await checkLayout("group");
   const trace = await api("POST", "/traces", { group: GROUP.share, "max-events": 20_000 });
   workers[2].kill("SIGKILL");
-  await eventually(async () => (await column("Client")).sort(), names.slice(0, 2));
+  await eventually(async () => (await column("Worker")).sort(), names.slice(0, 2));
   await eventually(() => stat("Redispatched"), "5");
   await open("trace", { id: trace.id });
   await field("show").selectOption("Second copies");
@@ -101,8 +101,7 @@ test("traces and explains a duplicate", async (t) => {
   await eventually(() => column("Filter", card("Delivery 1")), filters.slice(0, 2));
   assert.deepEqual(await column("Identifier", card("Delivery 1")), ["7", "7"]);
   assert.deepEqual(await column("Outcome", card(`Group ${filters[2]}`)), ["chosen"]);
-  const { subscriptions } = await api("GET", "/client?id=dash");
-  assert.deepEqual((await column("Generation")).sort(), subscriptions.map((each) => String(each.generation)).sort());
+  assert.doesNotMatch(await page.locator("main").textContent(), /generation/i);
   await checkLayout("explain");
   await field("Topic").fill("factory/device08/temperature");
   await page.keyboard.press("Enter");

@@ -7,8 +7,8 @@ import { showView } from "./show-view.js";
 
 const { ADMIN_URL, SCREENSHOTS } = process.env;
 const TIMEOUT_MILLIS = 30_000;
-const DESKTOP = { width: 1360, height: 860 };
-const PHONE = { width: 360, height: 740 };
+export const DESKTOP = { width: 1360, height: 860 };
+export const PHONE = { width: 360, height: 740 };
 
 const browser = await launchChromium();
 export const page = await browser.newPage({ viewport: DESKTOP, locale: "en-US", timezoneId: "Asia/Kolkata" });
@@ -26,6 +26,7 @@ afterEach(() => assert.deepEqual(problems.splice(0), []));
 
 export const button = (name, scope = page) => scope.getByRole("button", { name, exact: true });
 export const link = (name) => page.locator("main").getByRole("link", { name, exact: true }).first();
+export const tab = (name) => page.locator(".tabs").getByRole("link", { name, exact: true });
 export const field = (label) => page.getByLabel(label, { exact: true });
 export const card = (name) => page.getByRole("region", { name, exact: true });
 export const column = (label, scope = page) => scope.locator(`td[data-label="${label}"]`).allTextContents();

@@ -4,18 +4,15 @@ import { h } from "../lib/dom.js";
 import { dateTime } from "../lib/format.js";
 import { currentRoute, viewUrl } from "../lib/url.js";
 import { openDialog } from "./dialogs.js";
-import { badge, notice } from "./widgets.js";
+import { badge, notice, tabs } from "./widgets.js";
 
 const TABS = { users: "Users", rules: "Rules", certificates: "Certificates" };
 
 export function accessTabs() {
   const { view } = currentRoute();
-  return h(
-    "div.tabs",
-    { role: "navigation", "aria-label": "Access" },
-    Object.entries(TABS).map(([target, label]) =>
-      h("a", { href: viewUrl(target), "aria-current": target === view && "page" }, label),
-    ),
+  return tabs(
+    "Access",
+    Object.entries(TABS).map(([target, label]) => ({ label, href: viewUrl(target), current: target === view })),
   );
 }
 

@@ -4,13 +4,13 @@ import { h } from "../lib/dom.js";
 import { dateTime, plural } from "../lib/format.js";
 import { bridgeRows } from "./bridge-state.js";
 import { dismissButton, lossRow } from "./losses.js";
-import { groupLink, groupProblems, growthProblem, problemBadge, urgency } from "./problems.js";
+import { groupLink, groupProblems, growthProblem, problemBadge, problemLink, urgency } from "./problems.js";
 import { table } from "./table.js";
 import { badge, card, link, notice, withCode } from "./widgets.js";
 
 const MAX_GROUPS = 8;
 
-/** @typedef {{ key: string, badge: Child, where: Child, text: string, fix?: string }} Row */
+/** @typedef {{ key: string, badge: Child, where: Child, text: string, fix?: string, link?: Child }} Row */
 
 /**
  * Loads and draws everything that needs an operator, the most urgent first.
@@ -38,6 +38,7 @@ export async function attention(get, largest, overview, refresh) {
     key: group ? `${problem.kind} ${group.share}/${group.filter}` : problem.text,
     badge: problemBadge(problem),
     where: group ? groupLink(group) : link("Settings", "settings"),
+    link: group && problemLink(problem, group),
   }));
   /** @type {Row[]} */
   const all = [
@@ -53,7 +54,7 @@ export async function attention(get, largest, overview, refresh) {
     table(rows, (row) => row.key, {
       Problem: (row) => row.badge,
       Where: (row) => row.where,
-      Details: (row) => [row.text, h("small", withCode(row.fix ?? ""))],
+      Details: (row) => [row.text, h("small", withCode(row.fix ?? ""), " ", row.link)],
     }),
     overview.losses.length > 0 && h("div.pager", dismissButton(overview, refresh)),
     troubled.total > MAX_GROUPS &&

@@ -5,13 +5,15 @@ import { card } from "./widgets.js";
 
 const HEIGHT = 180;
 const MIN_SECONDS = 30;
-const MAX_SECONDS = 900;
+/** Longer ranges show only the broker's samples. */
+const LIVE_SECONDS = 900;
 const GAP_SECONDS = 30;
 const MAX_SERIES = 8;
 
+/** @typedef {[string, number | null][]} Entries values by series */
 /** @typedef {{ time: number, values: Map<string, number | null> }} Sample */
 
-/** A card with a live line chart of the last 15 minutes. */
+/** A card with a line chart of the broker's history, continued by the samples that the page takes itself. */
 export class Chart {
   /** @type {uPlot | undefined} */
   #plot;
@@ -20,13 +22,23 @@ export class Chart {
   #canvas = h("div.plot", { "aria-hidden": "true" });
   #legend = h("div.legend");
   /** @type {Sample[]} */
+  #history = [];
+  /** @type {Sample[]} */
+  #live = [];
+  /** @type {Sample[]} */
   #samples = [];
+  #interval = 0;
+  #range = LIVE_SECONDS;
+  #changed = false;
+  #format;
 
   /**
    * @param {string} title
    * @param {AbortSignal} signal destroys the chart
+   * @param {(value: number) => string} [format] for values that are no counts
    */
-  constructor(title, signal) {
+  constructor(title, signal, format) {
+    this.#format = format;
     this.element = card(title, this.#canvas, this.#legend);
     const resize = new ResizeObserver(() => this.#plot?.setSize(this.#size()));
     resize.observe(this.#canvas);
@@ -37,50 +49,51 @@ export class Chart {
     });
   }
 
-  /** Whether it is new, or has missed samples while paused or hidden. */
-  get needsHistory() {
-    return Date.now() / 1000 - (this.#samples.at(-1)?.time ?? 0) > GAP_SECONDS;
+  /** @param {Sample[]} samples @param {number} interval seconds between them @param {number} range seconds to show */
+  setHistory(samples, interval, range) {
+    [this.#history, this.#interval, this.#range] = [samples, interval, range];
+    this.#changed = true;
   }
 
-  /**
-   * Takes the broker's samples that are newer than its own. They are drawn by the next `add`.
-   * @param {Api.History} history
-   * @param {(sample: Api.Sample) => [string, number | null][]} entries
-   */
-  fill({ time: brokerTime, samples }, entries) {
-    const skew = Date.now() - brokerTime;
-    for (const sample of samples) this.#append((sample.time + skew) / 1000, new Map(entries(sample)));
-  }
-
-  /** @param {number} time @param {Sample["values"]} values */
-  #append(time, values) {
-    const samples = this.#samples;
-    const elapsed = time - (samples.at(-1)?.time ?? time);
-    if (elapsed < 0) return;
-    if (elapsed > GAP_SECONDS) samples.push({ time: time - 1, values: new Map() });
-    samples.push({ time, values });
-    while (samples[0].time < time - MAX_SECONDS) samples.shift();
-  }
-
-  /** @param {[string, number | null][]} entries current values by series; only the first few are drawn */
+  /** @param {Entries} entries current values; only the first few are drawn */
   add(entries) {
-    const values = new Map(entries.slice(0, MAX_SERIES));
+    const time = Date.now() / 1000;
+    // The history covers the time for which the page was paused or hidden.
+    const missed = time - (this.#live.at(-1)?.time ?? time) > GAP_SECONDS;
+    this.#live = this.#live.filter((sample) => !missed && sample.time > time - LIVE_SECONDS && sample.time < time);
     // Rates are unknown at first, which would cut the line after the history.
-    const unknown = [...values.values()].every((value) => value === null);
-    if (!unknown || this.needsHistory) this.#append(Date.now() / 1000, values);
-    const added = [...values.keys()].filter((label) => !this.#labels.includes(label));
-    for (const label of added) {
-      // A series that ended keeps its color until that is needed.
-      const full = this.#labels.length === MAX_SERIES;
-      this.#labels[full ? this.#labels.findIndex((old) => !values.has(old)) : this.#labels.length] = label;
-    }
-    if (added.length || !this.#plot) {
+    if (entries.every(([, value]) => value === null)) return;
+    this.#live.push({ time, values: new Map(entries.slice(0, MAX_SERIES)) });
+    this.#changed ||= this.#range <= LIVE_SECONDS;
+  }
+
+  draw() {
+    if (!this.#changed) return;
+    this.#changed = false;
+    const live = this.#range <= LIVE_SECONDS ? this.#live : [];
+    const earlier = this.#history.filter((sample) => sample.time < (live[0]?.time ?? Infinity));
+    const gap = Math.max(GAP_SECONDS, 1.5 * this.#interval);
+    this.#samples = [...earlier, ...live].flatMap((sample, i, all) =>
+      i && sample.time - all[i - 1].time > gap ? [{ time: sample.time - 1, values: new Map() }, sample] : [sample],
+    );
+    if (this.#updateLabels() || !this.#plot) {
       this.#plot?.destroy();
-      this.#plot = new uPlot(this.#options(), this.#data(), this.#canvas);
+      this.#plot = this.#samples.length ? new uPlot(this.#options(), this.#data(), this.#canvas) : undefined;
     } else {
       this.#plot.setData(this.#data());
     }
     this.#showLegend();
+  }
+
+  /** Returns whether they changed. A series that ended keeps its color until that is needed. */
+  #updateLabels() {
+    const current = [...(this.#samples.at(-1)?.values.keys() ?? [])];
+    const added = current.filter((label) => !this.#labels.includes(label));
+    for (const label of added) {
+      const full = this.#labels.length === MAX_SERIES;
+      this.#labels[full ? this.#labels.findIndex((old) => !current.includes(old)) : this.#labels.length] = label;
+    }
+    return added.length > 0;
   }
 
   /**
@@ -103,18 +116,26 @@ export class Chart {
   }
 
   #showLegend() {
-    const sample = this.#samples.at(this.#plot?.cursor.idx ?? -1);
+    const pointed = this.#plot?.cursor.idx;
+    const sample = this.#samples.at(pointed ?? -1);
+    const [first] = this.#samples;
+    if (!sample) return patch(this.#legend, h("small", "The broker has no sample of this range yet."));
+    const shown = this.#labels.filter((label) => this.#samples.some((each) => each.values.has(label)));
     patch(
       this.#legend,
-      this.#labels.map((label) =>
-        h(
+      shown.map((label) => {
+        const value = sample.values.get(label) ?? null;
+        return h(
           "span",
           h("i", { style: `background: var(${this.color(label)})` }),
           h("bdi", truncate(label, 24)),
-          h("strong", number(sample?.values.get(label))),
-        ),
+          h("strong", value === null || !this.#format ? number(value) : this.#format(value)),
+        );
+      }),
+      h(
+        "small",
+        typeof pointed === "number" ? `at ${dateTime(sample.time * 1000)}` : `since ${dateTime(first.time * 1000)}`,
       ),
-      h("small", `since ${dateTime(this.#samples[0].time * 1000)}`),
     );
   }
 
@@ -131,7 +152,7 @@ export class Chart {
       stroke: color(this.color(label)),
       fill: color(this.color(label), "10"),
       width: 2,
-      points: { show: false, filter: () => [this.#samples.length - 1], size: 6, fill: color(this.color(label)) },
+      points: { show: false, filter: () => this.#dots(label), size: 6, fill: color(this.color(label)) },
     }));
     return {
       ...this.#size(),
@@ -141,7 +162,7 @@ export class Chart {
       hooks: { setCursor: [() => this.#showLegend()] },
       scales: {
         x: { range: () => this.#timeRange() },
-        y: { range: (_plot, _min, max) => [0, Math.max(4, max * 1.15)] },
+        y: { range: (_plot, _min, max) => [0, Math.max(this.#format ? 0.004 : 4, max * 1.15)] },
       },
       axes: [
         {
@@ -149,17 +170,32 @@ export class Chart {
           size: 26,
           space: 80,
           grid: { show: false },
-          values: (_, ticks) => ticks.map((t) => timeOfDay(t * 1000)),
+          values: (_plot, ticks, _axis, _space, step) =>
+            ticks.map((t) => timeOfDay(t * 1000).slice(0, step < 60 ? 8 : 5)),
         },
-        { ...axis, size: 52, grid: { stroke: color("--line"), width: 1 }, values: (_, ticks) => ticks.map(compact) },
+        {
+          ...axis,
+          size: this.#format ? 64 : 52,
+          grid: { stroke: color("--line"), width: 1 },
+          values: (_, ticks) => ticks.map(this.#format ?? compact),
+        },
       ],
       series: [{}, ...series],
     };
   }
 
+  /**
+   * The latest value, and those that no line reaches.
+   * @param {string} label
+   */
+  #dots(label) {
+    const known = this.#samples.map((sample) => typeof sample.values.get(label) === "number");
+    return known.flatMap((has, i) => (has && (i === known.length - 1 || !(known[i - 1] || known[i + 1])) ? [i] : []));
+  }
+
   /** @returns {[number, number]} */
   #timeRange() {
-    const end = this.#samples[this.#samples.length - 1].time;
-    return [Math.min(this.#samples[0].time, end - MIN_SECONDS), end];
+    const end = this.#samples.at(-1)?.time ?? Date.now() / 1000;
+    return [Math.min(this.#samples[0]?.time ?? end, end - MIN_SECONDS), end];
   }
 }

@@ -8,8 +8,8 @@ import { navigate } from "../lib/url.js";
 import { actionButton, change } from "./dialogs.js";
 import { POSITION_HINT, field, input } from "./forms.js";
 import { DURABLE_TYPES, groupOptions, subscriptionOptions } from "./group-options.js";
-import { changedOptions, flatten, optionFields } from "./options.js";
-import { RETENTION_OPTIONS } from "./stream-actions.js";
+import { changedOptions, defaultValues, flatten, optionFields } from "./options.js";
+import { streamOptions } from "./stream-options.js";
 import { name } from "./widgets.js";
 
 /** @param {Api.Group} group @param {Page} page */
@@ -82,11 +82,10 @@ function makeDurableButton(group, page) {
     stream: { label: "Stream", hint: "Empty: the one that covers the filter, or a new one." },
     type: { label: "Type", hint: "automatic keeps the order that the group has now.", choices: ["", ...DURABLE_TYPES] },
     partitions: { label: "Partitions", hint: "Of a new stream." },
-    key: { label: "Key", hint: "Of a new stream: client-id, topic, topic-level:N or user-property:NAME." },
-    ...RETENTION_OPTIONS,
+    key: { label: "Key", hint: "Of a new stream: client-id, topic, topic-level:N, user-property:NAME or json:FIELD." },
+    ...streamOptions(({ section, type }) => section === "retention" && type !== "flag"),
   };
   const blank = Object.fromEntries(Object.keys(options).map((key) => [key, ""]));
-  delete blank["retention.until-acknowledged"];
   return actionButton({
     label: "Make durable",
     question: () =>
@@ -149,31 +148,42 @@ export function createGroupButton(filter = "") {
     filter: { label: "Topic filter", hint: "The topics of its jobs, such as jobs/#.", required: true, value: filter },
     key: {
       label: "Keep order by",
-      hint: "topic, topic-level:N, client-id or user-property:NAME. Empty: jobs run in any order.",
+      hint: "topic, topic-level:N, client-id, user-property:NAME or json:FIELD. Empty: jobs run in any order.",
+    },
+    "retry-for": {
+      label: "Retry a failing job for",
+      hint: "Such as 6h, or forever. Empty: 24 hours, unless you limit the attempts under More options.",
+      placeholder: "24h",
     },
   };
+  const others = subscriptionOptions();
+  delete others["retry-for"];
+  // Left empty, so that the broker can tell whether the user has asked for a number of attempts.
+  others["max-attempts"] = { ...others["max-attempts"], value: "" };
   /** @type {Options} */
   const more = {
     type: { label: "Type", hint: "automatic: key_shared with a key, else shared.", choices: ["", ...DURABLE_TYPES] },
     start: { label: "Start", hint: "In an existing stream: earliest, latest, an age or a time." },
     partitions: { label: "Partitions", hint: "Of a new stream." },
-    ...subscriptionOptions(),
+    ...others,
   };
-  const options = { ...main, ...more };
-  const defaults = Object.fromEntries(Object.entries(options).map(([key, { value = "" }]) => [key, value]));
+  const gate = streamOptions(({ section }) => section === "deduplicate" || section === "sequence");
+  const options = { ...main, ...more, ...gate };
+  const defaults = defaultValues(options);
   return actionButton({
     label: "Create durable group",
     question: () =>
       "A durable group collects jobs also while no worker runs, retries those that fail, and keeps bad ones as dead " +
-      "letters. It gets a stream unless one covers the filter.",
+      "letters. It gets a stream of its own unless one covers the filter and has the same key.",
     fields: () => [
       optionFields(main, defaults),
       h("details", h("summary", "More options"), optionFields(more, defaults)),
+      h("details", h("summary", "Repeats and sequence numbers"), optionFields(gate, defaults)),
     ],
     async run(values) {
       const body = changedOptions(options, { ...defaults, filter: "" }, values);
       /** @type {{ created: boolean, subscription: Api.GroupId }} */
-      const { created, subscription } = await change("POST", "/groups", { body });
+      const { created, subscription } = await change("POST", "/groups", { query: { defaults: "recommended" }, body });
       navigate("group", groupId(subscription));
       return created ? "Group created." : "The group exists already.";
     },

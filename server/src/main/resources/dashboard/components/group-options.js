@@ -1,6 +1,7 @@
 // The options of both kinds of group, as the API's schema declares them.
 /** @import { Options } from "./options.js" */
 import { schemaProperties } from "../lib/api.js";
+import { splitHelp } from "./options.js";
 
 export const DURABLE_TYPES = ["shared", "key_shared", "failover", "exclusive"];
 
@@ -8,7 +9,7 @@ export const DURABLE_TYPES = ["shared", "key_shared", "failover", "exclusive"];
 function optionsOf(schema, prefix = "") {
   return Object.fromEntries(
     Object.entries(schemaProperties(schema)).map(([key, property]) => {
-      const [hint, zero] = (property.description ?? "").split(/ 0: (.*)\./);
+      const { hint, zero } = splitHelp(property.description);
       return [
         prefix + key,
         { label: property.title, hint, zero, choices: property.enum, value: property["x-pool-default"] },

@@ -1,10 +1,9 @@
 /** @import { Child } from "../lib/dom.js" */
 import { h } from "../lib/dom.js";
-import { number, truncate } from "../lib/format.js";
+import { truncate } from "../lib/format.js";
 import { openDialog } from "./dialogs.js";
+import { payloadBlock } from "./payload.js";
 import { badge, name, properties } from "./widgets.js";
-
-const MAX_SHOWN = 65_536;
 
 const PROPERTIES = /** @type {const} */ ([
   ["Content type", "content-type"],
@@ -18,25 +17,34 @@ export function preview(text) {
   return typeof text === "string" ? h("bdi.preview", truncate(text, 120)) : badge("binary");
 }
 
-/** @param {Api.Message} message @param {[string, Child][]} details */
-export function showMessage(message, details) {
-  const payload = message.payload ?? message["payload-base64"] ?? "";
-  const userProperties = message["user-properties"];
+/**
+ * The properties and the payload.
+ * @param {Omit<Api.Message, "topic">} message
+ */
+export function messageContent(message) {
+  const userProperties = message["user-properties"] ?? [];
   /** @type {[string, Child][]} */
   const present = PROPERTIES.flatMap(([label, key]) =>
     message[key] === undefined ? [] : [[label, name(message[key])]],
   );
+  return [
+    present.length > 0 && properties(present),
+    userProperties.length > 0 && [
+      h("h3", "User properties"),
+      properties(userProperties.map((each) => [each.name, name(each.value)])),
+    ],
+    payloadBlock(message),
+  ];
+}
+
+/** @param {Api.Message} message @param {[string, Child][]} details @param {Child} [more] shown below those */
+export function showMessage(message, details, more) {
   openDialog("Message", (close) =>
     h(
       "div.stack.padded",
-      properties([["Topic", name(message.topic)], ...details, ...present]),
-      userProperties.length > 0 && [
-        h("h3", "User properties"),
-        properties(userProperties.map((each) => [each.name, name(each.value)])),
-      ],
-      h("h3", message.payload === undefined ? "Payload (Base64)" : "Payload"),
-      h("pre", truncate(payload, MAX_SHOWN)),
-      payload.length > MAX_SHOWN && h("small", `The first ${number(MAX_SHOWN)} characters.`),
+      properties([["Topic", name(message.topic)], ...details]),
+      more,
+      messageContent(message),
       h("div.actions", h("button", { onclick: close }, "Close")),
     ),
   );

@@ -3,16 +3,18 @@
 import { h } from "../lib/dom.js";
 import { NONE } from "../lib/format.js";
 import { checkbox, field, input, select } from "./forms.js";
-import { name, properties } from "./widgets.js";
+import { name, properties, withCode } from "./widgets.js";
 
 /**
  * @typedef {object} Option
  * @property {string} label
  * @property {string} [hint]
  * @property {string} [zero] what 0 means
+ * @property {string} [placeholder]
  * @property {string[]} [choices]
  * @property {boolean} [required]
- * @property {string | number | boolean} [value] in a new group
+ * @property {string} [needs] the option without which it has no effect
+ * @property {string | number | boolean | string[]} [value] in a new group or stream
  */
 /** @typedef {Record<string, Option>} Options by dotted key */
 /** @typedef {Record<string, string | number | boolean | string[]>} Values by dotted key */
@@ -32,15 +34,37 @@ export function flatten(tree, prefix = "") {
   );
 }
 
+/**
+ * Parts the sentence on what 0 means from the rest.
+ * @param {string} [help]
+ */
+export function splitHelp(help = "") {
+  const [before, zero, after] = help.split(/ 0: (.*?)\.(?= |$)/);
+  return { hint: before + (after ?? ""), zero };
+}
+
+/** @param {Options} options @returns {Values} */
+export function defaultValues(options) {
+  return Object.fromEntries(Object.entries(options).map(([key, { value = "" }]) => [key, value]));
+}
+
 /** @param {Options} options @param {Values} values */
 export function optionList(options, values) {
   const list = properties(
     present(options, values).map(([key, { label, zero }]) => {
       const text = [values[key]].flat().join("\n");
-      return [label, zero && /^0s?$/.test(text) ? zero : name(text || NONE)];
+      return [label, zero && /^0s?$/.test(text) ? meaningOfZero(zero) : name(text || NONE)];
     }),
   );
   return h("div.padded", list);
+}
+
+/**
+ * The help names a setting where 0 means that its value applies.
+ * @param {string} zero
+ */
+function meaningOfZero(zero) {
+  return /^[a-z-]+(\.[a-z-]+)+$/.test(zero) ? "the broker's default" : withCode(zero);
 }
 
 /**
@@ -51,16 +75,25 @@ export function optionList(options, values) {
  */
 export function optionFields(options, values) {
   const fields = present(options, values).map(([key, { label, zero, choices, required, ...option }]) => {
-    const hint = [option.hint, zero && `0: ${zero}.`].filter(Boolean).join(" ");
+    const help = [option.hint, zero && `0: ${zero}.`].filter(Boolean).join(" ");
+    const hint = help && withCode(help);
     const value = values[key];
     if (typeof value === "boolean") return h("div", checkbox(label, key, value), h("small", hint));
     if (Array.isArray(value))
       return field(label, h("textarea", { name: key, required, rows: 2 }, value.join("\n")), hint);
-    if (!choices) return field(label, input(key, { value, required }), hint);
+    if (!choices) return field(label, input(key, { value, required, placeholder: option.placeholder }), hint);
     const labels = [...new Set([...choices, String(value)])].map((choice) => [choice, choice || "automatic"]);
     return field(label, select(key, Object.fromEntries(labels), String(value)), hint);
   });
-  return h("div.row.options", fields);
+  const element = h("div.row.options", fields);
+  const hideUnneeded = () =>
+    present(options, values).forEach(([, { needs }], i) => {
+      const other = needs && element.querySelector(`[name="${needs}"]`);
+      fields[i].hidden = other instanceof HTMLInputElement && !other.value.trim();
+    });
+  element.oninput = hideUnneeded;
+  hideUnneeded();
+  return element;
 }
 
 /**

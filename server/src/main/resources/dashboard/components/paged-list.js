@@ -1,5 +1,6 @@
 /** @import { Child } from "../lib/dom.js" */
-/** @import { Page } from "../lib/page.js" */
+/** @import { Get, Page } from "../lib/page.js" */
+/** @import { Query } from "../lib/url.js" */
 import { h, patch } from "../lib/dom.js";
 import { number } from "../lib/format.js";
 import { saveParams } from "../lib/url.js";
@@ -8,6 +9,28 @@ import { empty } from "./widgets.js";
 
 const PAGE_SIZE = 50;
 const DEBOUNCE_MILLIS = 200;
+/** How long a search goes on to fill its page, and to find anything at all. */
+const FILL_MILLIS = 500;
+const FIND_MILLIS = 5000;
+
+/**
+ * Loads a page of a list that the broker searches in steps, each of which may find few items or none.
+ * @template {{ items: unknown[], "next-cursor": string | null }} L
+ * @param {Get} get @param {string} path @param {Query & { limit: number }} query
+ * @returns {Promise<L>}
+ */
+export async function fillPage(get, path, query) {
+  const start = performance.now();
+  /** @type {L} */
+  let list = await get(path, query);
+  const inTime = () => performance.now() - start < (list.items.length ? FILL_MILLIS : FIND_MILLIS);
+  while (list["next-cursor"] && list.items.length < query.limit && inTime()) {
+    /** @type {L} */
+    const more = await get(path, { ...query, cursor: list["next-cursor"], limit: query.limit - list.items.length });
+    list = { ...more, items: [...list.items, ...more.items] };
+  }
+  return list;
+}
 
 /** The footer that turns the pages of a list by the broker's cursors. */
 export class Pager {
@@ -69,6 +92,8 @@ export class Pager {
 
 /** A card with search and cursor paging, both done by the broker. */
 export class PagedList {
+  /** For buttons beside the filters. */
+  actions = h("div.actions");
   #body = h("div");
   #timer = 0;
   #page;
@@ -77,16 +102,21 @@ export class PagedList {
 
   /**
    * @param {Page} page
-   * @param {string} title
+   * @param {{ title: string, searchLabel?: string, size?: number }} options
    * @param {(HTMLInputElement | HTMLSelectElement)[]} filters named after their query parameters
    */
-  constructor(page, title, ...filters) {
-    const label = `Search ${title.toLowerCase()}`;
+  constructor(page, { title, searchLabel: label = `Search ${title.toLowerCase()}`, size = PAGE_SIZE }, ...filters) {
     this.#page = page;
-    this.#pager = new Pager(PAGE_SIZE, page.refresh);
+    this.#pager = new Pager(size, page.refresh);
     this.#controls = [input("search", { type: "search", placeholder: label, "aria-label": label }), ...filters];
     for (const control of this.#controls) control.value = page.params[control.name] ?? control.value;
-    const toolbar = h("div.toolbar", { oninput: () => this.#filterChanged() }, h("h2", title), this.#controls);
+    const toolbar = h(
+      "div.toolbar",
+      { oninput: () => this.#filterChanged() },
+      h("h2", title),
+      this.#controls,
+      this.actions,
+    );
     this.element = h("section.card", { "aria-label": title }, toolbar, this.#body, this.#pager.element);
   }
 
@@ -95,19 +125,24 @@ export class PagedList {
   }
 
   get query() {
-    return { ...this.#filters(), ...this.#pager.query };
+    return { ...this.#filters(), search: this.search, ...this.#pager.query };
+  }
+
+  rewind() {
+    this.#pager.rewind();
   }
 
   /**
    * @template T
-   * @param {Api.List<T>} list
+   * @param {{ items: T[], total?: number, "next-cursor": string | null }} list
    * @param {(items: T[]) => Child} render
    * @param {Child} whenEmpty shown if there are no items although nothing is filtered out
    */
   show(list, render, whenEmpty) {
     if (!this.#pager.show(list)) return;
     const filtered = this.#controls.some((control) => control.name !== "sort" && control.value);
-    const nothing = filtered ? empty("No matches", "Shorten the search or clear the filters.") : whenEmpty;
+    let nothing = filtered ? empty("No matches", "Shorten the search or clear the filters.") : whenEmpty;
+    if (list["next-cursor"]) nothing = empty("No matches so far", "Next continues the search.");
     patch(this.#body, list.items.length ? render(list.items) : nothing);
   }
 

@@ -2,7 +2,7 @@
 /** @import { Tone } from "./widgets.js" */
 import { h } from "../lib/dom.js";
 import { number } from "../lib/format.js";
-import { badge, link, name, notice } from "./widgets.js";
+import { badge, link, name, notice, withCode } from "./widgets.js";
 
 /**
  * Most urgent first.
@@ -13,13 +13,14 @@ const KINDS = {
   moving_backlog: ["Moving", "warn"],
   dropping: ["Dropping", "bad"],
   no_workers: ["No workers", "bad"],
+  failing_jobs: ["Failing jobs", "bad"],
   stuck_job: ["Stuck job", "bad"],
   stream_limit: ["Refusing publishes", "bad"],
   keys_stopped: ["Keys stopped", "bad"],
   dead_letters_expiring: ["Dead letters expiring", "bad"],
   disk_quota: ["Disk quota", "warn"],
   growing: ["Growing backlog", "warn"],
-  lagging: ["Lagging", "warn"],
+  lagging: ["Falling behind", "warn"],
   leader_busy: ["Busy leader", "warn"],
   paused: ["Paused", "warn"],
   backpressure: ["Backpressure", "warn"],
@@ -37,12 +38,30 @@ const KINDS = {
  */
 const FIXES = {
   stuck_job: "If it hangs, disconnect it on its page. With an acknowledgement timeout, such jobs return by themselves.",
+  failing_jobs: "They go on by themselves once the cause is gone. You can also retry or skip them.",
   keys_stopped: "Skip their gaps on the stream's page.",
   ids_missing: "Send an id, or correct the source in the stream's options.",
   paused: "Resume it on the group's page.",
-  dead_letters: "Redrive or discard them on the group's page.",
-  dead_letters_expiring: "Redrive or discard them on the group's page, or raise the limit on the stream's page.",
+  dead_letters: "Redrive or discard them.",
+  dead_letters_expiring: "Redrive or discard them, or raise the limit on the stream's page.",
 };
+
+/**
+ * The tab of the group's page on which a problem is dealt with.
+ * @type {Record<string, { label: string, tab: string, state?: string }>}
+ */
+const TABS = {
+  failing_jobs: { label: "Show the failing jobs", tab: "jobs", state: "failing" },
+  dead_letters: { label: "Show the dead letters", tab: "dead-letters" },
+  dead_letters_expiring: { label: "Show the dead letters", tab: "dead-letters" },
+};
+
+/** @param {Api.Problem} problem @param {Api.GroupId} group */
+export function problemLink({ kind }, { share, filter }) {
+  if (!TABS[kind]) return null;
+  const { label, ...place } = TABS[kind];
+  return link(label, "group", { share, filter, ...place });
+}
 
 /** @param {Api.Problem} problem */
 export function urgency({ kind }) {
@@ -55,9 +74,10 @@ export function problemBadge({ kind }) {
   return badge(...(KINDS[kind] ?? [kind.replaceAll("_", " "), "warn"]));
 }
 
-/** @param {Api.Problem} problem */
-export function problemNotice({ kind, text, fix }) {
-  return notice(KINDS[kind]?.[1] ?? "warn", text, h("small", fix));
+/** @param {Api.Problem} problem @param {Api.GroupId} [group] */
+export function problemNotice(problem, group) {
+  const { kind, text, fix } = problem;
+  return notice(KINDS[kind]?.[1] ?? "warn", text, h("small", withCode(fix), " ", group && problemLink(problem, group)));
 }
 
 /** @param {Api.Problem} problem @returns {Api.Problem} */

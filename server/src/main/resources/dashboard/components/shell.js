@@ -1,18 +1,18 @@
 /** @import { LoadResult } from "../lib/page.js" */
-/** @import { Section } from "../routes.js" */
 import { ApiError, describeError, logOut } from "../lib/api.js";
 import { h, patch } from "../lib/dom.js";
 import { Page } from "../lib/page.js";
 import { toggleTheme } from "../lib/theme.js";
-import { currentRoute, viewUrl } from "../lib/url.js";
-import { SECTIONS } from "../routes.js";
+import { currentRoute } from "../lib/url.js";
+import { MENU } from "../routes.js";
 import { toasts } from "./dialogs.js";
-import { badge, brand, heading, notice } from "./widgets.js";
+import { Navigation } from "./navigation.js";
+import { badge, heading, notice } from "./widgets.js";
 
 /** The frame around the views: navigation, live status and notices. */
 export class Shell {
   #listeners = new AbortController();
-  #links = SECTIONS.map(navigationLink);
+  #navigation;
   #notices = h("div.notices", { role: "status" });
   #main = h("main.stack", { tabindex: -1 });
   #live = h("button.quiet.live", { title: "Pause or resume live updates", onclick: () => this.#togglePause() });
@@ -20,6 +20,7 @@ export class Shell {
 
   /** @param {Api.User} user */
   constructor(user) {
+    this.#navigation = new Navigation(user.version);
     const topBar = h(
       "header.topbar",
       h("span.muted", "Node ", h("strong", user.node)),
@@ -32,7 +33,7 @@ export class Shell {
     );
     document.body.replaceChildren(
       h("button.skip", { onclick: () => this.#main.focus() }, "Skip to content"),
-      h("aside.sidebar", brand(), h("nav", { "aria-label": "Views" }, this.#links), h("small", user.version)),
+      this.#navigation.element,
       h("div.content", topBar, this.#notices, this.#main),
       toasts,
     );
@@ -56,8 +57,8 @@ export class Shell {
 
   #render() {
     const { view, params } = currentRoute();
-    const section = SECTIONS.find((each) => Object.hasOwn(each.views, view));
-    this.#links.forEach((link, i) => (link.ariaCurrent = SECTIONS[i] === section ? "page" : null));
+    const section = MENU.flatMap((group) => group.sections).find((each) => Object.hasOwn(each.views, view));
+    this.#navigation.show(section);
     document.title = `${section?.label ?? "Not found"} · RotaMQ`;
     this.#page.close();
     this.#page = new Page(params, (result) => this.#showResult(result));
@@ -89,16 +90,6 @@ export class Shell {
     if (this.#page.paused) this.#live.textContent = this.#live.dataset.state = "Paused";
     else this.#page.refresh();
   }
-}
-
-/** @param {Section} section */
-function navigationLink({ label, icon, views }) {
-  const namespace = "http://www.w3.org/2000/svg";
-  const svg = document.createElementNS(namespace, "svg");
-  svg.setAttribute("viewBox", "0 0 24 24");
-  svg.ariaHidden = "true";
-  svg.appendChild(document.createElementNS(namespace, "path")).setAttribute("d", icon);
-  return h("a", { href: viewUrl(Object.keys(views)[0]) }, svg, label);
 }
 
 /** @param {KeyboardEvent} event */

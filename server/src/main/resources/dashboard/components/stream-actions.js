@@ -1,49 +1,11 @@
 // Creating, editing and deleting streams.
 /** @import { Page } from "../lib/page.js" */
-/** @import { Options } from "./options.js" */
 import { plural } from "../lib/format.js";
 import { navigate } from "../lib/url.js";
 import { actionButton, change } from "./dialogs.js";
-import { changedOptions, flatten, optionFields } from "./options.js";
+import { changedOptions, defaultValues, flatten, optionFields } from "./options.js";
+import { streamOptions } from "./stream-options.js";
 import { name } from "./widgets.js";
-
-/** @type {Options} */
-export const RETENTION_OPTIONS = {
-  "retention.max-age": { label: "Maximum age", hint: "Such as 7d.", zero: "no limit" },
-  "retention.max-bytes": { label: "Maximum size", hint: "Such as 10GiB.", zero: "no limit" },
-  "retention.max-messages": { label: "Maximum messages", hint: "In all partitions.", zero: "no limit" },
-  "retention.until-acknowledged": { label: "Until acknowledged", hint: "Remove what every group has acknowledged." },
-};
-
-const SOURCE = "user-property:NAME, topic-level:N or json:FIELD.";
-
-/** @type {Options} */
-const GATE_OPTIONS = {
-  "deduplicate.id": { label: "Drop repeats by", hint: `${SOURCE} Empty: off.` },
-  "deduplicate.window": { label: "Remember ids for", hint: "Such as 10m." },
-  "sequence.number": { label: "Order by number in", hint: `${SOURCE} Empty: off.` },
-  "sequence.generation": { label: "Generation in", hint: "Changes when a device restarts its numbers." },
-  "sequence.first": { label: "First number", hint: "A number, or any." },
-  "sequence.gap-timeout": { label: "Gap timeout", hint: "Such as 30s." },
-  "sequence.on-gap": { label: "After that", hint: "Skip the gap, or stop the key.", choices: ["skip", "stop"] },
-  "sequence.max-parked": { label: "Maximum parked", hint: "Early messages per key." },
-  "sequence.rejected-topic": { label: "Rejected topic", hint: "Gets late, conflicting and unreadable messages." },
-};
-
-/** What a form shows of options that are off; the broker has the defaults. */
-const GATE_OFF = Object.fromEntries(
-  Object.entries(GATE_OPTIONS).map(([key, { choices }]) => [key, choices?.[0] ?? ""]),
-);
-
-/** @type {Options} */
-export const STREAM_OPTIONS = {
-  topics: { label: "Topics", hint: "One filter per line. Streams must not overlap.", required: true },
-  partitions: { label: "Partitions", hint: "Cannot be changed later." },
-  key: { label: "Key", hint: "client-id, topic, topic-level:N or user-property:NAME. Cannot be changed later." },
-  ...RETENTION_OPTIONS,
-  "client-subscriptions": { label: "Clients may create groups", hint: "SUBSCRIBE can declare a durable group." },
-  ...GATE_OPTIONS,
-};
 
 export const DECLARED_IN_FILE = "Declared in the configuration file: change it there";
 
@@ -55,18 +17,9 @@ export function streamPath(stream) {
 export function createStreamButton() {
   const options = {
     name: { label: "Name", hint: "Letters, digits, dots, dashes and underscores.", required: true },
-    ...STREAM_OPTIONS,
+    ...streamOptions(({ key }) => key !== "name"),
   };
-  const retention = { "max-age": "0s", "max-bytes": "0", "max-messages": 0, "until-acknowledged": false };
-  const defaults = flatten({
-    name: "",
-    topics: [],
-    partitions: 1,
-    key: "client-id",
-    retention,
-    "client-subscriptions": false,
-    ...GATE_OFF,
-  });
+  const defaults = defaultValues(options);
   return actionButton({
     label: "Create stream",
     question: () => "A stream stores every message on its topics until its retention removes it.",
@@ -82,16 +35,16 @@ export function createStreamButton() {
 
 /** @param {Api.Stream} stream @param {Page} page */
 export function editStreamButton(stream, page) {
-  const { topics, retention, "client-subscriptions": clients, deduplicate = {}, sequence = {} } = stream;
-  const before = flatten({ topics, retention, "client-subscriptions": clients, ...GATE_OFF, deduplicate, sequence });
+  const options = streamOptions(({ fixed }) => !fixed);
+  const before = { ...defaultValues(options), ...flatten(stream) };
   return actionButton({
     label: "Edit options",
     confirm: "Save",
     refusal: stream["declared-in-file"] && DECLARED_IN_FILE,
     question: () => "A shorter retention removes stored messages, also unacknowledged ones.",
-    fields: () => optionFields(STREAM_OPTIONS, before),
+    fields: () => optionFields(options, before),
     async run(values) {
-      const body = changedOptions(STREAM_OPTIONS, before, values);
+      const body = changedOptions(options, before, values);
       if (!Object.keys(body).length) return "Nothing has changed.";
       await change("PATCH", streamPath(stream.name), { body });
       page.refresh();

@@ -1,7 +1,6 @@
 import { describeError, request } from "../lib/api.js";
 import { h, patch } from "../lib/dom.js";
 import { dateTime } from "../lib/format.js";
-import { toast } from "./dialogs.js";
 import { field, form, input } from "./forms.js";
 import { preview, showMessage } from "./message.js";
 import { streamPath } from "./stream-actions.js";
@@ -80,21 +79,4 @@ function showRecord(record) {
     ["Stored", dateTime(record.time)],
     ["Publisher", name(record.publisher)],
   ]);
-}
-
-/**
- * Loads and shows one stored message.
- * @param {string} stream @param {{ partition: number, offset: number }} position
- */
-export async function openRecord(stream, { partition, offset }) {
-  try {
-    /** @type {{ messages: Api.StreamRecord[] }} */
-    const { messages } = await request("GET", `${streamPath(stream)}/messages`, {
-      query: { partition, from: offset, limit: 1 },
-    });
-    if (messages[0]?.offset === offset) showRecord(messages[0]);
-    else toast("The stream no longer holds this message.", "warn");
-  } catch (error) {
-    toast(describeError(error), "bad");
-  }
 }

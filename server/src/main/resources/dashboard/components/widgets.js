@@ -103,6 +103,15 @@ export function linkButton(label, view, query) {
   return h("a.button", { href: viewUrl(view, query) }, label);
 }
 
+/** @param {string} label of the whole @param {{ label: string, href: string, current: boolean }[]} entries */
+export function tabs(label, entries) {
+  return h(
+    "div.tabs",
+    { role: "navigation", "aria-label": label },
+    entries.map((each) => h("a", { href: each.href, "aria-current": each.current && "page" }, each.label)),
+  );
+}
+
 /** @param {number} value @param {number} max @param {string} label @param {string} [color] a CSS variable */
 export function bar(value, max, label, color = "--accent") {
   const percent = max > 0 ? Math.min(100, (100 * value) / max) : 0;

@@ -8,6 +8,8 @@ const READ_TIMEOUT_MILLIS = 15_000;
 let admin = false;
 /** @type {Api.Document["components"]["schemas"]} */
 let schemas = {};
+/** @type {Api.StreamOption[]} */
+let streamOptions = [];
 let unauthorized = () => {};
 
 export class ApiError extends Error {
@@ -84,15 +86,20 @@ export async function authenticate(token) {
   /** @type {Api.User} */
   const user = await request("GET", "/whoami");
   admin = user.role === "admin";
-  /** @type {Api.Document} */
-  const api = await request("GET", "/openapi.json");
+  /** @type {[Api.Document, { options: Api.StreamOption[] }]} */
+  const [api, streams] = await Promise.all([request("GET", "/openapi.json"), request("GET", "/stream-options")]);
   schemas = api.components.schemas;
+  streamOptions = streams.options;
   return user;
 }
 
 /** @param {string} name of a schema in the API's document */
 export function schemaProperties(name) {
   return schemas[name].properties;
+}
+
+export function declaredStreamOptions() {
+  return streamOptions;
 }
 
 export function logOut() {

@@ -13,6 +13,22 @@ export function parseGroup(subscription) {
 }
 
 /**
+ * The bridge whose queue a session is; null for a client's session.
+ * @param {string} clientId
+ */
+export function bridgeOf(clientId) {
+  return /^\$bridge\/(.+)$/s.exec(clientId)?.[1] ?? null;
+}
+
+/**
+ * Whether a bridge only keeps its state in this subscription, which no message matches.
+ * @param {string} clientId @param {string} filter
+ */
+export function isBridgeState(clientId, filter) {
+  return bridgeOf(clientId) !== null && filter.startsWith("$SYS/bridges/");
+}
+
+/**
  * The query parameters that name a group.
  * @param {Api.GroupId} group
  */

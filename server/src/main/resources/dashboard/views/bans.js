@@ -12,7 +12,7 @@ const KINDS = { "client-id": "Client id", user: "User", address: "Address" };
 
 /** @param {Page} page */
 export function bansView(page) {
-  const list = new PagedList(page, "Bans");
+  const list = new PagedList(page, { title: "Bans" });
   page.poll(5000, async (get) => {
     /** @type {{ items: Api.Ban[] }} */
     const all = await get("/bans");

@@ -12,7 +12,7 @@ const TONES = /** @type {const} */ ({ valid: "good", revoked: "bad", expired: "n
 
 /** @param {Page} page */
 export function certificatesView(page) {
-  const list = new PagedList(page, "Certificates");
+  const list = new PagedList(page, { title: "Certificates" });
   const notices = h("div.stack");
   page.poll(5000, async (get) => {
     /** @type {Api.Certificates} */

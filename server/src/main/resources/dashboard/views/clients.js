@@ -22,7 +22,7 @@ import {
 import { h, patch } from "../lib/dom.js";
 import { NONE, bytes, dateTime, duration, number } from "../lib/format.js";
 import { sum } from "../lib/rates.js";
-import { parseGroup } from "../lib/topics.js";
+import { bridgeOf, isBridgeState, parseGroup } from "../lib/topics.js";
 import { navigate } from "../lib/url.js";
 import { banButton } from "./bans.js";
 
@@ -43,7 +43,7 @@ const LOGINS = {
 export function clientsView(page) {
   const list = new PagedList(
     page,
-    "Clients",
+    { title: "Clients" },
     select("state", { "": "Any state", connected: "Connected", offline: "Offline", "rate-limited": "Rate-limited" }),
   );
   const refusals = h("div");
@@ -67,7 +67,7 @@ function clientsTable(clients) {
     Client: (client) => link(name(client["client-id"]), "client", { id: client["client-id"] }),
     State: clientState,
     User: (client) => name(client.username ?? NONE),
-    Address: (client) => client["remote-address"] ?? NONE,
+    Address: address,
     Node: (client) => client.node,
     Subscriptions: (client) => client.subscriptions,
     "In flight": (client) => client["in-flight"],
@@ -76,7 +76,15 @@ function clientsTable(clients) {
 }
 
 /** @param {Api.Client<unknown>} client */
-function clientState({ connected, "rate-limited": limited }) {
+function address(client) {
+  return bridgeOf(client["client-id"]) ? NONE : (client["remote-address"] ?? NONE);
+}
+
+/** @param {Api.Client<unknown>} client */
+function clientState({ "client-id": id, connected, "rate-limited": limited }) {
+  // This end of a bridge is connected also while the remote broker is down.
+  const bridge = bridgeOf(id);
+  if (bridge) return link("Queue of a bridge", "bridge", { bridge });
   if (connected && limited) return badge("Rate-limited", "warn");
   return connected ? badge("Connected", "good") : badge("Offline");
 }
@@ -101,8 +109,7 @@ export function clientView(page) {
         ),
         linkButton("Explain", "explain", { client: id }),
         linkButton("Trace", "traces", { client: id }),
-        client.connected && disconnectButton(id),
-        banButton({ clientId: id }),
+        !bridgeOf(id) && [client.connected && disconnectButton(id), banButton({ clientId: id })],
         deleteButton(id),
       ),
       subscribeRefused(client),
@@ -110,10 +117,13 @@ export function clientView(page) {
       h("div.stats", clientStats(client)),
       limitNote(client.limit),
       client.jobs?.length ? card("Unsettled jobs", jobsTable(client.jobs)) : null,
-      card("Subscriptions", subscriptionsTable(client.subscriptions)),
+      card(
+        "Subscriptions",
+        subscriptionsTable(client.subscriptions.filter(({ filter }) => !isBridgeState(id, filter))),
+      ),
       h(
         "div.columns",
-        card("Connection", h("div.padded", connection(client))),
+        !bridgeOf(id) && card("Connection", h("div.padded", connection(client))),
         card("Drops by reason", dropsTable(client.drops ?? {})),
       ),
       card("Recent refusals", refusalsTable(client.refusals ?? [])),
@@ -180,11 +190,10 @@ export function subscriptionsTable(subscriptions) {
     Filter: filterWithOptions,
     QoS: (each) => String(each.qos),
     Identifier: (each) => String(each.identifier ?? NONE),
-    Generation: (each) => String(each.generation),
   });
 }
 
-/** @param {Omit<Api.Subscription, "generation">} subscription */
+/** @param {Api.Subscription} subscription */
 export function filterWithOptions(subscription) {
   return h(
     "span.tags",

@@ -92,7 +92,7 @@ function nodesTable(cluster) {
     Version: (row) => row.version ?? NONE,
     Uptime: ({ "uptime-seconds": seconds }) => (seconds === undefined ? NONE : duration(seconds)),
     "Queue memory": (row) => bytes(row["memory-bytes"] ?? null),
-    "Queue disk": ({ "disk-bytes": used = null, "disk-limit": limit }) =>
+    "Queues moved to disk": ({ "disk-bytes": used = null, "disk-limit": limit }) =>
       limit ? `${bytes(used)} of ${bytes(limit)}` : NONE,
     Connections: (row) => row.connections ?? null,
     Sessions: (row) => row.sessions ?? null,

@@ -1,32 +1,29 @@
-/** @import { Page } from "../lib/page.js" */
-import { Chart } from "../components/chart.js";
+/** @import { Get, Page } from "../lib/page.js" */
+/** @import { Query } from "../lib/url.js" */
 import { DeadLetters } from "../components/dead-letters.js";
-import { dropsTable } from "../components/drops.js";
 import { groupActions } from "../components/group-actions.js";
-import { blockedKeysCard, cursorsCard, jobsCard, membersTable } from "../components/group-jobs.js";
 import { groupOptions } from "../components/group-options.js";
+import { GroupOverview } from "../components/group-overview.js";
+import { JobList } from "../components/job-list.js";
 import { flatten, optionList } from "../components/options.js";
-import { PagedList } from "../components/paged-list.js";
 import { groupProblems, groupState, problemNotice } from "../components/problems.js";
-import {
-  badge,
-  bar,
-  card,
-  diskNotice,
-  empty,
-  heading,
-  limitNote,
-  link,
-  linkButton,
-  name,
-  stat,
-} from "../components/widgets.js";
+import { badge, card, empty, heading, link, linkButton, name, tabs } from "../components/widgets.js";
 import { h, patch } from "../lib/dom.js";
-import { NONE, bytes, duration, number } from "../lib/format.js";
-import { Rates, sum } from "../lib/rates.js";
 import { groupId, groupName } from "../lib/topics.js";
+import { viewUrl } from "../lib/url.js";
 
-const TOTAL = "All members";
+/** @typedef {{ element: HTMLElement, query?: Query, update: (group: Api.Group, get: Get) => unknown }} Tab */
+
+/**
+ * By their name in the address.
+ * @type {Record<string, { label: string, open: (page: Page) => Tab }>}
+ */
+const TABS = {
+  overview: { label: "Overview", open: (page) => new GroupOverview(page) },
+  jobs: { label: "Jobs", open: jobsTab },
+  "dead-letters": { label: "Dead letters", open: deadLettersTab },
+  options: { label: "Options", open: optionsTab },
+};
 
 /**
  * A plain or durable group.
@@ -34,62 +31,17 @@ const TOTAL = "All members";
  */
 export function groupView(page) {
   const { share = "", filter } = page.params;
-  const [memberRates, groupRates] = [new Rates(), new Rates()];
-  const members = new PagedList(page, "Members");
-  const deliveries = new Chart("Deliveries per second", page.signal);
-  const backlog = new Chart("Backlog", page.signal);
-  const deadLetters = new DeadLetters(page, {
-    failedAt: "Worker",
-    none: "Jobs that run out of attempts wait here for a decision.",
-  });
-  const [top, bottom] = [h("div.stack", heading(share, link("All groups", "groups"))), h("div.stack")];
-
+  const current = Object.hasOwn(TABS, page.params.tab) ? page.params.tab : "overview";
+  const tab = TABS[current].open(page);
+  const top = h("div.stack", heading(share, link("All groups", "groups")));
   page.poll(1000, async (get) => {
     /** @type {Api.Group} */
-    const group = await get("/group", { share, filter, ...members.query });
-    if (backlog.needsHistory) {
-      /** @type {Api.History} */
-      const history = await get("/history", groupId(group));
-      deliveries.fill(history, (sample) => [[TOTAL, sample.sent]]);
-      backlog.fill(history, (sample) => [["Messages", sample.backlog]]);
-    }
-    // The counters jump when the set of replying nodes changes, so that set is part of their keys.
-    const nodes = group.unreachable.join();
-    groupRates.record([[nodes, group.delivered]]);
-    memberRates.record(group.members.map((member) => [nodes + member["client-id"], member.delivered]));
-    /** @param {Api.Member} member */
-    const rate = (member) => memberRates.perSecond(nodes + member["client-id"]);
-    const total = groupRates.perSecond(nodes);
-    /** @type {[string, number | null][]} */
-    const rates = group.members.filter((each) => each.connected).map((each) => [each["client-id"], rate(each)]);
-    deliveries.add([[TOTAL, total], ...rates]);
-    backlog.add([["Messages", group.waiting.messages]]);
-    patch(
-      top,
-      groupHeading(group, page),
-      groupProblems(group).map(problemNotice),
-      diskNotice(group.disk),
-      groupStats(group, total),
-      limitNote(group.limit),
-    );
-    patch(bottom, details(group));
-    /** @param {Api.Member} member */
-    const shareBar = (member) => {
-      const fraction = Math.min(1, total ? (rate(member) ?? 0) / total : member.delivered / (group.delivered || 1));
-      return bar(fraction, 1, `${Math.round(100 * fraction)}%`, deliveries.color(member["client-id"]));
-    };
-    const none = noMembers(group);
-    members.show({ ...group, items: group.members }, (items) => membersTable(items, shareBar, rate), none);
-    const { waiting, stream, kept = stream !== null } = group["dead-letters"];
-    await deadLetters.update({ path: "/group/dead-letters", query: groupId(group), waiting, kept }, get);
+    const group = await get("/group", { share, filter, limit: 1, ...tab.query });
+    const problems = groupProblems(group).map((problem) => problemNotice(problem, group));
+    patch(top, groupHeading(group, page), problems, groupTabs(group, current));
+    await tab.update(group, get);
   });
-
-  return [top, members.element, h("div.columns", deliveries.element, backlog.element), deadLetters.element, bottom];
-}
-
-/** @param {Api.Group} group */
-function noMembers(group) {
-  return empty("No members", ["Workers join by subscribing to ", name(groupName(group))], group.command);
+  return [top, tab.element];
 }
 
 /** @param {Api.Group} group @param {Page} page */
@@ -107,33 +59,59 @@ function groupHeading(group, page) {
   return heading(group.share, summary, trace, groupActions(group, page));
 }
 
-/** @param {Api.Group} group @param {number | null} rate */
-function groupStats(group, rate) {
-  const { waiting, scale } = group;
-  const dropped = sum(Object.values(group.dropped));
-  const { kept, stream, waiting: letters } = group["dead-letters"];
-  const dead = kept && stream === null ? 0 : letters;
-  const [oldest, jobTime] = [scale["oldest-job-seconds"], scale["job-seconds"]];
-  const inFlight = `${number(group["in-flight"])} in flight`;
-  return h(
-    "div.stats",
-    stat(
-      "Backlog",
-      waiting.messages,
-      group.durable ? `including ${inFlight}` : `${bytes(waiting.bytes)}, and ${inFlight}`,
-    ),
-    stat("Oldest job", oldest ? duration(oldest) : NONE, "since it was published"),
-    stat("Job time", jobTime === null ? NONE : duration(jobTime), "recent mean"),
-    stat("Workers", group.connected, `${number(scale["useful-workers"])} could be busy now`),
-    stat("Delivered / s", rate, `${number(group.acknowledged)} acknowledged`),
-    stat("Redispatched", group.redispatched, `${number(group.refused)} rejected`),
-    stat("Dead letters", dead, dead === null ? "not kept" : "await a decision", dead ? "warn" : "neutral"),
-    stat("Dropped", dropped, "messages", dropped ? "bad" : "neutral"),
+/** @param {Api.Group} group @param {string} current */
+function groupTabs(group, current) {
+  return tabs(
+    "Group",
+    Object.entries(TABS).map(([tab, { label }]) => ({
+      label,
+      href: viewUrl("group", { ...groupId(group), tab: tab === "overview" ? null : tab }),
+      current: tab === current,
+    })),
   );
 }
 
+/** @param {Page} page @returns {Tab} */
+function jobsTab(page) {
+  const jobs = new JobList(page);
+  const plain = h(
+    "section.card",
+    { hidden: true },
+    empty("A plain group keeps no record of its jobs", "Make it durable to list, retry and skip them."),
+  );
+  jobs.element.hidden = true;
+  return {
+    element: h("div", jobs.element, plain),
+    update(group, get) {
+      [jobs.element.hidden, plain.hidden] = [!group.durable, group.durable];
+      return group.durable && jobs.update(group, get);
+    },
+  };
+}
+
+/** @param {Page} page @returns {Tab} */
+function deadLettersTab(page) {
+  const letters = new DeadLetters(page, {
+    failedAt: "Worker",
+    none: "Jobs that are given up wait here for a decision.",
+  });
+  return {
+    element: letters.element,
+    update(group, get) {
+      const { waiting, stream, kept = stream !== null } = group["dead-letters"];
+      return letters.update({ path: "/group/dead-letters", query: groupId(group), waiting, kept }, get);
+    },
+  };
+}
+
+/** @returns {Tab} */
+function optionsTab() {
+  const element = h("div");
+  return { element, update: (group) => patch(element, optionsCard(group)) };
+}
+
 /** @param {Api.Group} group */
-function details(group) {
+function optionsCard(group) {
   const values = flatten(group.settings);
   for (const key of group.automatic) values[key] = `auto (${values[key]})`;
   for (const key of group["lifted-limits"]) values[key] = "lifted while on disk";
@@ -141,12 +119,9 @@ function details(group) {
     const origin = group[`${key}-origin`];
     if (origin && origin !== "the default") values[key] = `${values[key]} (${origin})`;
   }
-  const options = card("Options in force", optionList(groupOptions(group.strategies), values));
-  return [
-    group.stream && [
-      jobsCard(group.jobs, group.stream),
-      h("div.columns", cursorsCard(group.cursors), blockedKeysCard(group.cursors)),
-    ],
-    h("div.columns", options, card("Drops by reason", dropsTable(group.dropped))),
-  ];
+  return card(
+    "Options in force",
+    group.retries && h("p.padded", group.retries),
+    optionList(groupOptions(group.strategies), values),
+  );
 }

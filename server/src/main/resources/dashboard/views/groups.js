@@ -15,7 +15,7 @@ export function groupsView(page) {
   const rates = new Rates();
   const list = new PagedList(
     page,
-    "Groups",
+    { title: "Groups" },
     select("problems", { "": "Any state", true: "With problems" }),
     select("sort", { name: "By name", backlog: "Largest backlog first" }),
   );
@@ -25,10 +25,13 @@ export function groupsView(page) {
     const groups = await get("/groups", list.query);
     rates.record(groups.unreachable?.length ? [] : groups.items.map((group) => [groupName(group), group.delivered]));
     list.show(groups, (items) => groupsTable(items, rates), noGroups());
-    patch(problems, groups.problems?.map(problemNotice));
+    patch(
+      problems,
+      groups.problems?.map((problem) => problemNotice(problem)),
+    );
   });
   return [
-    heading("Groups", "Each message goes to one member of each matching group, plain or durable.", createGroupButton()),
+    heading("Groups", "Each message goes to one worker of each matching group, plain or durable.", createGroupButton()),
     problems,
     list.element,
   ];
@@ -45,6 +48,7 @@ function groupsTable(groups, rates) {
     Backlog: ({ waiting }) => bar(waiting.messages, largest, number(waiting.messages)),
     "Oldest job": ({ scale }) => (scale["oldest-job-seconds"] ? duration(scale["oldest-job-seconds"]) : NONE),
     "Delivered / s": (group) => rates.perSecond(groupName(group)),
+    Failing: (group) => group.failing?.jobs ?? null,
     "Dead letters": (group) => group["dead-letters"].waiting,
     Dropped: (group) => sum(Object.values(group.dropped)),
   });

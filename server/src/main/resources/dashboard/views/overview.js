@@ -1,6 +1,6 @@
 /** @import { Page } from "../lib/page.js" */
 import { attention } from "../components/attention.js";
-import { Chart } from "../components/chart.js";
+import { Charts } from "../components/charts.js";
 import { dropsTable } from "../components/drops.js";
 import { groupLink, groupState } from "../components/problems.js";
 import { table } from "../components/table.js";
@@ -17,8 +17,10 @@ const RANKING_MILLIS = 5000;
 /** @param {Page} page */
 export function overviewView(page) {
   const rates = new Rates();
-  const messages = new Chart("Messages per second", page.signal);
-  const backlog = new Chart("Backlog of all groups", page.signal);
+  const charts = new Charts(page);
+  const messages = charts.chart("Messages per second", messageRates);
+  const backlog = charts.chart("Backlog of all groups", (sample) => [["Jobs", sample.backlog]]);
+  charts.chart("Failed attempts per second", (sample) => [["Rejected or timed out", sample.failed ?? null]]);
   const [problems, stats, drops, groups] = [h("div.stack"), h("div.stats"), h("div"), h("div")];
   let rankedAt = -Infinity;
   const refresh = () => {
@@ -27,12 +29,6 @@ export function overviewView(page) {
   };
 
   page.poll(1000, async (get) => {
-    if (messages.needsHistory) {
-      /** @type {Api.History} */
-      const history = await get("/history");
-      messages.fill(history, messageRates);
-      backlog.fill(history, (sample) => [["Messages", sample.backlog]]);
-    }
     /** @type {Api.Overview} */
     const overview = await get("/overview");
     const { nodes, dropped } = overview;
@@ -53,7 +49,8 @@ export function overviewView(page) {
     );
     const [sent, redispatched] = [rate("publishes_sent"), rate("shared_redispatched")];
     messages.add(messageRates({ received: incoming, sent, redispatched, dropped: dropRate }));
-    backlog.add([["Messages", overview.backlog]]);
+    backlog.add([["Jobs", overview.backlog]]);
+    await charts.update(get);
     patch(drops, dropsTable(dropped, rate));
     if (performance.now() - rankedAt > RANKING_MILLIS) {
       /** @type {Api.GroupList} */
@@ -68,16 +65,16 @@ export function overviewView(page) {
     heading("Overview", "Problems, traffic, backlogs and drops across all nodes."),
     problems,
     stats,
-    h("div.columns", messages.element, backlog.element),
+    charts.element,
     h("div.columns", card("Groups by backlog", groups), card("Drops by reason", drops)),
   ];
 }
 
 /** @param {Api.Overview} overview */
 function queueMemory(overview) {
-  const detail = overview["disk-limit"]
-    ? `and ${bytes(overview["disk-bytes"])} on disk`
-    : `on ${plural(overview.nodes.length, "node")}`;
+  // Streams are not counted here, so a plain "0 B on disk" would contradict a durable group's backlog.
+  const spilled = overview["disk-bytes"];
+  const detail = spilled ? `and ${bytes(spilled)} moved to disk` : "without streams";
   return stat("Queue memory", bytes(overview["memory-bytes"]), detail);
 }
 

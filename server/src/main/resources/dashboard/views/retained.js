@@ -13,7 +13,7 @@ import { bytes, duration } from "../lib/format.js";
 export function retainedView(page) {
   const list = new PagedList(
     page,
-    "Topics",
+    { title: "Topics" },
     input("filter", { placeholder: "Filter, such as site/+/state", "aria-label": "Topic filter" }),
   );
   page.poll(5000, async (get) => {

@@ -3,7 +3,6 @@ import { PagedList } from "../components/paged-list.js";
 import { createGroupButton } from "../components/group-actions.js";
 import { flatten, optionList } from "../components/options.js";
 import {
-  STREAM_OPTIONS,
   createStreamButton,
   deleteStreamButton,
   editStreamButton,
@@ -13,6 +12,7 @@ import {
 import { streamBrowser } from "../components/stream-browser.js";
 import { MAX_GAPS, gateFigures, waitingKeys } from "../components/stream-gate.js";
 import { groupLink, problemNotice, withDashboardFix } from "../components/problems.js";
+import { streamOptions } from "../components/stream-options.js";
 import { StreamSearch } from "../components/stream-search.js";
 import { table } from "../components/table.js";
 import { bar, card, empty, heading, link, name, notice } from "../components/widgets.js";
@@ -23,7 +23,7 @@ import { groupName } from "../lib/topics.js";
 /** @param {Page} page */
 export function streamsView(page) {
   const content = h("div.stack");
-  const list = new PagedList(page, "Streams");
+  const list = new PagedList(page, { title: "Streams" });
   page.poll(2000, async (get) => {
     /** @type {Omit<Api.List<Api.Stream>, "items"> & { streams: Api.Stream[] }} */
     const { streams, ...paging } = await get("/streams", list.query);
@@ -85,7 +85,7 @@ export function streamView(page) {
     patch(
       details,
       card("Partitions", partitionsTable(stream)),
-      card("Options", optionList(STREAM_OPTIONS, flatten(stream))),
+      card("Options", optionList(streamOptions(), flatten(stream))),
     );
     if (!browsing) messages.append(streamBrowser(stream));
     browsing = true;
@@ -98,7 +98,7 @@ function warnings(stream) {
   return [
     unavailablePartitions(stream),
     moveProgress(stream),
-    stream.problems?.map(withDashboardFix).map(problemNotice),
+    stream.problems?.map((problem) => problemNotice(withDashboardFix(problem))),
   ];
 }
 

@@ -4,6 +4,7 @@ import { PagedList } from "../components/paged-list.js";
 import { table } from "../components/table.js";
 import { badge, empty, heading, link, name } from "../components/widgets.js";
 import { h } from "../lib/dom.js";
+import { isBridgeState } from "../lib/topics.js";
 import { filterWithOptions } from "./clients.js";
 
 /** @param {Page} page */
@@ -11,7 +12,7 @@ export function subscriptionsView(page) {
   const label = "Matching a topic";
   const list = new PagedList(
     page,
-    "Subscriptions",
+    { title: "Subscriptions" },
     input("topic", { type: "search", placeholder: label, "aria-label": label }),
   );
   page.poll(5000, async (get) => {
@@ -23,11 +24,15 @@ export function subscriptionsView(page) {
 
 /** @param {Api.ListedSubscription[]} subscriptions */
 function subscriptionsTable(subscriptions) {
-  return table(subscriptions, (each) => JSON.stringify([each.filter, each["client-id"]]), {
-    Filter: filterWithOptions,
-    Client: ({ "client-id": id, connected }) =>
-      h("span.tags", link(name(id), "client", { id }), !connected && badge("Offline")),
-    QoS: (each) => String(each.qos),
-    Node: (each) => each.node,
-  });
+  return table(
+    subscriptions.filter((each) => !isBridgeState(each["client-id"], each.filter)),
+    (each) => JSON.stringify([each.filter, each["client-id"]]),
+    {
+      Filter: filterWithOptions,
+      Client: ({ "client-id": id, connected }) =>
+        h("span.tags", link(name(id), "client", { id }), !connected && badge("Offline")),
+      QoS: (each) => String(each.qos),
+      Node: (each) => each.node,
+    },
+  );
 }

@@ -10,7 +10,7 @@ import { NONE } from "../lib/format.js";
 
 /** @param {Page} page */
 export function usersView(page) {
-  const list = new PagedList(page, "Users");
+  const list = new PagedList(page, { title: "Users" });
   const notices = h("div.stack");
   /** @type {Api.MqttUsers | undefined} */
   let users;

@@ -1,0 +1,186 @@
+/** @import { Get, Page } from "../lib/page.js" */
+/** @import { Tone } from "./widgets.js" */
+import { ApiError, describeError, request } from "../lib/api.js";
+import { h, patch } from "../lib/dom.js";
+import { NONE, dateTime, duration, number, plural } from "../lib/format.js";
+import { groupId } from "../lib/topics.js";
+import { attemptsTable, errorText } from "./attempts.js";
+import { actionButton, change, openDialog, toast } from "./dialogs.js";
+import { select } from "./forms.js";
+import { messageContent } from "./message.js";
+import { PagedList, fillPage } from "./paged-list.js";
+import { table } from "./table.js";
+import { badge, empty, link, name, notice, properties, stat } from "./widgets.js";
+
+const JOB_ID = /^\d+-\d+-\d+$/;
+
+/** @type {Record<string, [string, Tone]>} */
+const STATES = {
+  failing: ["Failing", "bad"],
+  running: ["Running", "info"],
+  waiting: ["Waiting", "neutral"],
+  done: ["Done", "good"],
+  dead: ["Dead", "warn"],
+};
+
+const ACTIONS = {
+  Retry: { count: "retried", done: "Retried", effect: "The next attempt begins without waiting for the back-off." },
+  Skip: { count: "skipped", done: "Skipped", effect: "A skipped job becomes a dead letter, and its key goes on." },
+};
+
+/** The unfinished jobs of a durable group, and the buttons that retry or skip the failing ones. */
+export class JobList {
+  #figures = h("div.stack");
+  #list;
+  #page;
+
+  /** @param {Page} page */
+  constructor(page) {
+    const state = select("state", { "": "Any state", failing: "Failing", running: "Running", waiting: "Waiting" });
+    this.#page = page;
+    this.#list = new PagedList(page, { title: "Jobs", searchLabel: "Key or job id", size: 20 }, state);
+    this.element = h("div.stack", this.#figures, this.#list.element);
+  }
+
+  /** @param {Api.Group} group @param {Get} get */
+  async update(group, get) {
+    const id = groupId(group);
+    const { search, ...query } = this.#list.query;
+    /** @type {Api.JobList} */
+    const jobs = await fillPage(get, "/group/jobs", { ...id, ...query, key: search });
+    // A key may look like an id, so both are looked up.
+    /** @type {Api.Job | null} */
+    const named = JOB_ID.test(search) ? await get("/group/job", { ...id, id: search }).catch(nullIfNoJob) : null;
+    const items = named ? [named, ...jobs.items.filter((job) => job.id !== named.id)] : jobs.items;
+    const none = empty("No unfinished jobs", "Enter an id to see what became of a job.");
+    this.#list.show({ items, "next-cursor": jobs["next-cursor"] }, () => this.#table(id, items), none);
+    patch(this.#figures, figures(jobs), h("p.muted", group.retries));
+
+    const failing = search ? !named && items.some((job) => job.state === "failing") : jobs.counts.failing > 0;
+    const which = search ? ["the failing jobs of the key ", name(search)] : plural(jobs.counts.failing, "failing job");
+    patch(this.#list.actions, failing && this.#buttons(id, " all", which, { all: true, key: search || undefined }));
+  }
+
+  /** @param {Api.GroupId} group @param {Api.Job[]} jobs */
+  #table(group, jobs) {
+    return table(jobs, (job) => job.id, {
+      Job: (job) => [
+        h("button.link", { onclick: () => openJob(group, job.id) }, name(job.id)),
+        h("small", name(job.topic ?? "")),
+      ],
+      State: (job) => [badge(...STATES[job.state]), progress(job)],
+      Key: ({ key, behind }) => [name(key || NONE), behind ? h("small", `${plural(behind, "job")} behind it`) : null],
+      "Failed attempts": (job) => job.attempts,
+      Error: (job) => errorText(job["last-error"], 160),
+      Action: (job) =>
+        job.state === "failing" &&
+        h("span.tags", this.#buttons(group, "", ["the job ", name(job.id)], { ids: [job.id] })),
+    });
+  }
+
+  /**
+   * @param {Api.GroupId} query @param {string} suffix
+   * @param {import("../lib/dom.js").Child} which names the jobs in the question
+   * @param {object} selection
+   */
+  #buttons(query, suffix, which, selection) {
+    return Object.entries(ACTIONS).map(([verb, action]) =>
+      actionButton({
+        label: verb + suffix,
+        destructive: verb === "Skip",
+        question: () => [`${verb} `, which, `? ${action.effect}`],
+        run: async (_values, outcome) => {
+          let [handled, running] = [0, 0];
+          /** @type {string | undefined} */
+          let cursor;
+          do {
+            /** @type {Api.Counts & { "next-cursor"?: string | null }} */
+            const answer = await change("POST", `/group/jobs/${verb.toLowerCase()}`, {
+              query: { ...query },
+              body: { ...selection, cursor },
+            });
+            handled += answer[action.count];
+            running += answer.running;
+            cursor = answer["next-cursor"] ?? undefined;
+            patch(outcome, notice("info", `${number(handled)} so far`));
+          } while (cursor && outcome.isConnected);
+          this.#page.refresh();
+          if (running) toast(`Left out ${plural(running, "job")} that a worker was running.`, "warn");
+          return `${action.done} ${plural(handled, "job")}.`;
+        },
+      }),
+    );
+  }
+}
+
+/** @param {unknown} error */
+function nullIfNoJob(error) {
+  if (error instanceof ApiError && [400, 404].includes(error.status)) return null;
+  throw error;
+}
+
+/** @param {Api.JobList} jobs */
+function figures({ counts, "unavailable-partitions": missing }) {
+  return [
+    missing.length > 0 && notice("bad", `This list omits partitions without a leader: ${missing.join(", ")}.`),
+    h(
+      "div.stats",
+      stat("Backlog", counts.backlog, "all unfinished jobs"),
+      stat("Waiting", counts.waiting, "for a worker or their turn"),
+      stat("Running", counts.running, "retries included"),
+      stat("Failing", counts.failing, "until done or given up", counts.failing ? "bad" : "neutral"),
+    ),
+  ];
+}
+
+/** @param {Api.Job} job */
+function progress({ worker, "running-seconds": seconds, "next-try": next }) {
+  if (worker) return h("small", `${duration(seconds ?? 0)} on `, link(name(worker), "client", { id: worker }));
+  if (!next) return null;
+  const left = Math.ceil((Date.parse(next) - Date.now()) / 1000);
+  return h("small", left > 0 ? `next try in ${duration(left)}` : "next try is due");
+}
+
+/**
+ * Shows a job with its attempts and its payload.
+ * @param {Api.GroupId} group @param {string} id
+ */
+async function openJob(group, id) {
+  try {
+    /** @type {Api.JobDetails} */
+    const job = await request("GET", "/group/job", { query: { ...group, id } });
+    openDialog("Job", (close) =>
+      h(
+        "div.stack.padded",
+        properties(jobProperties(job, group)),
+        attemptsTable(job.history),
+        job.topic === null ? h("p.muted", "The stream no longer holds this job's message.") : messageContent(job),
+        h("div.actions", h("button", { onclick: close }, "Close")),
+      ),
+    );
+  } catch (error) {
+    toast(describeError(error), "bad");
+  }
+}
+
+/** @param {Api.JobDetails} job @param {Api.GroupId} group @returns {[string, import("../lib/dom.js").Child][]} */
+function jobProperties(job, group) {
+  const letter = job["dead-letter"];
+  const letters = { ...group, tab: "dead-letters", search: job.id };
+  /** @type {[string, import("../lib/dom.js").Child][]} */
+  const all = [
+    ["Id", name(job.id)],
+    ["State", [badge(...STATES[job.state]), progress(job)]],
+    ["Topic", job.topic && name(job.topic)],
+    ["Key", job.key && name(job.key)],
+    ["Publisher", job.publisher && name(job.publisher)],
+    ["Published", job.time && dateTime(job.time)],
+    ["Failing since", job["failing-since"] && dateTime(job["failing-since"])],
+    ["Given up", letter && dateTime(letter.time)],
+    [
+      "Dead letter",
+      letter && (letter.decision === "awaiting" ? link("awaits a decision", "group", letters) : letter.decision),
+    ],
+  ];
+  return all.filter(([, value]) => value);
+}

@@ -1,0 +1,52 @@
+import { h } from "../lib/dom.js";
+import { number, truncate } from "../lib/format.js";
+import { indentJson } from "../lib/json.js";
+
+const MAX_SHOWN = 65_536;
+
+/**
+ * A payload under its heading, with a button that copies it as it was published.
+ * @param {{ payload?: string | null, "payload-base64"?: string | null }} message
+ */
+export function payloadBlock({ payload, "payload-base64": base64 }) {
+  const text = payload ?? base64 ?? "";
+  const long = text.length > MAX_SHOWN;
+  /** @param {Event} event */
+  const onclick = async ({ target }) => {
+    if (target instanceof HTMLElement) target.textContent = (await copy(text, target)) ? "Copied" : "Not copied";
+  };
+  return [
+    h(
+      "div.heading",
+      h("h3", typeof payload === "string" ? "Payload" : "Payload (Base64)"),
+      h("button", { type: "button", "aria-live": "polite", onclick }, "Copy"),
+    ),
+    h("pre", long ? truncate(text, MAX_SHOWN) : indentJson(text)),
+    long && h("small", `The first ${number(MAX_SHOWN)} characters. Copy takes all.`),
+  ];
+}
+
+/** @param {string} text @param {HTMLElement} button */
+function copy(text, button) {
+  // A page on plain http has no clipboard API, unless its host is localhost.
+  if (!navigator.clipboard) return copyByCommand(text, button);
+  return navigator.clipboard.writeText(text).then(
+    () => true,
+    () => copyByCommand(text, button),
+  );
+}
+
+/** @param {string} text @param {HTMLElement} button is selected, as some browsers copy only with a selection */
+function copyByCommand(text, button) {
+  /** @param {ClipboardEvent} event */
+  const supply = (event) => {
+    event.clipboardData?.setData("text/plain", text);
+    event.preventDefault();
+  };
+  document.addEventListener("copy", supply);
+  getSelection()?.selectAllChildren(button);
+  const copied = document.execCommand("copy");
+  getSelection()?.removeAllRanges();
+  document.removeEventListener("copy", supply);
+  return copied;
+}

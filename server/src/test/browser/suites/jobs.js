@@ -1,0 +1,175 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { api, connect } from "../support/broker.js";
+import {
+  button,
+  card,
+  checkLayout,
+  column,
+  confirm,
+  eventually,
+  field,
+  link,
+  open,
+  page,
+  property,
+  see,
+  stat,
+  tab,
+} from "../support/page.js";
+
+const GROUP = { share: "invoices", filter: "invoices/#" };
+const QUERY = new URLSearchParams(GROUP);
+const OUTAGE = "<b>database</b> is down";
+const PAYLOAD = '{"id":12345678901234567890,"lines":[1.10,"a, {b}"],"none":{}}';
+const INDENTED = '{\n  "id": 12345678901234567890,\n  "lines": [\n    1.10,\n    "a, {b}"\n  ],\n  "none": {}\n}';
+
+const dialog = page.getByRole("dialog");
+const row = (name, scope = page) => scope.getByRole("row", { name });
+const publish = (key, payload) => api("POST", "/publish", { topic: `invoices/${key}`, payload });
+
+/** Settles each job explicitly: `answer` gives `[verdict, error]`, or nothing to hang. Returns the payloads done. */
+async function startWorker(t, answer) {
+  const done = [];
+  const client = await connect(t, "invoicer");
+  client.on("message", (topic, payload, { properties }) => {
+    const [verdict, error] = answer(topic.split("/")[1]) ?? [];
+    if (!verdict) return;
+    if (verdict === "done") done.push(String(payload));
+    const options = { qos: 1, properties: error && { userProperties: { "rotamq-error": error } } };
+    client.publish(properties.userProperties["rotamq-settle"], verdict, options);
+  });
+  const properties = { userProperties: { settle: "explicit" } };
+  await client.subscribeAsync(`$share/${GROUP.share}/${GROUP.filter}`, { qos: 1, properties });
+  return done;
+}
+
+async function createPool() {
+  await open("groups");
+  await confirm("Create durable group", {
+    "Share name": GROUP.share,
+    "Topic filter": GROUP.filter,
+    "Keep order by": "topic-level:2",
+    "Retry delay": "1h",
+    "Maximum retry delay": "1h",
+  });
+  await see(/retried for (24 hours|1 day)/);
+}
+
+test("shows failing jobs with their errors, finds one by key or id, skips one and retries the others", async (t) => {
+  await createPool();
+  let down = true;
+  const done = await startWorker(t, (key) => (key === "slow" ? undefined : down ? ["retry", OUTAGE] : ["done"]));
+  for (const [key, payload] of [
+    ["ann", PAYLOAD],
+    ["bob", "b1"],
+    ["bob", "b2"],
+    ["slow", "s1"],
+  ])
+    await publish(key, payload);
+  await tab("Jobs").click();
+  await eventually(() => column("Error"), [OUTAGE, OUTAGE, "–", "–"]);
+  await eventually(() => page.locator("td .badge").allTextContents(), ["Failing", "Failing", "Waiting", "Running"]);
+  assert.equal(await page.locator("main b").count(), 0);
+  await see("1 job behind it", row("bob"));
+  await checkLayout("jobs");
+
+  await field("Key or job id").fill("ann");
+  await eventually(() => column("Key"), ["ann"]);
+  await row("ann").getByRole("button").first().click();
+  const id = await property("Id", dialog);
+  assert.deepEqual(await column("Worker", dialog), ["invoicer"]);
+  await see(OUTAGE, dialog);
+  assert.equal(await dialog.locator("pre").textContent(), INDENTED);
+  await checkLayout("job");
+  await page.keyboard.press("Escape");
+  await field("Key or job id").fill(id);
+  await confirm("Skip", {}, { scope: row(id) });
+  await see("Dead", row(id));
+
+  down = false;
+  await field("Key or job id").fill("");
+  await eventually(
+    () => column("Failed attempts"),
+    (attempts) => attempts.length === 3,
+  );
+  await confirm("Retry all");
+  await eventually(() => done, ["b1", "b2"]);
+  await eventually(() => stat("Failing"), "0");
+  await api("POST", `/group/seek?${QUERY}`, { to: "latest" });
+});
+
+// A prepared response: the broker warns only of jobs that have been failing for a minute.
+test("the warning of failing jobs leads to them", async (t) => {
+  const list = await api("GET", "/groups?search=invoices");
+  list.items[0].problems = [{ kind: "failing_jobs", text: "2 jobs are failing", fix: "" }];
+  await page.route("**/api/v1/groups?problems=*", (route) => route.fulfill({ json: list }));
+  t.after(() => page.unrouteAll());
+  await open("overview");
+  await link("Show the failing jobs").click();
+  await see("No matches", card("Jobs"));
+  assert.equal(await field("state").inputValue(), "failing");
+});
+
+test("groups dead letters by error, newest first; searches them, and redrives one error's", async (t) => {
+  let repaired = false;
+  const causes = { eve: "no such customer", fay: "<i>amount</i> is negative", gus: "no such customer" };
+  const done = await startWorker(t, (key) => (repaired ? ["done"] : ["dead", causes[key]]));
+  const waiting = async () => (await api("GET", `/group?${QUERY}`))["dead-letters"].waiting;
+  for (const [i, key] of Object.keys(causes).entries()) {
+    await publish(key, `order of ${key}`);
+    await eventually(waiting, i + 2);
+  }
+  await open("group", GROUP);
+  await link("Show the dead letters").click();
+  const [errors, letters] = [card("By error"), card("Dead letters")];
+  await eventually(() => column("Payload", letters), ["order of gus", "order of fay", "order of eve", PAYLOAD]);
+  assert.deepEqual(await column("Count", errors), ["2", "1", "1"]);
+  await see(causes.fay, errors);
+  assert.equal(await page.locator("main i, main b").count(), 0);
+  await checkLayout("dead-letters");
+
+  await button(causes.eve, errors).click();
+  await eventually(() => column("Payload", letters), ["order of gus", "order of eve"]);
+  await button("Show all errors").click();
+  await field("Search dead letters").fill("OF FAY");
+  await eventually(() => column("Payload", letters), ["order of fay"]);
+  assert.equal(await button("Redrive all").count(), 0);
+  await field("Search dead letters").fill("");
+
+  repaired = true;
+  await confirm("Redrive these", {}, { scope: row(causes.eve, errors) });
+  await eventually(() => done.toSorted(), ["order of eve", "order of gus"]);
+  await eventually(() => column("Payload", letters), ["order of fay", PAYLOAD]);
+});
+
+test("a dead letter shows its attempts, and its payload is copied as it was, also without the clipboard API", async (t) => {
+  await button("invoices/ann").click();
+  await see(OUTAGE, dialog.getByRole("table"));
+  await checkLayout("dead-letter");
+  await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+  // A page on plain http has no such API.
+  await page.evaluate(() => Object.defineProperty(navigator, "clipboard", { value: undefined, configurable: true }));
+  t.after(() => page.keyboard.press("Escape"));
+  for (const way of ["by command", "by the API"]) {
+    await dialog.getByRole("button", { name: /^Cop/ }).click();
+    await button("Copied").waitFor();
+    await page.evaluate(() => delete navigator.clipboard);
+    await eventually(() => page.evaluate(() => navigator.clipboard.readText()), PAYLOAD);
+    await page.evaluate((text) => navigator.clipboard.writeText(text), way);
+  }
+});
+
+test("the charts show those failures, and keep their range in the address", async () => {
+  const failed = async () => (await api("GET", `/history?${QUERY}`)).samples.some((sample) => sample.failed > 0);
+  await eventually(failed, true);
+  await tab("Overview").click();
+  await see("Rejected or timed out", card("Failed attempts per second"));
+  await checkLayout("pool-overview");
+  const request = page.waitForResponse(/history\?.*range=24h/);
+  await field("Range of the charts").selectOption("Last 24 hours");
+  assert.ok((await request).ok());
+  assert.match(page.url(), /range=24h/);
+  await api("POST", `/group/dead-letters/discard?${QUERY}`, { all: true });
+  await api("DELETE", `/group?${QUERY}`);
+});
