@@ -167,12 +167,18 @@ public final class Probe implements AutoCloseable {
 
     /** Acknowledges the next delivery and returns its payload, or null if none comes in time. */
     public @Nullable String receive(Duration limit) {
+        return answer(limit, 0);
+    }
+
+    /** The same with a reason code in the PUBACK, which from 0x80 on rejects the delivery. */
+    public @Nullable String answer(Duration limit, int reasonCode) {
         if (!(poll(deliveries, limit) instanceof MqttPublishMessage publish)) {
             return null;
         }
         if (Packets.packetId(publish) != 0) {
             connection.send(
-                    Packets.acknowledgement(MqttMessageType.PUBACK, Packets.packetId(publish), 0));
+                    Packets.acknowledgement(
+                            MqttMessageType.PUBACK, Packets.packetId(publish), reasonCode));
         }
         return publish.payload().toString(UTF_8);
     }

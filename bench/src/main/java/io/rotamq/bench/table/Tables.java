@@ -85,6 +85,7 @@ final class Tables implements Iterable<String> {
         add("replicated-sessions", new ReplicatedSessionsTable(), USUAL);
         add("dashboard", DashboardTables::cost, USUAL);
         add("dashboard-views", DashboardTables::views, USUAL);
+        add("dashboard-large", DashboardTables::large, USUAL);
         add("adoption", new AdoptionTable(), USUAL);
         add("cluster-start", new ClusterStartTable(), USUAL);
         add("bridge", BridgeTables::rate, USUAL);
