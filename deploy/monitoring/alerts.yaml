@@ -112,6 +112,24 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The store of {{ $labels.instance }} is {{ $labels.state }}.
+      - alert: RotaMQUnhealthy
+        expr: rotamq_health{state!="ready"} == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.instance }} is {{ $labels.state }}. `rotamq status` says why.
+      - alert: RotaMQDiskLow
+        expr: rotamq_disk_free_bytes / rotamq_disk_size_bytes < 0.15
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The disk of {{ $labels.instance }} has {{ $value | humanizePercentage }} free.
+      # Silent until the first backup.
+      - alert: RotaMQBackupOld
+        expr: time() - max by (job) (rotamq_storage_last_backup_timestamp_seconds > 0) > 2 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: The last backup is {{ $value | humanizeDuration }} old.
       - alert: RotaMQStorageDamaged
         expr: rotamq_storage_damaged_logs > 0
         labels: {severity: critical}
@@ -173,6 +191,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Node {{ $labels.instance }} has no link to a registered peer.
+      - alert: RotaMQMixedVersions
+        expr: count by (job) (group by (job, version) (rotamq_build_info)) > 1
+        for: 6h
+        labels: {severity: warning}
+        annotations:
+          summary: The nodes run {{ $value }} versions. Finish the upgrade.
       - alert: RotaMQUnderReplicated
         expr: max by (job) (rotamq_replication_groups_under_replicated) > 0
         for: 10m

@@ -18,8 +18,10 @@ paths:
   /api/v1/group:
     delete:
       operationId: deleteGroup
-      summary: Delete a durable group
-      description: Its dead letters stay. A stream with until-acknowledged goes with its last group.
+      summary: Delete a group
+      description: >-
+        Its dead letters stay. A stream with until-acknowledged goes with its last group. A plain group must have no connected member;
+        the subscriptions of its offline members end.
       parameters:
         - $ref: "#/components/parameters/group-share"
         - $ref: "#/components/parameters/group-filter"

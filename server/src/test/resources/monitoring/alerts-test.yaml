@@ -143,3 +143,43 @@ tests:
               summary: A job of $share/pool/jobs/# has been failing for 8m 0s.
               description: "`rotamq groups jobs pool --state failing` lists the failing jobs with their errors."
       - {eval_time: 12m, alertname: RotaMQJobsFailing}
+  - name: a full disk, a degraded node, mixed versions and an old backup each raise an alert
+    interval: 2m
+    input_series:
+      - {series: 'rotamq_disk_free_bytes{job="mqtt", instance="a"}', values: 10x200}
+      - {series: 'rotamq_disk_size_bytes{job="mqtt", instance="a"}', values: 100x200}
+      - {series: 'rotamq_disk_free_bytes{job="mqtt", instance="b"}', values: 50x200}
+      - {series: 'rotamq_disk_size_bytes{job="mqtt", instance="b"}', values: 100x200}
+      - {series: 'rotamq_health{job="mqtt", instance="a", state="degraded"}', values: 1x200}
+      - {series: 'rotamq_health{job="mqtt", instance="b", state="degraded"}', values: 0x200}
+      - {series: 'rotamq_health{job="mqtt", instance="b", state="ready"}', values: 1x200}
+      - {series: 'rotamq_build_info{job="mqtt", instance="a", version="1"}', values: 1x200}
+      - {series: 'rotamq_build_info{job="mqtt", instance="b", version="2"}', values: 1x200}
+      - {series: 'rotamq_build_info{job="even", instance="a", version="2"}', values: 1x200}
+      - {series: 'rotamq_build_info{job="even", instance="b", version="2"}', values: 1x200}
+      - {series: 'rotamq_storage_last_backup_timestamp_seconds{job="mqtt", instance="a"}', values: 60x1500}
+      - {series: 'rotamq_storage_last_backup_timestamp_seconds{job="mqtt", instance="b"}', values: 3600x1500}
+      - {series: 'rotamq_storage_last_backup_timestamp_seconds{job="never", instance="a"}', values: 0x1500}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: RotaMQDiskLow
+        exp_alerts:
+          - exp_labels: {job: mqtt, instance: a, severity: warning}
+            exp_annotations: {summary: The disk of a has 10% free.}
+      - eval_time: 20m
+        alertname: RotaMQUnhealthy
+        exp_alerts:
+          - exp_labels: {job: mqtt, instance: a, state: degraded, severity: warning}
+            exp_annotations: {summary: "Node a is degraded. `rotamq status` says why."}
+      - {eval_time: 1h, alertname: RotaMQMixedVersions}
+      - eval_time: 6h10m
+        alertname: RotaMQMixedVersions
+        exp_alerts:
+          - exp_labels: {job: mqtt, severity: warning}
+            exp_annotations: {summary: The nodes run 2 versions. Finish the upgrade.}
+      - {eval_time: 48h30m, alertname: RotaMQBackupOld}
+      - eval_time: 50h
+        alertname: RotaMQBackupOld
+        exp_alerts:
+          - exp_labels: {job: mqtt, severity: warning}
+            exp_annotations: {summary: The last backup is 2d 1h 0m 0s old.}

@@ -39,6 +39,7 @@ import io.rotamq.server.metrics.NodeMetrics;
 import io.rotamq.server.metrics.TransportMetrics;
 import io.rotamq.server.monitor.DownNodes;
 import io.rotamq.server.monitor.NodeMonitor;
+import io.rotamq.server.monitor.StatusMetrics;
 import io.rotamq.server.net.EventLoops;
 import io.rotamq.server.replication.ReplicationRoutes;
 import io.rotamq.server.sharing.NodeSharing;
@@ -125,13 +126,18 @@ final class AdminWiring {
                         events);
         GroupDirectory groups = new GroupDirectory(node, sharing, streams);
         List<MetricsSource> sources = metrics(streams, groups);
+        NodeMonitor monitor = new NodeMonitor(configuration, node.cluster(), services.membership());
+        down = monitor::down;
+        Supplier<String> health = AdminServer.health(phase, sources, services);
+        sources.add(new StatusMetrics(monitor, health));
         modules =
                 modules(
                         nodes(services.membership()),
                         services,
                         groups,
                         new WorkerCommand(configuration, security),
-                        AdminServer.health(phase, sources, services));
+                        monitor,
+                        health);
         if (server != null) {
             server.serve(phase, sources, services, modules);
         }
@@ -165,9 +171,9 @@ final class AdminWiring {
             AdminServer.Services services,
             GroupDirectory groups,
             WorkerCommand worker,
+            NodeMonitor monitor,
             Supplier<String> health) {
-        NodeMonitor monitor = new NodeMonitor(configuration, node.cluster(), services.membership());
-        down = monitor::down;
+
         List<ApiModule> all = new ArrayList<>();
         all.add(new ExplainRoutes(node, nodes));
         all.add(new TraceRoutes(node.tracer(), nodes));
@@ -191,7 +197,7 @@ final class AdminWiring {
         all.add(new DashboardRoutes());
         all.add(new HistoryRoutes(node, nodes));
         all.add(new GroupRoutes(groups, nodes, worker));
-        all.add(new PoolRoutes(groups, worker));
+        all.add(new PoolRoutes(groups, nodes, worker));
         all.add(new GapRoutes(node.streams(), Objects.requireNonNull(services.streams())));
         all.add(new ClientRoutes(node.admin(), nodes));
         all.add(new SubscriptionRoutes(node, nodes));

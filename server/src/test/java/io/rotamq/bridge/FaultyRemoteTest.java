@@ -196,6 +196,17 @@ class FaultyRemoteTest {
             remote.next().accept("");
             site.connected().await("/dead-letters", 2);
 
+            assertThat(site.api().get("/bridges/far/dead-letters/errors").path("total").asInt())
+                    .isEqualTo(2);
+            assertThat(
+                            site.api()
+                                    .call(
+                                            "POST",
+                                            "/bridges/far/dead-letters/redrive",
+                                            "{'all':true,'error':'another'}")
+                                    .path("redriven")
+                                    .asInt())
+                    .isZero();
             for (JsonNode letter : site.api().get("/bridges/far/dead-letters").path("items")) {
                 if (letter.path("topic").asString().equals("down/large")) {
                     site.command("dead-letters", "far", "--redrive", letter.path("id").asString());

@@ -16,8 +16,10 @@ import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.strategy.Roster;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.List;
 import java.util.Map;
@@ -131,6 +133,27 @@ public final class ShardAdmin {
                     } else {
                         sessions.kick(clientId);
                         afterCommit(then);
+                    }
+                });
+    }
+
+    /**
+     * Ends one subscription of a session, unless its client is connected and would not learn of it.
+     */
+    @Internal
+    public void unsubscribe(String clientId, SubscriptionFilter filter, Consumer<Outcome> then) {
+        loop.execute(
+                () -> {
+                    SessionEntry entry = sessions.find(clientId);
+                    if (entry == null) {
+                        then.accept(Outcome.NOT_FOUND);
+                    } else if (entry.migrationState() != SessionRecord.MigrationState.LOCAL) {
+                        then.accept(Outcome.MIGRATING);
+                    } else if (entry.client() == null
+                            && entry.session().subscriptionEditor().unsubscribe(filter)) {
+                        afterCommit(then);
+                    } else {
+                        then.accept(Outcome.NOT_FOUND);
                     }
                 });
     }

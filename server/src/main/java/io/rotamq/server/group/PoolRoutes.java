@@ -7,6 +7,7 @@ import io.rotamq.mqtt.Internal;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiModule;
 import io.rotamq.server.api.ApiRequest;
+import io.rotamq.server.api.Nodes;
 import io.rotamq.server.api.Route;
 import io.rotamq.server.api.resource.Refusals;
 import io.rotamq.server.config.settings.StreamOption;
@@ -20,7 +21,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Creates and deletes a durable group in one step. */
+/** Creates a durable group in one step, and deletes groups. */
 @Internal
 public final class PoolRoutes implements ApiModule {
     private static final String[] FIELDS =
@@ -33,11 +34,13 @@ public final class PoolRoutes implements ApiModule {
 
     private final GroupDirectory groups;
     private final Pools pools;
+    private final PlainGroupDeletion plain;
     private final WorkerCommand worker;
 
     record Deleted(String deleted, @Nullable String deletedStream, List<String> warnings) {}
 
-    public PoolRoutes(GroupDirectory groups, WorkerCommand worker) {
+    public PoolRoutes(GroupDirectory groups, Nodes nodes, WorkerCommand worker) {
+        this.plain = new PlainGroupDeletion(groups, nodes);
         this.worker = worker;
         this.groups = groups;
         this.pools = new Pools(groups.node().streams(), groups.streams());
@@ -107,6 +110,16 @@ public final class PoolRoutes implements ApiModule {
 
     private Deleted delete(ApiRequest request) throws ApiException {
         GroupName name = groups.resolve(request);
+        if (!groups.durable().containsKey(name)) {
+            long members = plain.delete(name, request.flag("discard"));
+            return new Deleted(
+                    name.toString(),
+                    null,
+                    List.of(
+                            "Offline clients that have lost this subscription, and are not told so:"
+                                    + " "
+                                    + members));
+        }
         String stream;
         try {
             stream = pools.delete(name.subscription(), request.flag("discard")).orElse(null);

@@ -395,6 +395,23 @@ class CreateGroupTest {
     }
 
     @Test
+    void aPlainGroupWithoutConnectedWorkersIsDeletedAndTheirOtherSubscriptionsStay() {
+        RawClient worker = api.worker(name, named("$share/@/@/#"));
+        worker.subscribe("other", 1);
+        assertThat(refusal("delete @")).contains("has connected workers");
+        worker.leave();
+        api.awaitValue("/group?share=" + name, "/connected", 0);
+        publish("job");
+
+        assertThat(refusal("delete @")).contains("unfinished jobs (1)");
+        assertThat(succeed("delete @ --discard").out()).contains(named("Deleted $share/@/@/#."));
+
+        ApiBroker.eventually(
+                () -> assertThat(api.status("GET", "/group?share=" + name)).isEqualTo(404));
+        assertThat(api.get("/client?id=" + name).path("subscriptions")).hasSize(1);
+    }
+
+    @Test
     void aBrokerWithoutStorageSaysWhatItNeeds() {
         try (ApiBroker volatileBroker = new ApiBroker()) {
             assertThat(

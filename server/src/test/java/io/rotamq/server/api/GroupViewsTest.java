@@ -70,6 +70,16 @@ class GroupViewsTest {
     }
 
     @Test
+    void theMetricsHaveTheVersionTheHealthAndTheFreeDisk() {
+        assertThat(api.send("GET", "/metrics", "").body())
+                .contains(
+                        "rotamq_health{state=\"ready\"} 1.0",
+                        "rotamq_health{state=\"degraded\"} 0.0",
+                        "rotamq_build_info{version=")
+                .containsPattern("\nrotamq_disk_free_bytes [1-9]");
+    }
+
+    @Test
     void countsNoMoreUsefulWorkersThanMayRun() {
         TestGroup group = TestGroup.pool(api, "--max-running 3");
         group.publish(50, 50);

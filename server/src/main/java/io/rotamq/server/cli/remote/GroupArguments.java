@@ -9,7 +9,8 @@ import picocli.CommandLine.Parameters;
 /** Names one group on the command line. The broker completes a share name that is unique. */
 final class GroupArguments {
     static final String NAME =
-            "The share name if it is unique, or the whole subscription: $share/SHARE/FILTER.";
+            "The share name, if only one group or one durable group has it, or the whole"
+                    + " subscription: $share/SHARE/FILTER.";
     private static final String SHARE_PREFIX = "$share/";
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "SHARE", description = NAME)

@@ -289,7 +289,9 @@ final class GroupsCommand extends RemoteCommand.WithUsage {
             name = "delete",
             description = {
                 "Deletes a durable group that has finished its jobs. Its dead letters stay.",
-                "A stream that keeps jobs until they are acknowledged goes with its last group."
+                "A stream that keeps jobs until they are acknowledged goes with its last group.",
+                "A plain group is deleted once no worker is connected, by ending the subscriptions"
+                        + " of the offline ones."
             })
     int delete(
             @Mixin JsonOptions api,
