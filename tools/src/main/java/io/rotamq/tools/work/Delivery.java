@@ -82,7 +82,7 @@ final class Delivery {
     final boolean partitionOrdered;
 
     private final byte[] payload;
-    private final Map<String, String> metadata = new HashMap<>();
+    private final Map<String, String> metadata = HashMap.newHashMap(Job.METADATA.size());
     private final @Nullable TraceContext trace;
     private final WorkSettings.Jobs settings;
 
@@ -159,6 +159,10 @@ final class Delivery {
             metadata.put("attempt", String.valueOf(firstAttempt + failures));
         }
         return new Job(payload, metadata, trace, replyTo == null ? 0 : settings.reply().maxBytes());
+    }
+
+    boolean isBatched() {
+        return settings.batches();
     }
 
     int size() {

@@ -262,6 +262,11 @@ final class Settlements {
 
     private void request(Delivery delivery, Result result) {
         String topic = Objects.requireNonNull(delivery.settleTopic);
+        if (result.equals(DONE) && delivery.isBatched()) {
+            // Nothing follows from the answer, and QoS 1 would pace a batch by Receive Maximum.
+            publishes.sendAtQos0(Packets.publish(0, topic, result.text(), 0, false, 0));
+            return;
+        }
         publishes.send(
                 packetId ->
                         MqttMessageBuilders.publish()

@@ -1,5 +1,7 @@
 package io.rotamq.tools.work.handler;
 
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +82,22 @@ public record Job(
     /** When the broker received it; null if the broker does not say. */
     public @Nullable Instant time() {
         String time = metadata.get("time");
-        return time == null ? null : Instant.parse(time);
+        if (time == null) {
+            return null;
+        }
+        if (time.length() != "2026-01-31T08:00:00.000Z".length() || !time.endsWith("Z")) {
+            return Instant.parse(time);
+        }
+        // The broker's own form. The general parser would take a sixth of an output's time.
+        return LocalDateTime.of(
+                        Integer.parseInt(time, 0, 4, 10),
+                        Integer.parseInt(time, 5, 7, 10),
+                        Integer.parseInt(time, 8, 10, 10),
+                        Integer.parseInt(time, 11, 13, 10),
+                        Integer.parseInt(time, 14, 16, 10),
+                        Integer.parseInt(time, 17, 19, 10),
+                        Integer.parseInt(time, 20, 23, 10) * 1_000_000)
+                .toInstant(ZoneOffset.UTC);
     }
 
     /** The client identifier of its publisher; null if the broker does not say. */
