@@ -120,11 +120,14 @@ public final class UserProperties {
     }
 
     private static String text(byte[] properties, int at) {
-        return new String(
-                properties, at + Short.BYTES, ByteBuffer.wrap(properties).getChar(at), UTF_8);
+        return new String(properties, at + Short.BYTES, length(properties, at), UTF_8);
     }
 
     private static int skip(byte[] properties, int at) {
-        return at + Short.BYTES + ByteBuffer.wrap(properties).getChar(at);
+        return at + Short.BYTES + length(properties, at);
+    }
+
+    private static int length(byte[] properties, int at) {
+        return (properties[at] & 0xFF) << Byte.SIZE | (properties[at + 1] & 0xFF);
     }
 }

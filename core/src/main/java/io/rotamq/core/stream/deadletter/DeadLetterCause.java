@@ -23,7 +23,7 @@ public record DeadLetterCause(String cause, String example, long count, long fir
             int end = start;
             boolean digit = false;
             for (; end < error.length() && continuesWord(error, start, end); end++) {
-                digit |= Character.isDigit(error.charAt(end));
+                digit |= error.charAt(end) >= '0' && error.charAt(end) <= '9';
             }
             if (end == start) {
                 cause.append(error.charAt(start++));

@@ -33,6 +33,7 @@ public final class StoredDeadLetter {
 
     private static final Pattern ATTEMPT_TIME =
             Pattern.compile(DeadLetter.ATTEMPT + "([0-9]{1,9})-time");
+    private static final byte[] JOB_TIME = DeadLetter.JOB_TIME.getBytes(UTF_8);
     private static final String TOPIC = "original-topic";
     private static final String GROUP = "dead-letter-subscription";
     private static final List<String> STREAM_ORIGIN =
@@ -72,9 +73,16 @@ public final class StoredDeadLetter {
         if (origin >= 0 && origin < from && names(all, origin, from).equals(STREAM_ORIGIN)) {
             from = origin;
         }
-        Map<String, String> added = new LinkedHashMap<>();
-        UserProperties.decode(Arrays.copyOfRange(all, from, all.length))
-                .forEach(each -> added.put(each.name(), each.value()));
+        // A search reads every letter, and has no use for the attempts that follow the job's time.
+        int time = UserProperties.lastIndexOf(all, JOB_TIME);
+        int to =
+                time < from
+                        ? all.length
+                        : time
+                                + UserProperties.size(
+                                        JOB_TIME,
+                                        UserProperties.valueAt(all, time).getBytes(UTF_8));
+        Map<String, String> added = byName(all, from, to);
         TopicName topic = TopicName.parse(added.getOrDefault(TOPIC, "").getBytes(UTF_8));
         return topic == null || !added.containsKey(GROUP)
                 ? null
@@ -84,6 +92,13 @@ public final class StoredDeadLetter {
     /** What operators and the {@link #REDRIVEN} property call a letter. */
     public static String id(String stream, int partition, long offset) {
         return stream + ":" + partition + ":" + offset;
+    }
+
+    private static Map<String, String> byName(byte[] properties, int from, int to) {
+        Map<String, String> values = new LinkedHashMap<>();
+        UserProperties.decode(Arrays.copyOfRange(properties, from, to))
+                .forEach(each -> values.put(each.name(), each.value()));
+        return values;
     }
 
     private static List<String> names(byte[] properties, int from, int to) {
@@ -115,7 +130,7 @@ public final class StoredDeadLetter {
         return properties;
     }
 
-    /** The user properties that the broker added, by name. */
+    /** The user properties that the broker added, by name, except those of the attempts. */
     public Map<String, String> added() {
         return added;
     }
@@ -127,7 +142,7 @@ public final class StoredDeadLetter {
 
     /** When the job was first stored. Without a {@link #jobId}, when it was given up. */
     public long jobTime() {
-        return time(DeadLetter.JOB_TIME);
+        return time(added.get(DeadLetter.JOB_TIME));
     }
 
     /** Why the job was given up: its last error, or without one the reason. */
@@ -139,28 +154,29 @@ public final class StoredDeadLetter {
     /** The first and the last attempts, oldest first; empty without a {@link #jobId}. */
     public List<FailedAttempt> attempts() {
         List<FailedAttempt> attempts = new ArrayList<>();
-        for (String name : added.keySet()) {
+        byte[] all = record.properties();
+        Map<String, String> values = byName(all, properties.length, all.length);
+        for (String name : values.keySet()) {
             Matcher attempt = ATTEMPT_TIME.matcher(name);
             if (attempt.matches()) {
                 String prefix = DeadLetter.ATTEMPT + attempt.group(1);
-                String reason = added.getOrDefault(prefix + "-reason", "");
+                String reason = values.getOrDefault(prefix + "-reason", "");
                 attempts.add(
                         new FailedAttempt(
                                 Integer.parseInt(attempt.group(1)),
-                                time(name),
-                                added.getOrDefault(prefix + "-worker", ""),
+                                time(values.get(name)),
+                                values.getOrDefault(prefix + "-worker", ""),
                                 Arrays.stream(FailureReason.values())
                                         .filter(each -> each.label().equals(reason))
                                         .findFirst()
                                         .orElse(FailureReason.REJECTED),
-                                added.getOrDefault(prefix + "-error", "")));
+                                values.getOrDefault(prefix + "-error", "")));
             }
         }
         return attempts;
     }
 
-    private long time(String name) {
-        String text = added.get(name);
+    private long time(@Nullable String text) {
         try {
             return text == null ? record.time() : Instant.parse(text).toEpochMilli();
         } catch (DateTimeParseException | ArithmeticException e) {
