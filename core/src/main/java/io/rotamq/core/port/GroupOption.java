@@ -187,7 +187,7 @@ public record GroupOption<T>(
                             "Attempts",
                             """
                             Failed attempts after which a QoS 1 delivery is given up and becomes a
-                            dead letter. 0: no limit.
+                            dead letter. A durable group also waits for `retry-for`. 0: no limit.
                             """);
     public static final GroupOption<Long> RETRY_FOR =
             option("retry-for", DURABLE, new OptionType.MillisOrForever(365 * 24 * HOUR), 0L)
