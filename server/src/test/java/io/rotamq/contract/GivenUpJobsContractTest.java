@@ -5,6 +5,7 @@ import static io.rotamq.contract.TestGroup.jobs;
 import static io.rotamq.contract.TestGroup.persistent;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.retry.ErrorText;
 import io.rotamq.testkit.AckPacket;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Property;
@@ -190,7 +191,7 @@ class GivenUpJobsContractTest extends GroupCases {
                         }
                     }
 
-                    group.assertStoredLetters("bad disconnected 3");
+                    group.assertStoredLetters("bad disconnected 3 " + ErrorText.CONNECTION_LOST);
                     assertThat(done).containsExactlyInAnyOrderElementsOf(jobs("good", 7));
                 });
     }

@@ -97,6 +97,12 @@ class DurableExplainTest {
                         "dead_letter 2");
         assertThat(row(events.getLast(), "reason", "client", "topic", "message"))
                 .matches("rejected c retried/1 retried/[01]/0");
+        assertThat(events)
+                .filteredOn(
+                        event -> event.path("type").asString().matches("choose|return|dead_letter"))
+                .map(event -> event.path("job").asString(""))
+                .containsOnly(row(events.getLast(), "job"));
+        assertThat(row(events.getLast(), "job")).matches("[0-9]+-[01]-0");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.rotamq.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rotamq.core.retry.ErrorText;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
@@ -80,7 +81,8 @@ class FailingWorkersTest {
                         new Props.Pair("dead-letter-subscription", group),
                         new Props.Pair("dead-letter-consumer", "w-" + share),
                         new Props.Pair("dead-letter-reason", "disconnected"),
-                        new Props.Pair("dead-letter-attempts", "2"));
+                        new Props.Pair("dead-letter-attempts", "2"),
+                        new Props.Pair("dead-letter-detail", ErrorText.CONNECTION_LOST));
         assertThat(worker("w").receive(30)).extracting(Received::text).isEqualTo(jobs);
         inspector.expectNothingFrom(publisher);
         await().until(() -> admin.group(share, topic).matches("(?s).*\"retrying\" ?: ?0.*"));

@@ -1,29 +1,36 @@
 package io.rotamq.core.stream;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.retry.DeadLetter;
 import io.rotamq.core.retry.ErrorText;
 import io.rotamq.core.retry.FailedAttempt;
 import io.rotamq.core.retry.FailureReason;
+import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.deadletter.StoredDeadLetter;
 import io.rotamq.core.stream.log.RowTable;
 import io.rotamq.core.stream.model.Position;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.UserProperty;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -264,6 +271,72 @@ class JobHistoryTest {
         worker.reject(next(worker), "dead");
 
         assertThat(added(next(worker))).containsEntry(AFTER, id(1));
+    }
+
+    @Test
+    void aPartitionForgetsItsOldestKeyBeyondItsShareOfTheLimit() {
+        assumeFalse(world instanceof StreamCluster, "the rule is the same");
+        int partitions = StreamDefinition.MAX_PARTITIONS;
+        String[] keys =
+                IntStream.iterate(0, i -> i + 1)
+                        .mapToObj(i -> "k" + i)
+                        .filter(key -> Stream.partitionOf(key, partitions) == 0)
+                        .limit(250_000 / partitions + 1)
+                        .toArray(String[]::new);
+        world.declare(SubscriptionType.KEY_SHARED, partitions, StreamWorld.policy(0, 1));
+        StreamClient worker = world.consumer("w", 32).work(_ -> Answer.REJECT);
+        world.publish(1, keys);
+        world.pass(500);
+        assertThat(rows(RowTable.GIVEN_UP_KEY)).isEqualTo(keys.length - 1);
+        worker.work(_ -> Answer.NONE);
+
+        world.publish(1, keys[0], keys[1]);
+
+        assertThat(added(next(worker))).doesNotContainKey(AFTER);
+        assertThat(added(next(worker))).containsEntry(AFTER, id(1));
+    }
+
+    @Test
+    void aLetterOfAnEarlierReleaseIsRedrivenWithItsId() {
+        assumeFalse(world instanceof StreamCluster, "the rule is the same");
+        giveUpFirstJob(SubscriptionType.KEY_SHARED);
+        StreamRecord letter = world.deadLetters().getFirst();
+        byte[] properties =
+                Arrays.copyOf(
+                        letter.properties(),
+                        UserProperties.lastIndexOf(
+                                letter.properties(), DeadLetter.JOB_ID.getBytes(UTF_8)));
+        byte[] released =
+                StreamRecord.encode(
+                        new Publish(
+                                letter.topic(),
+                                letter.payload(),
+                                1,
+                                false,
+                                false,
+                                0,
+                                -1,
+                                properties),
+                        letter.publisher(),
+                        letter.key(),
+                        0);
+        StreamRecord.exempt(released);
+        Streams streams = world.node.streams();
+        streams.backend()
+                .owned(streams.catalog().find("orders-dead").orElseThrow())
+                .partitions()
+                .getFirst()
+                .append(released, null);
+        world.pass(500);
+        assertThat(letter(1).jobId()).isNull();
+
+        redrive();
+
+        StreamClient worker = world.consumer("w", 1);
+        succeed(worker);
+        assertThat(added(next(worker)))
+                .containsEntry("redriven", "orders-dead:0:1")
+                .containsEntry("job-id", id(0));
     }
 
     @Test

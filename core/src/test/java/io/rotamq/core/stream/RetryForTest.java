@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings.OnReject;
+import io.rotamq.core.port.Log;
 import io.rotamq.core.port.OptionType;
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
@@ -13,6 +14,7 @@ import io.rotamq.core.stream.log.RowTable;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -236,6 +238,42 @@ class RetryForTest {
         assertThat(worker.payloads()).endsWith("k:0", "k:1");
         assertThat(world.status().lag()).isZero();
         assertThat(rows()).isZero();
+    }
+
+    @Test
+    void aJobThatWasFailingUnderAnEarlierReleaseCountsFromItsLatestFailure() {
+        assumeFalse(world instanceof StreamCluster, "its logs are not at hand");
+        world.declare(SubscriptionType.KEY_SHARED, 1, PATIENT);
+        StreamClient worker = world.consumer("w", 1);
+        world.publish(1, "k");
+        long failed = world.now;
+        worker.reject(worker.seen.getFirst(), "retry 10s");
+        world.pass(500);
+        Log.Row delay =
+                world.logs.values().stream()
+                        .flatMap(log -> log.rows(RowTable.JOB_DELAY.all()).stream())
+                        .findFirst()
+                        .orElseThrow();
+        List<Log.RowChange> released =
+                List.of(
+                        new Log.Row(delay.key(), Arrays.copyOf(delay.value(), 2 * Long.BYTES)),
+                        new Log.RowChange.DeleteRange(RowTable.FAILING_JOB.all()));
+        Streams streams = world.node.streams();
+        world.<Long>call(
+                then ->
+                        streams.backend()
+                                .owned(streams.catalog().get(StreamWorld.STREAM))
+                                .partitions()
+                                .getFirst()
+                                .log()
+                                .changeRows(released, then));
+
+        world.crash();
+        StreamClient next = failing("next");
+
+        assertGivenUpAt(failed + RETRY_FOR);
+        assertThat(next.seen.getFirst().attempt()).isEqualTo(2);
+        assertThat(next.seen.getFirst().time() - failed).isBetween(10_000L, 10_300L);
     }
 
     private StreamClient failing(String id) {

@@ -1,0 +1,55 @@
+package io.rotamq.core.stream;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.rotamq.core.port.DeliveryRate;
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOptions;
+import io.rotamq.core.port.OptionType;
+import io.rotamq.core.stream.catalog.MixedCluster;
+import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.SubscriptionType;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A node of an earlier release would ignore some options, and give jobs up early. */
+class NewerOptionsTest {
+    private static final MixedCluster MIXED =
+            new MixedCluster(level -> level > 2 ? List.of("old") : List.of());
+
+    static List<Arguments> options() {
+        GroupOptions base = GroupOptions.DEFAULTS;
+        return List.of(
+                Arguments.of("retry-for", base.with(GroupOption.RETRY_FOR, OptionType.FOREVER)),
+                Arguments.of("max-running", base.with(GroupOption.MAX_RUNNING, 5)),
+                Arguments.of(
+                        "max-rate", base.with(GroupOption.MAX_RATE, new DeliveryRate(5, 1_000))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("options")
+    void areRefusedUntilEveryNodeKnowsThemButMayBeKeptOrRemoved(String key, GroupOptions options)
+            throws StreamException {
+        Catalog without = catalog(GroupOptions.DEFAULTS);
+        Catalog with = catalog(options);
+
+        assertThatThrownBy(() -> MIXED.check(with, without))
+                .hasMessageContaining(key + " needs a newer RotaMQ on every node; upgrade old");
+        MIXED.check(catalog(options.with(GroupOption.MAX_ATTEMPTS, 3)), with);
+        MIXED.check(without, with);
+    }
+
+    private static Catalog catalog(GroupOptions options) {
+        return new Catalog(List.of())
+                .with(
+                        StreamWorld.stream(
+                                1,
+                                Retention.FOREVER,
+                                StreamWorld.subscription(
+                                        "billing", SubscriptionType.SHARED, options)));
+    }
+}

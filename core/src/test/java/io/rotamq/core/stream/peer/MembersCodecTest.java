@@ -1,0 +1,38 @@
+package io.rotamq.core.stream.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.core.stream.peer.PeerMessage.ConsumerInfo;
+import io.rotamq.core.stream.peer.PeerMessage.Members;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Earlier releases announce their consumers without saying which want the details of jobs. */
+class MembersCodecTest {
+    private static final byte[] RELEASED = {'M', 7, 1, 5, 1, 'w', 0, 1, 3, 0, 0, 0, 0};
+
+    private static Members members(boolean details) {
+        return new Members(
+                7,
+                List.of(new ConsumerInfo(5, "w", List.of(), details)),
+                List.of(3L),
+                List.of(),
+                false,
+                false,
+                false);
+    }
+
+    @Test
+    void aConsumerOfAnEarlierReleaseWantsNone() {
+        assertThat(MessageCodec.read(new Decoder(RELEASED))).isEqualTo(members(false));
+    }
+
+    @Test
+    void theRequestFollowsTheFieldsThatEarlierReleasesRead() {
+        Encoder out = new Encoder();
+        MessageCodec.write(out, members(true));
+
+        assertThat(out.toBytes()).startsWith(RELEASED);
+        assertThat(MessageCodec.read(new Decoder(out.toBytes()))).isEqualTo(members(true));
+    }
+}
