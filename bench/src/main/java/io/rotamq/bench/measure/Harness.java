@@ -81,9 +81,9 @@ public final class Harness implements AutoCloseable {
         return plan.duration();
     }
 
-    /** The count, or a hundredth of it with --quick. */
+    /** The count times --scale, and a hundredth of that with --quick. */
     public int scaled(int count) {
-        return options.quick ? Math.max(1, count / 100) : count;
+        return Math.max(1, (int) (count * options.scale) / (options.quick ? 100 : 1));
     }
 
     /** Whether --rows selects the label. */

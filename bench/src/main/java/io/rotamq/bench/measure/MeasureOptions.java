@@ -34,6 +34,13 @@ public final class MeasureOptions {
     boolean quick;
 
     @Option(
+            names = "--scale",
+            paramLabel = "FACTOR",
+            description =
+                    "Multiplies the data of the tables that have a fixed amount (default: 1).")
+    double scale = 1;
+
+    @Option(
             names = "--rows",
             paramLabel = "REGEX",
             description = "Only workloads whose label contains a match; . selects all.")
@@ -91,6 +98,9 @@ public final class MeasureOptions {
         if (plan.runs() < 1 || !(plan.warmup() >= 0 && plan.duration() > 0)) {
             throw new IllegalArgumentException(
                     "--runs and --duration must be positive, and --warmup at least 0");
+        }
+        if (!(scale > 0 && scale <= 100)) {
+            throw new IllegalArgumentException("--scale must be above 0 and at most 100");
         }
         if (!Files.isDirectory(data)) {
             throw new IllegalArgumentException("--data: " + data + " is not a directory");

@@ -10,6 +10,7 @@ import io.rotamq.bench.table.cluster.NodeFailureTable;
 import io.rotamq.bench.table.cluster.ReplicatedSessionsTable;
 import io.rotamq.bench.table.cluster.SubscriptionsTable;
 import io.rotamq.bench.table.database.DatabaseTable;
+import io.rotamq.bench.table.jobs.FailingJobTables;
 import io.rotamq.bench.table.stream.BacklogTable;
 import io.rotamq.bench.table.stream.DelayedTable;
 import io.rotamq.bench.table.stream.DurableTable;
@@ -70,6 +71,9 @@ final class Tables implements Iterable<String> {
         add("offline-grace", OfflineSessionTables::grace, USUAL);
         add("streams", new DurableTable(), USUAL.withRows("^(?!Three replicas)"));
         add("backlog", new BacklogTable(), USUAL);
+        add("parked-jobs", FailingJobTables::parked, USUAL);
+        add("outage", FailingJobTables::outage, USUAL);
+        add("healthy-pool", FailingJobTables::healthy, new Plan(30, 7, 4, USUAL.rows()));
         add("gate", GateTables::cpu, Plan.of(12, 6));
         add("gate-keys", GateTables::keys, USUAL);
         add("delayed", new DelayedTable(), USUAL);
