@@ -268,6 +268,25 @@ class ParkedJobsTest {
         assertThat(world.status().lag()).isZero();
     }
 
+    @Tag("full")
+    @ParameterizedTest
+    @EnumSource(names = {"SHARED", "KEY_SHARED"})
+    void manyJobsInAShortBackOffHoldUpNoOther(SubscriptionType type) {
+        assumeFalse(world instanceof StreamCluster, "the dispatcher is the same");
+        world.limitParking(Limits.DEFAULTS);
+        declare(
+                type,
+                UNTIL_ACKNOWLEDGED,
+                PATIENT.with(new RetryPolicy(0, 0, 500, null)).with(GroupOption.RETRY_DELAY, 500L));
+        world.publish(
+                1, IntStream.range(0, 55_000).mapToObj(i -> "bad" + i).toArray(String[]::new));
+        world.publish(1, "good");
+        worker();
+        world.pass(2_000);
+
+        assertThat(done).containsExactly("good:0");
+    }
+
     /** Parks three jobs of the key {@code bad}; returns the time of the second. */
     private long park(SubscriptionType type) {
         declare(type, UNTIL_ACKNOWLEDGED, PATIENT);

@@ -32,6 +32,11 @@ final class PendingRetries {
                         : Math.min(
                                 delay,
                                 delivery.sentAt + delivery.expiry * 1_000 - context.loop.now());
+        // However short its back-off, a job that keeps failing must not fill the read-ahead.
+        if (context.isHalfFull() && dispatcher.failsRepeatedly(delivery.offset)) {
+            dispatcher.delay(delivery, Math.max(0, millis));
+            return;
+        }
         if (millis <= 0) {
             dispatcher.release(delivery);
             return;
