@@ -14,6 +14,9 @@ import io.rotamq.testkit.TestBroker;
 import io.rotamq.testkit.Type;
 import io.rotamq.worker.testkit.Fixtures;
 import io.rotamq.workers.runner.RunningWork;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -151,8 +154,11 @@ final class DatabasePool {
         }
     }
 
-    long lag() {
-        return json("groups", "show", name).findValue("lag").asLong();
+    long lag() throws IOException {
+        URI group = URI.create(admin + "/api/v1/streams/" + name + "/subscriptions/" + name);
+        try (InputStream in = group.toURL().openStream()) {
+            return JsonMapper.shared().readTree(in).required("lag").asLong();
+        }
     }
 
     void awaitNoLag() {

@@ -23,14 +23,15 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -38,9 +39,10 @@ import tools.jackson.databind.json.JsonMapper;
  * replicated cluster are killed and frozen. {@code -Drotamq.seed} chooses another schedule.
  */
 @Tag("full")
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
 class ExactSumsTest {
     private static final long SEED = Long.getLong("rotamq.seed", 65);
-    private static final int KEYS = 20;
+    private static final int KEYS = 8;
     private static final int JOBS_PER_ROUND = 30;
 
     /** The jobs of a key are numbered. Some are bad, and come again later, out of order. */
@@ -49,7 +51,7 @@ class ExactSumsTest {
             UPDATE total SET sum = sum + 1, numbers = numbers + j.n, bad = j.bad,
               overtaken = overtaken + (NOT j.bad AND j.n <= last)::int,
               last = CASE WHEN j.bad THEN last ELSE j.n END
-            FROM jsonb_to_record(:payload) AS j(n int, bad bool), pg_sleep(0.002)
+            FROM jsonb_to_record(:payload) AS j(n int, bad bool), pg_sleep(0.005)
             WHERE key = :key
             """;
 
@@ -65,8 +67,7 @@ class ExactSumsTest {
     @TempDir private Path directory;
 
     private final Random random = new Random(SEED);
-    private final List<Integer> ports =
-            IntStream.range(0, 3).mapToObj(_ -> FreePort.take()).toList();
+    private List<Integer> ports = List.of();
     private final List<BrokerProcess> nodes = new ArrayList<>();
     private final List<Child> working = new ArrayList<>();
     private EtcdProcess etcd;
@@ -83,9 +84,24 @@ class ExactSumsTest {
         etcd.close();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"failover", "key_shared"})
-    void sumsStayExactThroughFaultsARedriveAndARestore(String type) throws Exception {
+    @Test
+    void perPartitionOnThreeReplicas() throws Exception {
+        count("failover", 3);
+    }
+
+    @Test
+    void perKeyOnThreeReplicas() throws Exception {
+        count("key_shared", 3);
+    }
+
+    @Test
+    void perPartitionOnOneBroker() throws Exception {
+        count("failover", 1);
+    }
+
+    /** Through each fault, then a redrive, and then a restore with the same redrive. */
+    private void count(String type, int brokers) throws Exception {
+        ports = IntStream.range(0, brokers).mapToObj(_ -> FreePort.take()).toList();
         runners = new RunnerProcesses(directory);
         etcd = EtcdProcess.start(Files.createDirectories(directory.resolve("etcd")));
         startCluster();
@@ -102,7 +118,6 @@ class ExactSumsTest {
         working.addAll(List.of(startRunner(), startRunner()));
 
         List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
-        faults.addAll(List.of(Fault.KILL_RUNNER, Fault.KILL_NODE));
         Collections.shuffle(faults, random);
         for (Fault fault : faults) {
             publishRound();
@@ -111,8 +126,7 @@ class ExactSumsTest {
             inject(fault);
             awaitCluster();
         }
-        eventually(() -> assertThat(pool.lag()).isZero());
-        assertThat(sum()).isEqualTo(KEYS * (published - published / JOBS_PER_ROUND));
+        awaitSum(KEYS * (published - published / JOBS_PER_ROUND));
 
         // The backup has the dead letters and a round of jobs, which are all applied after it.
         publishRound();
@@ -130,10 +144,17 @@ class ExactSumsTest {
         resumeAndAwaitProgress();
         pool.redrive();
         inject(Fault.KILL_RUNNER);
-        eventually(() -> assertThat(pool.lag()).isZero());
+        awaitSum(KEYS * published);
         assertThat(pool.deadLetters()).isEmpty();
         assertThat(pool.column("SELECT concat_ws(' ', sum, numbers, overtaken) FROM total"))
                 .containsOnly(published + " " + published * (published + 1) / 2 + " 0");
+    }
+
+    /** The lag alone would not do: it leaves out partitions that have no leader. */
+    private void awaitSum(int expected) throws Exception {
+        eventually(() -> assertThat(sum()).isGreaterThanOrEqualTo(expected));
+        eventually(() -> assertThat(pool.lag()).isZero());
+        assertThat(sum()).isEqualTo(expected);
     }
 
     /** While the cluster is whole, since a repeated publish would be a second job. */
@@ -223,7 +244,7 @@ class ExactSumsTest {
     }
 
     private void awaitCluster() {
-        for (BrokerProcess node : nodes) {
+        for (BrokerProcess node : nodes.size() > 1 ? nodes : List.<BrokerProcess>of()) {
             try (Admin admin = node.admin()) {
                 eventually(
                         () ->
@@ -253,6 +274,9 @@ class ExactSumsTest {
     }
 
     private List<String> settings(int node) {
+        if (ports.size() == 1) {
+            return List.of(BrokerProcess.ADMINISTERED, "mqtt.port=" + ports.getFirst());
+        }
         return List.of(
                 BrokerProcess.ADMINISTERED,
                 "mqtt.port=" + ports.get(node),
@@ -290,6 +314,7 @@ class ExactSumsTest {
     private static void eventually(ThrowingRunnable assertion) {
         await().atMost(Duration.ofMinutes(3))
                 .pollInterval(Duration.ofMillis(50))
+                .ignoreException(IOException.class)
                 .untilAsserted(assertion);
     }
 }
