@@ -65,6 +65,7 @@ class DatabaseOutageTest {
             work.awaitLog("relation \"job\" does not exist");
             pool.execute(TABLE);
             awaitJobs("a1");
+            work.awaitLog("rotamq: PostgreSQL runs with fsync=off");
 
             Postgres.shared().crash();
             try {

@@ -95,6 +95,19 @@ class ExactlyOnceTest {
     }
 
     @Test
+    void aRunningRunnerFollowsAChangedColumn() throws Exception {
+        DatabasePool pool = pool("key_shared");
+        try (RunningWork _ = pool.work("INSERT INTO job (key, n) VALUES (:key, :payload)")) {
+            // Enough transactions for the driver to keep the statement at the server.
+            pool.publish("a1.5", "a1", "a2", "a3", "a4", "a5", "a6", "a7");
+            pool.awaitNoLag();
+            pool.execute("ALTER TABLE job ALTER n TYPE numeric").redrive();
+            pool.awaitNoLag();
+        }
+        assertThat(pool.jobs()).hasSize(8).endsWith("a1.5");
+    }
+
+    @Test
     void aJobThatTheBrokerGaveUpIsAppliedByItsRedrive() throws Exception {
         DatabasePool pool = pool("failover");
         pool.execute(

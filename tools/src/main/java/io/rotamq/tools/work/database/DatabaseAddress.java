@@ -208,7 +208,13 @@ public final class DatabaseAddress {
 
     private static String password(Path file) throws SQLException {
         try {
-            return Files.readString(file).replaceAll("^\\ufeff|[\\r\\n]+$", "");
+            return Files.readString(file)
+                    .replaceFirst("^\\ufeff", "")
+                    .lines()
+                    .filter(line -> !line.isBlank())
+                    .findFirst()
+                    .orElseThrow(
+                            () -> new SQLException("there is no password in " + file, "28000"));
         } catch (IOException e) {
             throw new SQLException("cannot read the password in " + file + ": " + e, "28000", e);
         }

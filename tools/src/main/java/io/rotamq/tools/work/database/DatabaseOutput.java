@@ -29,7 +29,9 @@ final class DatabaseOutput implements Output {
     private final Consumer<String> log;
     private final JdbcStore store;
     private final RepeatLog repeats;
+    private final StoreLog storeLog;
     private final boolean needsDetails;
+    private volatile boolean hasTables;
     private volatile @Nullable Writer writer;
 
     /**
@@ -49,6 +51,7 @@ final class DatabaseOutput implements Output {
         needsDetails =
                 statement.parameters().contains(Parameter.TIME)
                         || statement.parameters().contains(Parameter.PUBLISHER);
+        storeLog = StoreLog.to(log);
         repeats = new RepeatLog(log);
     }
 
@@ -61,13 +64,15 @@ final class DatabaseOutput implements Output {
                     } catch (StoreException e) {
                         return cause(Failure.of(e));
                     }
-                    return checkpointName == null ? null : createTables();
+                    return checkpointName == null || hasTables ? null : createTables();
                 });
     }
 
+    /** Only at the start: tables that vanish later must not come back empty unnoticed. */
     private @Nullable String createTables() {
         try {
             store.createSchema();
+            hasTables = true;
             return null;
         } catch (StoreException e) {
             return "cannot create the tables for checkpoints: " + cause(Failure.of(e));
@@ -140,12 +145,20 @@ final class DatabaseOutput implements Output {
             } catch (StoreException | HandlerException e) {
                 failure = Failure.of(e);
             }
-            if (failure.kind() != Failure.Kind.CONTENTION
-                    || batch.size() > 1
-                    || tries == TRIES_UNDER_CONTENTION) {
+            statement.renew();
+            if (batch.size() > 1 || tries >= triesAlone(failure)) {
                 return judge(failure, current, batch);
             }
         }
+    }
+
+    /** A job is blamed only for a failure of a statement that has just been prepared. */
+    private static int triesAlone(Failure failure) {
+        return switch (failure.kind()) {
+            case CONTENTION -> TRIES_UNDER_CONTENTION;
+            case BAD_JOB, FAILED_JOB, BAD_STATEMENT -> 2;
+            case UNAVAILABLE -> 1;
+        };
     }
 
     private Outcome judge(Failure failure, Writer current, List<Job> batch) {
@@ -204,5 +217,6 @@ final class DatabaseOutput implements Output {
     public void close() {
         repeats.flush();
         store.close();
+        storeLog.close();
     }
 }

@@ -19,7 +19,8 @@ final class StatementScanner {
     private static final List<String> COMMANDS =
             List.of("INSERT", "UPDATE", "DELETE", "MERGE", "REPLACE", "WITH", "SELECT", "CALL");
 
-    private static final Pattern WORD = Pattern.compile("[\\w\\P{ASCII}][\\w$\\P{ASCII}]*");
+    private static final Pattern WORD =
+            Pattern.compile("[\\w\\P{ASCII}&&\\H][\\w$\\P{ASCII}&&\\H]*");
     private static final Pattern DOLLAR_QUOTE =
             Pattern.compile("\\$([A-Za-z_\\P{ASCII}][\\w\\P{ASCII}]*)?\\$");
 
@@ -40,9 +41,7 @@ final class StatementScanner {
     /** Throws IllegalArgumentException with a message for the user. */
     static JobStatement scan(String text, boolean postgres) {
         require(text.indexOf('\0') < 0, "the statement has a NUL character; is it in UTF-16?");
-        // Editors put a byte order mark in front, and web pages put no-break spaces around.
-        String trimmed = text.replaceAll("^[\\ufeff\\h\\v]+|(?<![\\h\\v])[\\h\\v]+$", "");
-        return new StatementScanner(trimmed, postgres).statement();
+        return new StatementScanner(text.replaceFirst("^\\ufeff", ""), postgres).statement();
     }
 
     private JobStatement statement() {
@@ -64,7 +63,11 @@ final class StatementScanner {
     /** Comments stay in the statement, for the server's log. */
     private boolean skipSpaceOrComment() {
         int end = at;
-        if (Character.isWhitespace(text.charAt(at))) {
+        if (Character.isSpaceChar(text.charAt(at))) {
+            sql.append(' '); // also for the no-break space of a statement copied from a web page
+            at++;
+            return true;
+        } else if (Character.isWhitespace(text.charAt(at))) {
             end++;
         } else if (text.startsWith("--", at)) {
             while (end < text.length() && !isLineEnd(text.charAt(end))) {
