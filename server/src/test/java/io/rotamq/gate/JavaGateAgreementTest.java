@@ -20,9 +20,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -32,8 +34,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The stream's gate and the Java library's accept the same of shuffled, repeated, missing and
- * rebooted records. Gaps end at the same points: by the library's timeout, and by the stream's
- * skip.
+ * rebooted records. Gaps end at the same points: by the library's timeout, and by the stream's skip
+ * or a new generation.
  */
 class JavaGateAgreementTest {
     private static final int SEEDS = Boolean.getBoolean("rotamq.full") ? 300 : 20;
@@ -43,7 +45,37 @@ class JavaGateAgreementTest {
     /** Payloads by device and generation, which is how each payload begins. */
     private final Map<String, List<String>> byLibrary = new TreeMap<>();
 
-    private Instant now = Instant.EPOCH.plus(TIMEOUT);
+    /** The library's gate for one device, with a clock of its own. */
+    private final class Reference {
+        private final Set<Long> generations = new HashSet<>();
+        private Instant now = Instant.EPOCH.plus(TIMEOUT);
+        private int accepted;
+        private final Gate<?> gate =
+                Gate.ordered(new MemoryStore(), Bootstrap.startAt(1))
+                        .clock(() -> now)
+                        .onGap(TIMEOUT, GapProcedure.reset())
+                        .build(
+                                (event, _) -> {
+                                    accepted++;
+                                    add(byLibrary, event.text());
+                                });
+
+        void offer(Event event) {
+            boolean waits = generations.add(event.generation());
+            while (waits) {
+                waits = timeOut();
+            }
+            gate.offer(event);
+        }
+
+        /** Whether that released anything. */
+        boolean timeOut() {
+            int before = accepted;
+            now = now.plus(TIMEOUT);
+            gate.sweep();
+            return accepted > before;
+        }
+    }
 
     @Test
     void bothAcceptTheSameRecordsInTheSameOrder(@TempDir Path data) {
@@ -74,17 +106,13 @@ class JavaGateAgreementTest {
 
     private void play(int seed, RawClient device, Admin admin) {
         Random random = new Random(seed);
-        Gate<?> gate =
-                Gate.ordered(new MemoryStore(), Bootstrap.startAt(1))
-                        .clock(() -> now)
-                        .onGap(TIMEOUT, GapProcedure.reset())
-                        .build((event, _) -> add(byLibrary, event.text()));
+        Map<String, Reference> references = new TreeMap<>();
         List<Event> events = events(seed, random);
         for (int from = 0; from < events.size(); from += 60) {
             List<Event> part = events.subList(from, Math.min(events.size(), from + 60));
             for (int i = 0; i < part.size(); i++) {
                 Event event = part.get(i);
-                gate.offer(event);
+                references.computeIfAbsent(event.device(), _ -> new Reference()).offer(event);
                 device.send(
                         PublishPacket.of("meters/" + event.device(), event.text())
                                 .qos(1, i + 1)
@@ -93,8 +121,7 @@ class JavaGateAgreementTest {
             }
             part.forEach(_ -> assertThat(device.expect(Type.PUBACK).code()).isZero());
             if (random.nextBoolean()) {
-                now = now.plus(TIMEOUT);
-                gate.sweep();
+                references.values().forEach(Reference::timeOut);
                 json(admin.streams("GET", "/meters/gaps?limit=1000", ""))
                         .path("items")
                         .findValuesAsString("key")

@@ -19,6 +19,7 @@ import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.mqtt.topic.TopicName;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -74,6 +75,11 @@ public final class Redrive implements DeadLetterQueue.Groups {
             }
         }
         return names;
+    }
+
+    @Override
+    public boolean areKeptElsewhere(String stream, TopicName topic) {
+        return streams.catalog().hasOnlyCopies(stream, topic);
     }
 
     @Override

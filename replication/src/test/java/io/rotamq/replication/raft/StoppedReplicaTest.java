@@ -48,7 +48,7 @@ class StoppedReplicaTest {
         assertThat(keys("cut")).containsExactly("applied", "restored");
         assertThat(whole.term()).isPositive();
         assertThat(cut.index()).isLessThan(whole.index());
-        assertThat(keys("behind")).containsExactly("applied");
+        assertThat(keys("behind")).containsExactly("applied", "restored");
     }
 
     private static void put(GroupWriter writer, String key, int bytes) {

@@ -264,6 +264,8 @@ class CreateGroupTest {
         succeed("create @-archive @/#");
         assertThat(succeed("create @ @/a --max-attempts 1 --dead-letter-topic @/dead").out())
                 .contains(named("new stream @."));
+        // It has a copy of each letter, and looks like a stream that keeps some.
+        succeed("create @-alerts @/+ --key user-property:original-key");
         publish("bad");
         RawClient worker = api.worker(name, named("$share/@/@/a"));
         worker.send("4003%04x80".formatted(worker.delivery().packetId()));

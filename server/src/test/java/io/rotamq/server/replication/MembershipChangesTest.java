@@ -171,6 +171,7 @@ class MembershipChangesTest {
         nodes.replicas = 1;
         nodes.start("a");
         nodes.putInSlots("first");
+        assertThat(nodes.restoreMark()).isZero();
         nodes.stop("a");
         Files.move(directory.resolve("a"), directory.resolve("old"));
 
@@ -181,6 +182,8 @@ class MembershipChangesTest {
                 .until(() -> wiped.problem().contains("--old-disk) of a"));
         assertThat(wiped.removeOldDisks("a")).isEqualTo(new Removal.Accepted());
         nodes.assertSlotsHold();
+        long emptied = nodes.restoreMark();
+        assertThat(emptied).as("so that no job id is used again").isNotZero();
 
         nodes.stop("a");
         nodes.wipe("a");
@@ -191,6 +194,7 @@ class MembershipChangesTest {
                 "node.data=" + directory.resolve("a"));
         nodes.start("a");
         nodes.assertSlotsHold("first");
+        assertThat(nodes.restoreMark()).isNotIn(0L, emptied);
     }
 
     @Test

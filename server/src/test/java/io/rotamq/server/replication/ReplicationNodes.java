@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -189,6 +190,19 @@ final class ReplicationNodes implements AutoCloseable {
                                                                 () -> keys(slot(slot)),
                                                                 Objects::nonNull))
                                         .containsExactlyInAnyOrder(keys));
+    }
+
+    /** The {@link RestoreMark} of the first slot. */
+    long restoreMark() {
+        long[] mark = {RestoreMark.NONE};
+        slot(0).forEach(
+                        Store.Kind.META,
+                        (key, value) -> {
+                            if (Arrays.equals(key, RestoreMark.key())) {
+                                mark[0] = RestoreMark.read(value);
+                            }
+                        });
+        return mark[0];
     }
 
     static void put(Store store, String key) {

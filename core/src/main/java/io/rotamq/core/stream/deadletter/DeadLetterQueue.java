@@ -11,6 +11,7 @@ import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.mqtt.Internal;
+import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -54,6 +55,9 @@ public final class DeadLetterQueue {
     public interface Groups {
         /** By group, the name of the cursor in which earlier releases recorded its redrives. */
         Map<String, String> earlierCursors();
+
+        /** Whether another stream keeps the letters on this topic, which this one captures too. */
+        boolean areKeptElsewhere(String stream, TopicName topic);
 
         /** Gives the original to its group alone; the callback runs on this shard. */
         void sendBack(StoredDeadLetter letter, String id, Callback<Boolean> then);
@@ -173,7 +177,9 @@ public final class DeadLetterQueue {
     private void index(StreamRecord record) {
         // A client may connect under the broker's name.
         StoredDeadLetter letter = record.hasBorrowedName() ? null : StoredDeadLetter.of(record);
-        if (letter != null && record.offset() >= redrivenBefore.getOrDefault(letter.group(), 0L)) {
+        if (letter != null
+                && !groups.areKeptElsewhere(stream, record.topic())
+                && record.offset() >= redrivenBefore.getOrDefault(letter.group(), 0L)) {
             index.add(letter.group(), record.offset());
         }
     }

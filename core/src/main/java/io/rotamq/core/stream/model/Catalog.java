@@ -78,6 +78,13 @@ public final class Catalog {
         return streams.values().stream().filter(stream -> stream.covers(filter)).toList();
     }
 
+    /** Whether a stream's dead letters on this topic are copies of those that another one keeps. */
+    @Internal
+    public boolean hasOnlyCopies(String stream, TopicName topic) {
+        return find(stream).filter(each -> each.captures(topic)).isPresent()
+                && !capturing(topic).orElseThrow().name().equals(stream);
+    }
+
     /**
      * Whether the dead letters of a plain group on this topic lack a stream that is meant for them.
      */
@@ -96,12 +103,14 @@ public final class Catalog {
 
     /** Whether it also captures jobs of a stream that sends its failed ones to this topic. */
     private boolean sharesTopicsWithSender(StreamDefinition stream, TopicName topic) {
-        return streams.values().stream()
-                .anyMatch(
-                        sender ->
-                                (deadLetterTopics(sender).contains(topic)
-                                                || sender.gate().rejects(topic))
-                                        && sender.overlaps(stream));
+        // A stream that the broker has made for the topic is never replaced.
+        return !stream.key().equals(DefaultDeadLetters.KEY)
+                && streams.values().stream()
+                        .anyMatch(
+                                sender ->
+                                        (deadLetterTopics(sender).contains(topic)
+                                                        || sender.gate().rejects(topic))
+                                                && sender.overlaps(stream));
     }
 
     private boolean keepsAny(StreamDefinition stream, List<TopicName> topics) {
