@@ -16,7 +16,8 @@ export async function startWorker(t, id, answer) {
     const code = answer(String(payload));
     if (code !== undefined) acknowledge(code);
   };
-  const client = await connect(t, id, { customHandleAcks, properties: { receiveMaximum: 1 } });
+  // MQTT.js reads no PINGRESP behind an unanswered job, and would close the connection.
+  const client = await connect(t, id, { keepalive: 0, customHandleAcks, properties: { receiveMaximum: 1 } });
   await client.subscribeAsync(SUBSCRIPTION, { qos: 1 });
   return jobs;
 }
