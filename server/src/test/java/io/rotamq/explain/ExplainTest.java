@@ -182,7 +182,7 @@ class ExplainTest {
                                 .out())
                 .contains(
                         "would get 1 copy.",
-                        "QoS 1 by " + root + "/# (identifier 2,",
+                        "QoS 1 by " + root + "/# (identifier 2)",
                         "has No Local");
     }
 
