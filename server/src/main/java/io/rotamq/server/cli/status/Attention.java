@@ -1,10 +1,12 @@
 package io.rotamq.server.cli.status;
 
 import io.rotamq.server.cli.remote.AdminClient;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
@@ -35,8 +37,11 @@ final class Attention {
                         Map.of("problems", "true", "sort", "backlog", "limit", MAX_GROUPS));
         JsonNode largest =
                 attention.ask("/api/v1/groups", Map.of("sort", "backlog", "limit", MAX_GROUPS));
-        troubled.path("items").forEach(attention::addGroup);
-        largest.path("items").forEach(attention::addGroup);
+        // A group may be in both answers, with figures that differ by a moment.
+        Set<String> seen = new HashSet<>();
+        Stream.concat(troubled.path("items").valueStream(), largest.path("items").valueStream())
+                .filter(group -> seen.add(where(group)))
+                .forEach(attention::addGroup);
         attention
                 .ask("/api/v1/history/growing", Map.of())
                 .path("items")
