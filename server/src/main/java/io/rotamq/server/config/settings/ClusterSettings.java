@@ -150,9 +150,10 @@ public record ClusterSettings(
             timeout(
                             "cluster.peer-wait",
                             "30s",
-                            "How long messages are queued for the plain subscribers of an"
-                                + " unreachable node, and how long a group keeps its backlog for a"
-                                + " lost node's members after their sessions have ended.")
+                            "How long a lost node is awaited: by messages for its clean"
+                                + " subscribers, by sessions that move, by wills that it was"
+                                + " publishing, and by groups after its members' sessions have"
+                                + " ended.")
                     .with(Caveat.BARE_SECONDS);
     static final Setting<Duration> AGREEMENT_WAIT =
             timeout(
