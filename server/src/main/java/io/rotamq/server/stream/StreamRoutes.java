@@ -52,13 +52,15 @@ public final class StreamRoutes implements ApiModule {
     public StreamRoutes(StreamService streams) {
         this.streams = streams;
 
-        on(
-                "GET",
-                "/api/v1/stream-options",
-                _ ->
-                        Map.of(
-                                "options",
-                                StreamOption.ALL.stream().map(StreamOptionViews::field).toList()));
+        routes.add(
+                Route.get(
+                        "/api/v1/stream-options",
+                        _ ->
+                                Map.of(
+                                        "options",
+                                        StreamOption.ALL.stream()
+                                                .map(StreamOptionViews::field)
+                                                .toList())));
         on("GET", STREAMS, this::list);
         on("POST", STREAMS, r -> view(streams.create(body(r))));
         on("GET", STREAM, r -> view(streams.status(name(r))));
