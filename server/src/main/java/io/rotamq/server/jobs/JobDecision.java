@@ -105,6 +105,15 @@ final class JobDecision {
                 index < partitions.size() ? begun + "." + index + "." + from : null);
     }
 
+    /** A fault, with what this request had done by then. */
+    StreamException interrupted(StreamException fault, String verb) {
+        return count == 0
+                ? fault
+                : new StreamException(
+                        fault.kind(),
+                        "%s; jobs %s before that: %d".formatted(fault.getMessage(), verb, count));
+    }
+
     private static boolean failedBy(JobSnapshot job, long time) {
         JobHistory history = job.history();
         return history == null || history.failingSince() <= time;

@@ -75,11 +75,16 @@ public record JobRequests(Streams streams, StreamService service) {
         List<String> ids = Selections.ids(body, "jobs", "key", "cursor");
         GroupJobs jobs = GroupJobs.of(streams, group);
         JobDecision decision = new JobDecision(jobs, action);
-        JobDecision.Outcome outcome =
-                ids == null
-                        ? decision.all(
-                                Selections.text(body, "key"), Selections.text(body, "cursor"))
-                        : decision.named(ids);
+        JobDecision.Outcome outcome;
+        try {
+            outcome =
+                    ids == null
+                            ? decision.all(
+                                    Selections.text(body, "key"), Selections.text(body, "cursor"))
+                            : decision.named(ids);
+        } catch (StreamException e) {
+            throw decision.interrupted(e, verb);
+        }
         if (ids != null && outcome.count() == 0) {
             throw refusal(outcome.leftOut().getFirst(), verb, group);
         }
