@@ -68,7 +68,7 @@ final class ConversionUnderTraffic {
             publishers.forEach(CompletableFuture::join);
 
             workers.awaitAcknowledged(published.get());
-            workers.await(() -> operator.streams("show " + name).contains("lag 0,"));
+            workers.await(() -> operator.streams("show " + name).contains("backlog 0,"));
             assertThat(workers.seen).hasSize(published.get());
             assertThat(workers.seen.getFirst().packet().properties().users()).isEmpty();
             assertThat(workers.seen.getLast().number("attempt")).isOne();

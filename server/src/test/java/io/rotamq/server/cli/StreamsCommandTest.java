@@ -64,7 +64,7 @@ class StreamsCommandTest {
         assertThat(consumer.receive(3))
                 .extracting(Received::text)
                 .containsExactly("q0", "q1", "q2");
-        awaitShown(type, "lag 0");
+        awaitShown(type, "backlog 0");
     }
 
     @Test
@@ -88,7 +88,7 @@ class StreamsCommandTest {
                 .extracting(each -> each.name() + "=" + each.value())
                 .containsExactly("key=k7", "stream=jobs", "partition=0", "offset=0", "attempt=1");
         assertThat(operator.streams("show jobs"))
-                .contains("lag 2")
+                .contains("backlog 2")
                 .containsPattern("k7 +0 +0 +1 +unacknowledged");
         try (Admin admin = broker.admin()) {
             String metric =
@@ -119,9 +119,9 @@ class StreamsCommandTest {
         broker.v5().publish("timed", "recent", 1);
 
         assertThat(operator.attempt("subscribe timed g --start 2020-02-03").text())
-                .contains("2020-02-03 is 2020-02-03T00:00:00Z (UTC)", "lag 1");
+                .contains("2020-02-03 is 2020-02-03T00:00:00Z (UTC)", "backlog 1");
         assertThat(operator.streams("read timed --from 1h")).contains("recent");
-        assertThat(operator.streams("seek timed g 2020-02-03T09:02+0100")).contains("lag 1");
+        assertThat(operator.streams("seek timed g 2020-02-03T09:02+0100")).contains("backlog 1");
         assertThat(
                         operator.http(
                                         "POST",

@@ -93,7 +93,7 @@ class StreamsFileTest {
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("cannot be changed");
         assertThat(restart(yaml.replace("7d", "9d")).streams("show orders"))
-                .contains("max-age 9d", "key_shared, paused, lag 1", "$share/audit/");
+                .contains("max-age 9d", "key_shared, paused, backlog 1", "$share/audit/");
         assertThat(restart("").streams("read orders")).contains("orders/a kept");
     }
 

@@ -164,7 +164,7 @@ final class StreamsCommand extends RemoteCommand.WithUsage {
 
     @Command(
             name = "show",
-            description = "Shows a stream, and the lag and blocked keys of its subscriptions.")
+            description = "Shows a stream, and the backlog and blocked keys of its subscriptions.")
     int show(@Mixin JsonOptions api, @Mixin StreamArguments stream) {
         return run(
                 api,

@@ -25,7 +25,7 @@ public final class StreamTables {
                         "MESSAGES",
                         "BYTES",
                         "SUBSCRIPTIONS",
-                        "MAX LAG");
+                        "MAX BACKLOG");
         for (JsonNode stream : streams) {
             JsonNode subscriptions = stream.path("subscriptions");
             table.add(
@@ -138,7 +138,7 @@ public final class StreamTables {
     }
 
     public static String summary(JsonNode subscription) {
-        return "$share/%s/%s: %s%s, lag %s"
+        return "$share/%s/%s: %s%s, backlog %s"
                 .formatted(
                         text(subscription, "share"),
                         text(subscription, "filter"),
@@ -181,7 +181,7 @@ public final class StreamTables {
         }
         out.println("Counts: " + text(subscription, "counts"));
         Table cursors =
-                new Table("PARTITION", "POSITION", "LAG", "IN FLIGHT", "OLDEST (s)", "ACTIVE");
+                new Table("PARTITION", "POSITION", "BACKLOG", "IN FLIGHT", "OLDEST (s)", "ACTIVE");
         Table blocked = new Table("BLOCKED KEY", "PARTITION", "OFFSET", "QUEUED", "REASON");
         for (JsonNode cursor : subscription.path("cursors")) {
             cursors.add(
