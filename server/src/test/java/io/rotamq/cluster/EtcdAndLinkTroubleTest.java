@@ -163,7 +163,7 @@ class EtcdAndLinkTroubleTest {
         String former = "node.data=" + directory.resolve("former");
         TestBroker.administered(settings("N1", "storage.enabled=true", former)).close();
         String later = "node.data=" + directory.resolve("later");
-TestBroker.administered(settings("N1", "storage.enabled=true", later)).close();
+        TestBroker.administered(settings("N1", "storage.enabled=true", later)).close();
         assertThat(log.text()).contains("The cluster knows N1 with another data directory");
 
         Path number = directory.resolve("former/store.number");

@@ -215,7 +215,7 @@ final class SupersededCopies {
             sessions.discard(entry);
             return;
         }
-        sessions.evict(entry);
+        evict(entry);
         entry.takePendingWill();
         Doubt doubt = doubts.get(entry);
         if (doubt != null) {
@@ -271,8 +271,14 @@ final class SupersededCopies {
 
     private void withdraw(SessionEntry entry) {
         if (isCurrent(entry)) {
-            sessions.evict(entry);
+            evict(entry);
         }
+    }
+
+    /** The record may name an earlier process of this node, and was left alone for this copy. */
+    private void evict(SessionEntry entry) {
+        sessions.evict(entry);
+        router.orphans.review(entry.clientId());
     }
 
     /** No node can say whether the copy has arrived. */

@@ -31,4 +31,10 @@ class SeveralNodesTest {
                         .sum();
         assertThat(receptions).as("messages, lest nothing was tried").isGreaterThan(seeds);
     }
+
+    /** A restarted node gives up its copy while the record, with a will, names its dead process. */
+    @Test
+    void publishesTheWillOfARecordWhoseCopyIsGivenUp() {
+        assertThat(LifeRun.run(Plan.of(745), 500)).isPositive();
+    }
 }

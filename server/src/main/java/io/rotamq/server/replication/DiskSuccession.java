@@ -55,8 +55,8 @@ final class DiskSuccession {
         if (own > latest && latest > 0) {
             LOG.warn(
                     "The cluster knows {} with another data directory, which {} now replaces. If"
-                        + " you did not mean to replace its disk, stop the node and check"
-                        + " node.data",
+                            + " you did not mean to replace its disk, stop the node and check"
+                            + " node.data",
                     node,
                     file.getParent());
         }
