@@ -59,7 +59,7 @@ class FailingJobsSimulationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"KEY_SHARED,false", "SHARED,false", "SHARED,true"})
+    @CsvSource({"KEY_SHARED,false", "KEY_SHARED,true", "SHARED,false", "SHARED,true"})
     void keepsOrderGivesNothingUpEarlyAndLosesNothing(SubscriptionType type, boolean cluster) {
         Integer only = Integer.getInteger("stream.seed");
         int withParkedJobs = 0;
@@ -304,6 +304,8 @@ class FailingJobsSimulationTest {
                 cluster.slots.transfer(slot, node);
             } else if (lot < 8) {
                 cluster.slots.elect(slot, node);
+                // One that stays unaware may repeat a single old job when its successor goes.
+                cluster.slots.tellDeposed();
             } else {
                 cluster.kill(node);
                 cluster.start(node);

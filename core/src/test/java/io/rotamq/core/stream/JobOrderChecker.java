@@ -139,7 +139,8 @@ final class JobOrderChecker {
             Attempt next = attempts.get(i);
             int distance =
                     offsets.indexOf(next.job.offset()) - offsets.indexOf(before.job.offset());
-            if (distance > 1 || (distance == 1 && !hasEnded(before, next))) {
+            if (distance > 0
+                    && !(hasEnded(before, next) && onlySkippedBetween(before, next, offsets))) {
                 int due =
                         hasEnded(before, next)
                                 ? offsets.get(offsets.indexOf(before.job.offset()) + 1)
@@ -159,6 +160,18 @@ final class JobOrderChecker {
                 last.job.offset() == offsets.getLast() || mayBeUndone(last),
                 "out of order",
                 last + " ran last");
+    }
+
+    /** A job that failed before a crash can be skipped before its turn comes again. */
+    private boolean onlySkippedBetween(Attempt before, Attempt next, List<Integer> offsets) {
+        return offsets.stream()
+                .filter(offset -> offset > before.job.offset() && offset < next.job.offset())
+                .map(offset -> new Place(next.job.partition(), offset))
+                .allMatch(
+                        place ->
+                                skipped.contains(place)
+                                        && givenUpAt.getOrDefault(place, List.of()).stream()
+                                                .anyMatch(time -> time <= next.time));
     }
 
     /** An election may undo a seek that was not confirmed. */
