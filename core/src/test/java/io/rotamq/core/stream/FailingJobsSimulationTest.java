@@ -304,8 +304,6 @@ class FailingJobsSimulationTest {
                 cluster.slots.transfer(slot, node);
             } else if (lot < 8) {
                 cluster.slots.elect(slot, node);
-                // One that stays unaware may repeat a single old job when its successor goes.
-                cluster.slots.tellDeposed();
             } else {
                 cluster.kill(node);
                 cluster.start(node);

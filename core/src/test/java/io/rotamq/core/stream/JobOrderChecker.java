@@ -16,6 +16,9 @@ import java.util.TreeMap;
 
 /** Judges a run by what its workers saw and by its dead letters, and by nothing in the broker. */
 final class JobOrderChecker {
+    /** How long a delivery may take to reach its worker. */
+    private static final long TRANSIT_MILLIS = 500;
+
     /** How long a leader may act on a seek that it fails to commit. */
     private static final long SEEK_MILLIS = 10_000;
 
@@ -141,23 +144,15 @@ final class JobOrderChecker {
                     offsets.indexOf(next.job.offset()) - offsets.indexOf(before.job.offset());
             if (distance > 0
                     && !(hasEnded(before, next) && onlySkippedBetween(before, next, offsets))) {
-                int due =
-                        hasEnded(before, next)
-                                ? offsets.get(offsets.indexOf(before.job.offset()) + 1)
-                                : before.job.offset();
-                // A deposed leader that has not noticed goes on from where it was if its successor
-                // dies. It commits nothing, so the next leader resumes the repetition.
-                boolean resumed =
-                        attempts.stream().skip(i).anyMatch(each -> each.job.offset() <= due);
                 require(
-                        followsItsPredecessor(next, offsets) && (resumed || mayBeUndone(before)),
+                        followsItsPredecessor(next, offsets) && followsSeek(before),
                         "out of order",
                         attempts.subList(Math.max(0, i - 8), Math.min(attempts.size(), i + 8)));
             }
         }
         Attempt last = attempts.getLast();
         require(
-                last.job.offset() == offsets.getLast() || mayBeUndone(last),
+                last.job.offset() == offsets.getLast() || followsSeek(last),
                 "out of order",
                 last + " ran last");
     }
@@ -174,11 +169,15 @@ final class JobOrderChecker {
                                                 .anyMatch(time -> time <= next.time));
     }
 
-    /** An election may undo a seek that was not confirmed. */
-    private boolean mayBeUndone(Attempt attempt) {
+    /** Jobs from before a seek may still be on their way, and an election may undo it. */
+    private boolean followsSeek(Attempt attempt) {
         return seeks.stream()
-                .filter(seek -> !seek.confirmed && seek.time <= attempt.time)
-                .anyMatch(seek -> attempt.time <= seek.time + SEEK_MILLIS);
+                .filter(seek -> seek.time <= attempt.time)
+                .anyMatch(
+                        seek ->
+                                attempt.time
+                                        <= seek.time
+                                                + (seek.confirmed ? TRANSIT_MILLIS : SEEK_MILLIS));
     }
 
     private boolean followsItsPredecessor(Attempt next, List<Integer> offsets) {

@@ -3,15 +3,18 @@ package io.rotamq.core.stream.peer;
 import io.rotamq.core.stream.model.StreamDefinition;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes that one stream can reach, this one included, and which of them leads each partition:
- * the one that claims the highest epoch. Owned by the stream's shard.
+ * the one that claims the highest epoch, unless that claim has been overtaken before. Owned by the
+ * stream's shard.
  */
 public final class StreamPeers {
     private final long stream;
@@ -23,6 +26,14 @@ public final class StreamPeers {
     private final @Nullable Peer[] leaders;
     private final @Nullable String[] lastLeaders;
     private List<Peer> distinctLeaders = List.of();
+
+    /**
+     * The standing claims of leaders that were deposed and have not noticed. Such a leader must not
+     * return when its successor goes, or it would deliver jobs that have been finished since.
+     */
+    private final Set<Claim> overtaken = new HashSet<>();
+
+    private record Claim(String node, int partition, long epoch) {}
 
     public StreamPeers(StreamDefinition definition, Peer self) {
         this.stream = definition.id();
@@ -113,12 +124,15 @@ public final class StreamPeers {
     }
 
     private void elect() {
+        long[] earlierEpochs = epochs.clone();
+        @Nullable String[] earlierLeaders = lastLeaders.clone();
         Arrays.fill(epochs, 0);
         Arrays.fill(leaders, null);
         claims.forEach(
                 (node, claimed) -> {
                     for (int i = 0; i < epochs.length; i++) {
-                        if (claimed.get(i) > epochs[i]) {
+                        if (claimed.get(i) > epochs[i]
+                                && !overtaken.contains(new Claim(node, i, claimed.get(i)))) {
                             epochs[i] = claimed.get(i);
                             leaders[i] = peers.get(node);
                             lastLeaders[i] = node;
@@ -126,6 +140,19 @@ public final class StreamPeers {
                     }
                 });
         distinctLeaders = Arrays.stream(leaders).filter(Objects::nonNull).distinct().toList();
+        for (int i = 0; i < epochs.length; i++) {
+            String earlier = earlierLeaders[i];
+            if (earlier != null && earlierEpochs[i] != 0 && earlierEpochs[i] < epochs[i]) {
+                overtaken.add(new Claim(earlier, i, earlierEpochs[i]));
+            }
+        }
+        // Epochs can begin again after a restore, so nothing outlasts the claim or its session.
+        overtaken.removeIf(claim -> !stands(claim));
+    }
+
+    private boolean stands(Claim claim) {
+        List<Long> claimed = claims.get(claim.node());
+        return claimed != null && claimed.get(claim.partition()) == claim.epoch();
     }
 
     /** The identifier of the stream. */
