@@ -59,7 +59,7 @@ public enum LossCause {
     PEER_LOST(
             "The subscriber's node was lost, unreachable or too far behind.",
             "Check that node and its link. Messages for persistent sessions wait for it a day, or"
-                + " without loss if cluster.replicas is 3."),
+                    + " without loss if cluster.replicas is 3."),
     MAX_ATTEMPTS(
             "Their attempts were used up, and they could not be kept as dead letters.",
             "Enable storage, or subscribe to the group's dead-letter-topic."),

@@ -68,7 +68,7 @@ final class ClusterLinkOptions {
                     NumericTypes.size(NumericTypes.MIB, 4 * NumericTypes.GIB),
                     "16MiB",
                     "The maximum size of the send queue for one peer. It also bounds what each"
-                        + " shard stores for a lost node's persistent subscribers.");
+                            + " shard stores for a lost node's persistent subscribers.");
     static final Setting<Duration> TIMEOUT =
             Setting.of(
                     "cluster.link.timeout",

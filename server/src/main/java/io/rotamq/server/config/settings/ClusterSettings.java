@@ -151,9 +151,9 @@ public record ClusterSettings(
                             "cluster.peer-wait",
                             "30s",
                             "How long a lost node is awaited: by messages for its clean"
-                                + " subscribers, by sessions that move, by wills that it was"
-                                + " publishing, and by groups after its members' sessions have"
-                                + " ended.")
+                                    + " subscribers, by sessions that move, by wills that it was"
+                                    + " publishing, and by groups after its members' sessions have"
+                                    + " ended.")
                     .with(Caveat.BARE_SECONDS);
     static final Setting<Duration> AGREEMENT_WAIT =
             timeout(
