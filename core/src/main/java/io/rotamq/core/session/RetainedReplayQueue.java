@@ -104,7 +104,7 @@ final class RetainedReplayQueue {
         for (ReplayRecord record : records) {
             RetainedReplay replay = byId.get(record.id());
             if (replay != null && record.sentTopic() != null) {
-                replay.sent(record.sentTopic());
+                state.apply(new SessionChange.ReplayAdvanced(replay, record.sentTopic()));
             }
         }
         replays.addAll(byId.values());
