@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.rotamq.launcher.FreePort;
+import io.rotamq.server.Broker;
+import io.rotamq.server.cli.terminal.CommandContext;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -155,9 +159,32 @@ class ContextsTest {
             CompletableFuture<String> connect = new CompletableFuture<>();
             Thread.startVirtualThread(() -> refuseLogin(broker, connect));
 
-            run("work $share/g/t -- true");
+            PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
+            new Main(Broker::start, new StopAfter(connect))
+                    .run(
+                            new CommandContext(environment, nowhere, nowhere, _ -> null),
+                            "work",
+                            "$share/g/t",
+                            "--",
+                            "true");
 
-            assertThat(connect.get()).contains("app", "sesame");
+            assertThat(connect.getNow("")).contains("app", "sesame");
+        }
+    }
+
+    /** A runner that is stopped at once may never connect. */
+    private record StopAfter(CompletableFuture<String> event) implements StopSignal {
+        @Override
+        public void arm() {}
+
+        @Override
+        public void await() {
+            event.join();
+        }
+
+        @Override
+        public void exit(int status) {
+            throw new AssertionError("a command returns its status");
         }
     }
 
@@ -165,8 +192,8 @@ class ContextsTest {
         try (Socket client = broker.accept()) {
             byte[] packet = new byte[1024];
             int length = client.getInputStream().read(packet);
-            client.getOutputStream().write(new byte[] {0x20, 3, 0, (byte) 0x86, 0});
             connect.complete(new String(packet, 0, length, StandardCharsets.ISO_8859_1));
+            client.getOutputStream().write(new byte[] {0x20, 3, 0, (byte) 0x86, 0});
         } catch (IOException e) {
             connect.completeExceptionally(e);
         }
