@@ -25,9 +25,15 @@ public record DeviceKey(String device, long generation) implements Comparable<De
     }
 
     static boolean isValid(String device) {
-        return !device.isEmpty()
-                && device.length() <= MAX_LENGTH
-                && device.codePoints().allMatch(Printable::isPrintable);
+        if (device.isEmpty() || device.length() > MAX_LENGTH) {
+            return false;
+        }
+        for (int i = 0; i < device.length(); i = device.offsetByCodePoints(i, 1)) {
+            if (!Printable.isPrintable(device.codePointAt(i))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     @Override

@@ -52,10 +52,14 @@ public record StreamPosition(String streamId, int partition, long offset, String
      * device name. Its generation stands for the stream and partition; its sequence is the offset.
      */
     public Event event(Message message) {
-        String device =
-                DeviceKey.isValid(key) ? key : "sha256:" + HexFormat.of().formatHex(digest(key));
         long generation = ByteBuffer.wrap(digest(streamId + "/" + partition)).getLong() >>> 1;
-        return Event.of(device, generation, offset, message);
+        return Event.of(device(key), generation, offset, message);
+    }
+
+    /** The device of {@link #event}. */
+    @Internal
+    public static String device(String key) {
+        return DeviceKey.isValid(key) ? key : "sha256:" + HexFormat.of().formatHex(digest(key));
     }
 
     private static byte[] digest(String text) {

@@ -5,9 +5,6 @@ import io.rotamq.worker.store.Checkpoint;
 import io.rotamq.worker.store.StoreException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 
 /**
  * The latest ranges of consecutive offsets that the gate of {@code rotamq work} has passed. A whole
@@ -20,9 +17,13 @@ public final class OffsetRanges implements Offsets {
     private static final byte VERSION = 2;
     private static final int MAX_NUMBER_BYTES = 10;
 
-    /** From the first offset of each range to the offset after its last. */
-    private final NavigableMap<Long, Long> ranges = new TreeMap<>();
+    /**
+     * Ascending: the first offset of each range, and the offset after its last. An array, because
+     * each job of a {@code key_shared} group reads and writes all ranges of its key.
+     */
+    private long[] bounds = new long[2 * (DEPTH + 1)];
 
+    private int length;
     private long latestTime;
 
     public OffsetRanges(byte[] stored) {
@@ -37,7 +38,7 @@ public final class OffsetRanges implements Offsets {
         for (long end = 0; bytes.hasRemaining(); ) {
             long first = end + read(bytes);
             end = first + read(bytes);
-            ranges.put(first, end);
+            insert(length, first, end);
         }
     }
 
@@ -50,43 +51,71 @@ public final class OffsetRanges implements Offsets {
         if (latestTime > 0 && time > latestTime) {
             // No copy is newer than every job so far. The broker's disk has been rolled back
             // without a restore, and its offsets from here on name other jobs.
-            ranges.tailMap(offset, true).clear();
-            ranges.replaceAll((first, end) -> Math.min(end, offset));
+            length = boundsUpTo(offset - 1);
+            if (length % 2 == 1) {
+                bounds[length++] = offset;
+            }
             return Match.NEW;
         }
         if (contains(offset)) {
             return Match.COPY;
         }
-        return offset < ranges.firstKey() ? Match.FORGOTTEN : Match.OVERTAKEN;
+        return offset < bounds[0] ? Match.FORGOTTEN : Match.OVERTAKEN;
     }
 
     @Override
     public boolean contains(long offset) {
-        Map.Entry<Long, Long> range = ranges.floorEntry(offset);
-        return range != null && offset < range.getValue();
+        return boundsUpTo(offset) % 2 == 1;
+    }
+
+    /** How many bounds are at or below the offset; odd if it lies within a range. */
+    private int boundsUpTo(long offset) {
+        int count = length;
+        while (count > 0 && bounds[count - 1] > offset) {
+            count--;
+        }
+        return count;
     }
 
     @Override
     public void add(Event event, long time) {
         long offset = event.sequence();
         latestTime = Math.max(latestTime, time);
-        Map.Entry<Long, Long> before = ranges.floorEntry(offset);
+        int at = boundsUpTo(offset);
         // A range below the first would make the forgotten offsets between them look overtaken.
-        if (before == null ? !ranges.isEmpty() : offset < before.getValue()) {
+        if (at % 2 == 1 || (at == 0 && length > 0)) {
             return;
         }
-        Long end = ranges.remove(offset + 1);
-        ranges.put(
-                before != null && before.getValue() == offset ? before.getKey() : offset,
-                end != null ? end : offset + 1);
-        if (ranges.size() > DEPTH) {
-            ranges.pollFirstEntry();
+        insert(at, offset, offset + 1);
+        if (at + 2 < length && bounds[at + 2] == offset + 1) {
+            removeTwo(at + 1);
         }
+        if (at > 0 && bounds[at - 1] == offset) {
+            removeTwo(at - 1);
+        }
+        if (length > 2 * DEPTH) {
+            removeTwo(0);
+        }
+    }
+
+    private void insert(int at, long first, long end) {
+        if (length == bounds.length) {
+            bounds = Arrays.copyOf(bounds, 2 * length);
+        }
+        System.arraycopy(bounds, at, bounds, at + 2, length - at);
+        bounds[at] = first;
+        bounds[at + 1] = end;
+        length += 2;
+    }
+
+    private void removeTwo(int at) {
+        length -= 2;
+        System.arraycopy(bounds, at + 2, bounds, at, length - at);
     }
 
     @Override
     public long next() {
-        return ranges.isEmpty() ? Checkpoint.UNKNOWN : ranges.lastEntry().getValue();
+        return length == 0 ? Checkpoint.UNKNOWN : bounds[length - 1];
     }
 
     @Override
@@ -96,13 +125,10 @@ public final class OffsetRanges implements Offsets {
 
     @Override
     public byte[] toBytes() {
-        ByteBuffer bytes = ByteBuffer.allocate(1 + (1 + 2 * ranges.size()) * MAX_NUMBER_BYTES);
+        ByteBuffer bytes = ByteBuffer.allocate(1 + (1 + length) * MAX_NUMBER_BYTES);
         write(bytes.put(VERSION), latestTime);
-        long end = 0;
-        for (Map.Entry<Long, Long> range : ranges.entrySet()) {
-            write(bytes, range.getKey() - end);
-            end = range.getValue();
-            write(bytes, end - range.getKey());
+        for (int i = 0; i < length; i++) {
+            write(bytes, bounds[i] - (i == 0 ? 0 : bounds[i - 1]));
         }
         return Arrays.copyOf(bytes.array(), bytes.position());
     }

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.worker.event.Event;
 import io.rotamq.worker.position.Offsets.Match;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -52,5 +55,24 @@ class OffsetRangesTest {
         ranges.add(Event.of("A", 2, ""), TIME + 1);
         assertThat(match(3, TIME + 1)).isEqualTo(Match.NEW);
         assertThat(match(1, TIME)).isEqualTo(Match.COPY);
+    }
+
+    @Test
+    void holdsExactlyTheOffsetsThatWereAddedInAnyOrder() {
+        Random random = new Random(1);
+        for (int run = 0; run < 200; run++) {
+            ranges = new OffsetRanges(new byte[0]);
+            TreeSet<Long> expected = new TreeSet<>(List.of(0L));
+            add(0);
+            for (int i = random.nextInt(80); i > 0; i--) {
+                long offset = random.nextInt(60);
+                expected.add(offset);
+                add(offset);
+            }
+
+            assertThat(LongStream.range(0, 70).filter(ranges::contains))
+                    .containsExactlyElementsOf(expected);
+            assertThat(ranges.next()).isEqualTo(expected.last() + 1);
+        }
     }
 }

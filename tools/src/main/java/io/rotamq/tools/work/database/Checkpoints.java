@@ -12,6 +12,7 @@ import io.rotamq.worker.store.Checkpoint;
 import io.rotamq.worker.store.Lease;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,11 @@ final class Checkpoints {
     private final String scope;
     private final Set<Long> checkedStreams = ConcurrentHashMap.newKeySet();
 
+    /** So that no job pays for a digest. */
+    private final Map<Source, Long> generations = new ConcurrentHashMap<>();
+
+    private record Source(long streamId, int partition) {}
+
     /**
      * @param name that of {@code --checkpoint}, or empty
      */
@@ -40,8 +46,14 @@ final class Checkpoints {
     }
 
     Event position(Job job) {
-        String stream = Long.toString(job.streamId());
-        return event(new StreamPosition(stream, job.partition(), job.offset(), key(job)));
+        Source source = new Source(job.streamId(), job.partition());
+        long generation = generations.computeIfAbsent(source, this::generation);
+        return Event.of(StreamPosition.device(key(job)), generation, job.offset(), NO_MESSAGE);
+    }
+
+    private long generation(Source source) {
+        String stream = Long.toString(source.streamId());
+        return event(new StreamPosition(stream, source.partition(), 0, "")).key().generation();
     }
 
     JobOrigin origin(Job job) {
