@@ -246,7 +246,7 @@ public final class Stream {
     }
 
     public static int partitionOf(String key, int partitions) {
-        return Math.floorMod(Rendezvous.hash(key), partitions);
+        return partitions == 1 ? 0 : Math.floorMod(Rendezvous.hash(key), partitions);
     }
 
     private PartitionWriter writerOf(String key) {
