@@ -72,6 +72,9 @@ class ReachingABrokerTest {
                 mayOpen.complete(true);
 
                 assertThat(status.get()).as(err.toString()).isZero();
+                broker.get(); // the routes are served a moment before the node is ready
+                assertThat(Cli.output("status", "--admin", ":" + port))
+                        .startsWith("Nothing needs attention.\n");
             } finally {
                 mayOpen.complete(true);
                 broker.get().stop();
@@ -80,7 +83,7 @@ class ReachingABrokerTest {
         assertThat(err.toString())
                 .isEqualTo(
                         "rotamq: waiting for http://127.0.0.1:%d: the broker is starting\n", port);
-        assertThat(out.toString()).startsWith("Nothing needs attention.\n");
+        assertThat(out.toString()).contains("UPTIME-SECONDS");
     }
 
     @Test
