@@ -11,6 +11,9 @@ public interface BacklogSink {
     /** The identifier of the durable subscription that gets the messages. Any thread. */
     long subscription();
 
+    /** The identifier of that subscription's stream. Any thread. */
+    long stream();
+
     /** On the group's owner shard. The sink requests a dispatch when it has room again. */
     boolean hasRoom();
 

@@ -82,6 +82,11 @@ final class BacklogAppender implements BacklogSink {
     }
 
     @Override
+    public long stream() {
+        return stream.id();
+    }
+
+    @Override
     public boolean hasRoom() {
         return started && !sent && batch.size() < MAX_BATCH && batchBytes < MAX_BATCH_BYTES;
     }

@@ -166,16 +166,12 @@ public final class Stream {
         long target = 0;
         for (Group group : live.groups()) {
             BacklogSink sink = group.sink();
-            if (sink != null && has(sink.subscription())) {
+            // An import begins before the definition has its subscription, so ask the sink.
+            if (sink != null && sink.stream() == id()) {
                 target = -sink.subscription();
             }
         }
         append(message, message.publish(), target, from, listener);
-    }
-
-    /** Another stream of the same topic may be importing too. */
-    private boolean has(long subscription) {
-        return (base == null ? definition : base.definition).subscription(subscription).isPresent();
     }
 
     /** Stores a queued message for one subscription, with what is left of its expiry. */

@@ -26,6 +26,7 @@ public final class MemoryStore implements Store {
     private long queuedBytes;
     private @Nullable Failure end;
     private byte @Nullable [] unreadable;
+    private Runnable beforeWrite = () -> {};
 
     public MemoryStore() {
         this(0);
@@ -69,6 +70,9 @@ public final class MemoryStore implements Store {
 
     @Override
     public void write(Batch batch, Commit commit) {
+        Runnable action = beforeWrite;
+        beforeWrite = () -> {};
+        action.run();
         batch.lend();
         queuedBytes += batch.size();
         queue.add(new Write(batch, commit));
@@ -91,6 +95,11 @@ public final class MemoryStore implements Store {
         }
         work.perform();
         return true;
+    }
+
+    /** Stands for what other threads do while the next write's caller is interrupted. */
+    public void beforeNextWrite(Runnable action) {
+        beforeWrite = action;
     }
 
     public int queued() {

@@ -162,6 +162,27 @@ class BacklogImportTest {
         }
     }
 
+    /** The change writes to the store after its cutover has begun, and before its catalog holds. */
+    @Test
+    void aPublishInTheMiddleOfTheChangeComesOnceAndInOrder() {
+        start(new StreamWorld(), StrategyName.KEY_SHARED);
+        world.declare(StreamWorld.stream(2, Retention.FOREVER));
+        world.publish(10, KEYS);
+        world.store.beforeNextWrite(
+                () -> {
+                    world.publishWithoutWaiting(KEYS);
+                    world.settle();
+                });
+
+        requestConversion();
+        awaitDone();
+
+        StreamClient worker = world.worker("new");
+        world.pass(2_000);
+        assertThat(worker.seen).hasSize(11 * KEYS.length);
+        assertInOrder(worker, List.of());
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"HASH_TOPIC", "KEY_SHARED"})
     void aJobThatItsWorkerReturnsStaysAheadOfItsKey(StrategyName strategy) {
