@@ -25,7 +25,7 @@ import tools.jackson.databind.JsonNode;
 
 /** A worker's results, the blame for a lost connection, and dead letters that need no setup. */
 @Execution(ExecutionMode.CONCURRENT)
-class GivenUpJobsContractTest extends GroupCases {
+class GivenUpJobsContractTest extends GroupContract {
     private static final Duration QUIET = Duration.ofMillis(300);
 
     @TestFactory

@@ -33,7 +33,7 @@ import tools.jackson.databind.JsonNode;
 
 /** The rules for timeouts, attempts, progress, windows, rejections, changes, views and traces. */
 @Execution(ExecutionMode.CONCURRENT)
-class GroupContractTest extends GroupCases {
+class GroupContractTest extends GroupContract {
 
     private static final Duration QUIET = Duration.ofMillis(500);
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.TestFactory;
 import tools.jackson.databind.JsonNode;
 
 /** A group that one request has created, from its first job to its deletion. */
-class PoolContractTest extends GroupCases {
+class PoolContractTest extends GroupContract {
     @TestFactory
     List<DynamicTest> collectsWithoutWorkersSetsABadJobAsideAndFreesItsDisk() {
         return forEach(

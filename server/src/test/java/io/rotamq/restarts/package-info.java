@@ -1,6 +1,6 @@
 /**
- * Scenarios and cases with a restart of the broker in the middle: what was promised before it holds
- * after it, whether it was stopped or killed.
+ * Tests with a restart of the broker in the middle: what was promised before it holds after it,
+ * whether it was stopped or killed.
  */
 @NullMarked
 package io.rotamq.restarts;
