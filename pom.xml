@@ -6,7 +6,7 @@
 
   <groupId>io.rotamq</groupId>
   <artifactId>rotamq</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1.0.0</version>
   <packaging>pom</packaging>
   <name>RotaMQ</name>
   <description>An MQTT 3.1.1 and 5.0 broker that shares one stream of messages over many workers</description>
@@ -15,6 +15,7 @@
   <licenses>
     <license>
       <name>Apache-2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
     </license>
   </licenses>
 

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.rotamq</groupId>
     <artifactId>rotamq</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0</version>
   </parent>
 
   <artifactId>rotamq-formats</artifactId>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.rotamq</groupId>
     <artifactId>rotamq</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0</version>
   </parent>
 
   <artifactId>rotamq-server</artifactId>
@@ -259,6 +259,34 @@
   </build>
 
   <profiles>
+    <!-- For scripts/release: the SBOM of the jars in the distribution. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <executions>
+              <execution>
+                <id>sbom</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <outputFormat>json</outputFormat>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <skipAttach>true</skipAttach>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Most of these tests wait, so two run at a time; but those of a cluster have the machine to
          themselves, for a node that gets no processor for a second counts as lost. -->
     <profile>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.rotamq</groupId>
     <artifactId>rotamq</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0</version>
   </parent>
 
   <artifactId>rotamq-worker</artifactId>
@@ -135,4 +135,36 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- For scripts/release: a pom that needs no parent, so that only the library is published. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>flatten-maven-plugin</artifactId>
+            <!-- The newest that runs on Maven 3.8. -->
+            <version>1.8.0</version>
+            <executions>
+              <execution>
+                <id>published-pom</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>flatten</goal>
+                </goals>
+                <configuration>
+                  <flattenMode>ossrh</flattenMode>
+                  <updatePomFile>false</updatePomFile>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
+                  <flattenedPomFilename>flattened.pom</flattenedPomFilename>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -11,7 +11,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <rotamq.version>0.1.0-SNAPSHOT</rotamq.version>
+    <rotamq.version>1.0.0</rotamq.version>
   </properties>
 
   <dependencies>
