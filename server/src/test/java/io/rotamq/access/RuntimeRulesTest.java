@@ -39,7 +39,8 @@ class RuntimeRulesTest {
 
             assertThat(broker.run("acl add a").err()).contains("1 session", "queued", "--force");
             assertThat(mayPublish(client, "z")).isTrue();
-            assertThat(broker.run("acl add a --force").out()).startsWith("Rule 1: allow all a");
+            assertThat(broker.run("acl add a --force").out())
+                    .startsWith("Access rule 1: allow all a");
 
             assertThat(mayPublish(client, "z")).isFalse();
             await().until(

@@ -195,7 +195,7 @@ class BenchCommandTest {
         "share --publishers 999999 --topics 999999, too many",
         "conn --html /, --html",
         "conn --pid 0, no process",
-        "stream --keys 8, declare it as a durable subscription",
+        "stream --keys 8, declare it as a durable group",
         "keyed --qos 0, needs --qos 1"
     })
     void refusesBadOptions(String arguments, String message) {

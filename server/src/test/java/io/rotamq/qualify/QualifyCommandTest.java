@@ -113,7 +113,7 @@ class QualifyCommandTest {
     @CsvSource({
         "round_robin_per_group, Round robin:",
         "random, No fixed pattern",
-        "failover, One member"
+        "failover, One worker"
     })
     void recognisesTheSelectionPolicy(String strategy, String observed) {
         try (TestBroker broker = TestBroker.start("sharing.default-strategy=" + strategy)) {

@@ -84,7 +84,7 @@ class ViolationDetectionTest {
                     full-member       | stalls w2 until A3            | stalled until the next publish
                     qos1-reconnect    | clears DUP                    | as a new delivery
                     session-end       | loses A1 for w2               | The record was lost
-                    loss-after-commit | reassigns to w2               | Deliveries: 3; commits through the gate: 1
+                    loss-after-commit | reassigns to w2               | Deliveries: 3; commits through the worker gate: 1
                     """)
     void acceptsWhatTheStandardPermits(String check, String behaviour, String observed) {
         QualifyRun run = through(behaviour, check);

@@ -67,23 +67,23 @@ public record GroupOption<T>(
                     .declare(
                             "Type",
                             """
-                            How a group [picks a member](../guides/sharing.md#strategies).
+                            How a group [picks a worker](../guides/sharing.md#strategies).
                             `round_robin_per_group`: in turn. `round_robin`: in turn, per publisher.
-                            `random`: at random. `sticky`: a publisher keeps its first member
+                            `random`: at random. `sticky`: a publisher keeps its first worker
                             (`initial-pick`). `local`: at random, preferring this node.
                             `hash_clientid`, `hash_topic`: by hash of the publisher or topic.
                             `least_inflight`: the largest free window. `failover`: the oldest
-                            member, while the others stand by. `exclusive`: the only member; others
+                            worker, while the others stand by. `exclusive`: the only worker; others
                             are refused. `key_shared`: by hash of `key`, one message per key at a
                             time.
                             """);
     public static final GroupOption<InitialPick> INITIAL_PICK =
             option("initial-pick", PLAIN, new OneOf<>(InitialPick.class), InitialPick.RANDOM)
-                    .declare("Initial sticky pick", "How `sticky` picks a publisher's member.");
+                    .declare("Initial sticky pick", "How `sticky` picks a publisher's worker.");
     public static final GroupOption<RoutingKey> KEY =
             option("key", CONVERTED, new OptionType.Key(), RoutingKey.BY_CLIENT_ID)
                     .declare(
-                            "Routing key",
+                            "Key",
                             """
                             What `key_shared` keeps order by: `topic`, `topic-level:N`, `client-id`,
                             `user-property:NAME` or `json:FIELD`. Levels count from 1. A message
@@ -93,7 +93,7 @@ public record GroupOption<T>(
             option("client-options", PLAIN, new OptionType.Flag(), true)
                     .since(2)
                     .declare(
-                            "Consumers choose",
+                            "Workers choose",
                             """
                             Whether a SUBSCRIBE may ask for a plain group's type and key. Otherwise
                             one with the user property `subscription-type` or `subscription-key` is
@@ -102,20 +102,20 @@ public record GroupOption<T>(
     public static final GroupOption<OfflineMembers> OFFLINE_MEMBERS =
             option("offline-members", PLAIN, new OneOf<>(OfflineMembers.class), OfflineMembers.SKIP)
                     .declare(
-                            "Offline members",
+                            "Offline workers",
                             """
-                            Whether an offline member with a persistent session keeps its turn.
+                            Whether an offline worker with a persistent session keeps its turn.
                             `skip`: it gets nothing, and its unacknowledged messages go to other
-                            members. `keep`: its share is queued for it, and goes to other members
+                            workers. `keep`: its share is queued for it, and goes to other workers
                             when its session ends.
                             """);
     public static final GroupOption<Integer> MAX_MEMBERS =
             option("max-members", ADMISSION, new Count(1, 1_000_000), 1_000_000)
                     .declare(
-                            "Maximum members",
+                            "Maximum workers",
                             """
                             The maximum number of sessions in a group. Further subscriptions are
-                            refused (0x97 in MQTT 5). Lowering it removes no member.
+                            refused (0x97 in MQTT 5). Lowering it removes no worker.
                             """);
     public static final GroupOption<OrAuto<Integer>> MAX_MESSAGES =
             auto("backlog.max-messages", MESSAGES, 100_000)
@@ -123,7 +123,7 @@ public record GroupOption<T>(
                             "Backlog messages",
                             """
                             The maximum number of messages in a group's backlog, which holds those
-                            that no member can take yet. `auto`: 100000, but a persistent group's
+                            that no worker can take yet. `auto`: 100000, but with persistent sessions the
                             backlog grows beyond that on disk while `overflow` is `auto` too.
                             """);
     public static final GroupOption<OrAuto<Long>> MAX_BYTES =
@@ -131,8 +131,8 @@ public record GroupOption<T>(
                     .declare(
                             "Backlog size",
                             """
-                            The maximum size of a group's backlog. `auto`: 256MiB, but a persistent
-                            group's backlog grows beyond that on disk while `overflow` is `auto`
+                            The maximum size of a group's backlog. `auto`: 256MiB, but with persistent
+                            sessions the backlog grows beyond that on disk while `overflow` is `auto`
                             too.
                             """);
     public static final GroupOption<OrAuto<Integer>> MAX_LANE_MESSAGES =
@@ -140,8 +140,8 @@ public record GroupOption<T>(
                     .declare(
                             "Backlog per key",
                             """
-                            The maximum number of queued messages per routing key of `key_shared`.
-                            Capped at `max-messages`. `auto`: 10000, but a persistent group's
+                            The maximum number of queued messages per key of `key_shared`.
+                            Capped at `max-messages`. `auto`: 10000, but with persistent sessions the
                             backlog grows beyond that on disk while `overflow` is `auto` too.
                             """);
     public static final GroupOption<OrAuto<Overflow>> OVERFLOW =
@@ -177,7 +177,7 @@ public record GroupOption<T>(
                     .declare(
                             "Acknowledgement timeout",
                             """
-                            How long a member may take to acknowledge a delivery. A plain group then
+                            How long a worker may take to acknowledge a delivery. A plain group then
                             disconnects it (0x97 in MQTT 5), and redispatches its messages as after
                             any lost connection. 0: no limit.
                             """);
@@ -241,7 +241,7 @@ public record GroupOption<T>(
                     .declare(
                             "Jobs per worker",
                             """
-                            How many of the group's jobs a member may have at once. It never has
+                            How many of the group's jobs a worker may have at once. It never has
                             more unacknowledged than its Receive Maximum. 0: `session.max-inflight`.
                             """);
     public static final GroupOption<Integer> MAX_RUNNING =
@@ -266,15 +266,15 @@ public record GroupOption<T>(
             option("unmatched-keys", DURABLE, new OneOf<>(UnmatchedKeys.class), UnmatchedKeys.SKIP)
                     .declare(
                             "Unmatched keys",
-                            "What happens to a key that no connected member's filter matches.");
+                            "What happens to a key that no connected worker's filter matches.");
     public static final GroupOption<Settle> SETTLE =
             option("settle", DURABLE, new OneOf<>(Settle.class), Settle.PUBACK)
                     .since(1)
                     .declare(
                             "Settlement",
                             """
-                            How members report the end of a job. `explicit`: every member does so by
-                            a publish, and MQTT 3 members are refused.
+                            How workers report the end of a job. `explicit`: every worker does so by
+                            a publish, and MQTT 3 workers are refused.
                             """);
     public static final GroupOption<Boolean> PAUSED =
             option("paused", CONVERTED, new OptionType.Flag(), false)
@@ -282,7 +282,7 @@ public record GroupOption<T>(
                     .declare(
                             "Paused",
                             """
-                            Whether members get no new deliveries. The backlog grows as if they were
+                            Whether workers get no new deliveries. The backlog grows as if they were
                             offline.
                             """);
     public static final GroupOption<Boolean> ENABLED =

@@ -13,7 +13,7 @@ final class Overview {
 
             Commands to run a pool of workers:
               start       Start the broker.
-              groups      Create a pool, see its jobs, and retry or redrive them.
+              groups      Create a group, see its jobs, and retry or redrive them.
               work        Give each job to a command, an endpoint, a database or Kafka.
               publish     Publish one message.
               subscribe   Print the messages that match a filter.
@@ -43,7 +43,6 @@ final class Overview {
             Commands to set up:
               context     Save how to reach a broker, for the other commands.
               config      Check or show the configuration.
-              sharing     Change the settings of many groups at once.
               cluster     Create a cluster, show it, remove a node, or recover it.
               bridges     Show, pause and resume the bridges to other brokers.
               import      Translate another broker's configuration.
@@ -54,13 +53,15 @@ final class Overview {
               qualify     Test how any MQTT 5 broker handles shared subscriptions.
               gate        List and resume the devices that a Java worker has stopped.
               openapi     List the routes of the admin API.
-              version     Show the version.
               help        Show the help of a command.
 
-            A first pool, with the broker running:
-              rotamq groups create pool 'jobs/#' --key topic-level:2
-              rotamq work --group pool -- ./handle-job.sh
+            A first group, with the broker running:
+              rotamq groups create billing 'orders/#' --key topic-level:2
+              rotamq work --group billing -- ./handle-job.sh
             """;
+
+    /** Commands that work but are not listed, because a listed command or option does the same. */
+    static final List<String> UNLISTED = List.of("sharing", "version");
 
     private Overview() {}
 

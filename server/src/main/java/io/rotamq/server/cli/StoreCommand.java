@@ -133,7 +133,7 @@ final class StoreCommand implements Callable<Integer> {
                             "LOCAL MESSAGES",
                             "COLD MESSAGES",
                             "COLD BYTES",
-                            "SUBSCRIPTIONS");
+                            "GROUPS");
             for (StreamDefinition stream : streams) {
                 List<String> logs =
                         IntStream.range(0, stream.partitions()).mapToObj(stream::logName).toList();

@@ -112,7 +112,7 @@ final class EventView {
     private String published() {
         StringJoiner matches = new StringJoiner(", ").setEmptyValue("nothing");
         if (is("plain")) {
-            matches.add("plain subscriptions");
+            matches.add("non-shared subscriptions");
         }
         if (is("captured")) {
             matches.add("a stream");
@@ -218,7 +218,8 @@ final class EventView {
     }
 
     private String recipient() {
-        return event.path("client").asString(event.path("group").asString("plain subscriptions"));
+        return event.path("client")
+                .asString(event.path("group").asString("non-shared subscriptions"));
     }
 
     private String more(String list) {

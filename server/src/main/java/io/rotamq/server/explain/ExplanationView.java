@@ -219,7 +219,7 @@ final class ExplanationView {
     private static String text(Decision decision) {
         return switch (decision.outcome()) {
             case CHOSEN -> decision.client() + " would get it";
-            case RANDOM -> "an eligible member would be chosen at random";
+            case RANDOM -> "an eligible worker would be chosen at random";
             case DROPPED -> "it would be dropped (" + decision.reason() + ")";
             case WAITS ->
                     "it would wait"
@@ -231,8 +231,8 @@ final class ExplanationView {
 
     private static String waitReason(String reason) {
         return switch (reason) {
-            case "owner_full" -> "that member is full, and no other may take it";
-            case "no_member" -> "no member can take it now";
+            case "owner_full" -> "that worker is full, and no other may take it";
+            case "no_member" -> "no worker can take it now";
             case "key_in_flight" -> "an earlier message of its key is unacknowledged";
             case "backlog" -> "earlier messages come first";
             case "paused" -> "the group is paused";

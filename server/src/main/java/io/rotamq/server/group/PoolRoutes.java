@@ -131,6 +131,6 @@ public final class PoolRoutes implements ApiModule {
                 stream,
                 groups.find(name) == null
                         ? List.of()
-                        : List.of("Its members stay subscribed, as a plain group"));
+                        : List.of("Its workers stay subscribed, as a plain group"));
     }
 }

@@ -90,8 +90,7 @@ final class AclImport {
 
     private void add(List<AclRule> rules, Directive line, AclRule rule) {
         if (SharePattern.hasSharePrefix(rule.topic())) {
-            report.add(
-                    line, "left out: it would name a share group, which it does not in Mosquitto");
+            report.add(line, "left out: it would name a group, which it does not in Mosquitto");
         } else {
             rules.add(rule);
         }

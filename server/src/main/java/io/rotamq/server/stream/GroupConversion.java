@@ -271,7 +271,7 @@ public final class GroupConversion {
         }
         if (settings.offlineMembers() == GroupSettings.OfflineMembers.KEEP) {
             warnings.add(
-                    "offline-members: keep ends; what an offline member has been given stays with"
+                    "offline-members: keep ends; what an offline worker has been given stays with"
                             + " it, and later messages go to the others");
         }
         if (stream.retention().equals(Retention.FOREVER)) {

@@ -262,6 +262,6 @@ public record Pools(Streams streams, StreamService service) {
                                 StreamException.conflict(
                                         group
                                                 + " is not durable; a plain group ends with the"
-                                                + " session of its last member"));
+                                                + " session of its last worker"));
     }
 }

@@ -64,7 +64,7 @@ final class SubscriptionPatch {
                             "a durable group has no backlog limits; set the retention of its"
                                     + " stream";
                     case "offline-members" ->
-                            "a durable group gives messages only to connected members, and keeps"
+                            "a durable group gives messages only to connected workers, and keeps"
                                     + " the others";
                     case "initial-pick" -> "only the plain strategy sticky has it";
                     case "partitions", "retention" -> "is an option of the stream";

@@ -81,7 +81,7 @@ final class SubscribeHandler implements Route.Handler {
         }
         if (filter.isShared()) {
             throw ApiException.badRequest(
-                    "filter: a member would take jobs from the group's workers; to watch them,"
+                    "filter: a worker would take jobs from the group's workers; to watch them,"
                             + " subscribe to "
                             + filter.filter());
         }

@@ -47,11 +47,19 @@ class CreateGroupTest {
                         "A failing job is retried for 24 hours, and then becomes a dead letter.",
                         "The stream has 1 partition, and keeps a job until every group has finished"
                                 + " it.",
-                        named("rotamq work '$share/@/@/#' -- COMMAND"));
+                        named("rotamq work --group @ -- COMMAND"));
         assertThat(result.err()).isEmpty();
         assertThat(group().path("problems")).isEmpty();
         assertThat(settings("strategy", "retry-for", "max-attempts", "on-reject"))
                 .containsExactly("key_shared", "1d", "10", "redeliver");
+    }
+
+    @Test
+    void namesTheFilterInTheCommandIfAnotherDurableGroupHasTheName() {
+        succeed("create @ @/a");
+
+        assertThat(succeed("create @ @/b --stream @-b").out())
+                .contains(named("rotamq work '$share/@/@/b' -- COMMAND"));
     }
 
     @ParameterizedTest

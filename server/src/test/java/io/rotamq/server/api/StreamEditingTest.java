@@ -150,7 +150,7 @@ class StreamEditingTest {
                     /subscriptions/g | {'strategy':'hash_clientid'} | has the key topic
                     /subscriptions/g | {'strategy':'fastest'}       | key_shared
                     /subscriptions/g | {'backlog':{'max-bytes':1}}  | retention of its stream
-                    /subscriptions/g | {'offline-members':'keep'}   | only to connected members
+                    /subscriptions/g | {'offline-members':'keep'}   | only to connected workers
                     /subscriptions/g | {'start':'latest'}           | seek
                     /subscriptions/g | {'filter':'fixed/a'}         | cannot be changed
                     """)

@@ -198,7 +198,11 @@ class CommandFormsTest {
 
         assertThat(Overview.names())
                 .startsWith("start", "groups", "work")
+                .doesNotContainAnyElementsOf(Overview.UNLISTED);
+        assertThat(Stream.concat(Overview.names().stream(), Overview.UNLISTED.stream()))
                 .containsExactlyInAnyOrderElementsOf(new Main(Broker::start).names(context));
+        assertThat(Cli.output("streams", "--help")).contains("subscribe").doesNotContain("redrive");
+        assertThat(Cli.output("streams", "redrive", "--help")).contains("groups dead-letters");
         assertThat(Cli.output("--help")).contains(Overview.TEXT);
         assertThat(Cli.output("groups", "--help")).contains("create").doesNotContain("qualify");
     }

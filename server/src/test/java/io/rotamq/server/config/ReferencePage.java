@@ -54,7 +54,7 @@ final class ReferencePage {
             SIGHUP makes a node read its file again and apply:
 
             - `security.*`, except `security.filter-deliveries`
-            - `sharing.*`, except `sharing.enabled`; rules set with `rotamq groups set` stay in force
+            - `sharing.*`, except `sharing.enabled`; sharing rules set with `rotamq groups set` stay in force
             - `limits.rate.*`, except `limits.rate.connections`
             - `admin.tokens-file`
             - `bridges`

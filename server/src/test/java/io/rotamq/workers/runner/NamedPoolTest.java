@@ -108,7 +108,7 @@ class NamedPoolTest {
             stray.awaitLog(
                     "did you mean '"
                             + pool.filter
-                            + "'? For that pool, run: rotamq work --group "
+                            + "'? For that group, run: rotamq work --group "
                             + pool.name);
 
             assertThat(pool.drain("--", "true")).contains("1 done");
@@ -131,10 +131,10 @@ class NamedPoolTest {
                     --group a --key topic-level:2 -- true  | --routing-key
                     --group a $share/a/b -- true           | either --group or FILTER
                     --group a true                         | -- before a command
-                    --group a/b -- true                    | the name of a pool
+                    --group a/b -- true                    | the name of a group
                     --group a                              | give --http URL or -- COMMAND
                     --http http://localhost                | --group NAME
-                    jobs/# --until-empty -- true           | --until-empty needs a pool
+                    jobs/# --until-empty -- true           | --until-empty needs a group
                     --group a --batch 0 -- true            | --batch
                     --group a --batch 5 --reply r -- true  | --reply answers single jobs
                     """)

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code rotamq bench durable}. */
-@Command(name = "durable", description = "Plain subscribers with persistent sessions.")
+@Command(name = "durable", description = "Non-shared subscribers with persistent sessions.")
 final class DurableScenario extends MessageScenario {
     @Option(
             names = "--own-topics",

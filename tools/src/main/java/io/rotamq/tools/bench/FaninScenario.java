@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 /** {@code rotamq bench fanin}. Paced by default, since saturation only overflows the queues. */
 @Command(
         name = "fanin",
-        description = "Many publishers with a topic each, and few plain subscribers.")
+        description = "Many publishers with a topic each, and few non-shared subscribers.")
 final class FaninScenario extends MessageScenario {
     FaninScenario() {
         super(1_000, 2, 5_000);

@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 /** {@code rotamq bench fanout}. */
 @Command(
         name = "fanout",
-        description = "Many plain subscribers, each of which must get every message.")
+        description = "Many non-shared subscribers, each of which must get every message.")
 final class FanoutScenario extends MessageScenario {
     @Option(
             names = "--topics",

@@ -10,10 +10,10 @@ import picocli.CommandLine.Option;
 
 /** A scenario whose subscribers form share groups. */
 abstract class GroupScenario extends MessageScenario {
-    @Option(names = "--persistent", description = "Give the members persistent sessions.")
+    @Option(names = "--persistent", description = "Give the workers persistent sessions.")
     boolean persistent;
 
-    @Option(names = "--groups", paramLabel = "N", description = "Share groups (default: 1).")
+    @Option(names = "--groups", paramLabel = "N", description = "Groups (default: 1).")
     private int groups = 1;
 
     @Option(

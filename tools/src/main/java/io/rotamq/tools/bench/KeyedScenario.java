@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 /** {@code rotamq bench keyed}. */
 @Command(
         name = "keyed",
-        description = "Slow members of a share group, which must complete each key in order.")
+        description = "Slow workers of a plain group, which must complete each key in order.")
 final class KeyedScenario extends GroupScenario {
     @Option(
             names = "--keys",

@@ -30,7 +30,8 @@ abstract class MessageScenario extends Scenario {
     @Option(
             names = "--subscribers",
             paramLabel = "N",
-            description = "Plain subscribers, or members per group (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Non-shared subscribers, or workers per group (default: ${DEFAULT-VALUE}).")
     private int subscribers;
 
     @Option(

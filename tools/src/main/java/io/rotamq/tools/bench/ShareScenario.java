@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code rotamq bench share}. */
-@Command(name = "share", description = "Share groups, each of which must get every message once.")
+@Command(name = "share", description = "Groups, each of which must get every message once.")
 final class ShareScenario extends GroupScenario {
     @Option(
             names = "--topics",

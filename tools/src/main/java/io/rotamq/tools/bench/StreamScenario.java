@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code rotamq bench stream}. */
-@Command(name = "stream", description = "Consumers of a durable subscription, over many keys.")
+@Command(name = "stream", description = "Workers of a durable group, over many keys.")
 final class StreamScenario extends GroupScenario {
     @Option(
             names = "--keys",

@@ -27,7 +27,7 @@ abstract class AbstractStoreCommand implements Callable<Integer> {
     @Option(
             names = "--table-prefix",
             paramLabel = "PREFIX",
-            description = "The pool's table prefix. Default: ${DEFAULT-VALUE}.")
+            description = "The workers' table prefix. Default: ${DEFAULT-VALUE}.")
     private String tablePrefix = JdbcOptions.DEFAULT.tablePrefix();
 
     @Spec CommandSpec spec = CommandSpec.create();
@@ -56,7 +56,7 @@ abstract class AbstractStoreCommand implements Callable<Integer> {
             Path file = Path.of(database.strip()).toAbsolutePath();
             OptionValues.require(
                     Files.isRegularFile(file),
-                    "no such file: " + file + "; name the pool's store with --database");
+                    "no such file: " + file + "; name the workers' store with --database");
         }
         return JdbcStore.of(
                 address.url(), address::connect, JdbcOptions.DEFAULT.withTablePrefix(tablePrefix));

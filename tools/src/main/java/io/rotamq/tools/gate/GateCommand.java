@@ -7,6 +7,7 @@ import picocli.CommandLine.Command;
 @Internal
 @Command(
         name = "gate",
-        description = "List and resume the devices that a Java worker's gate has stopped.",
+        description =
+                "List and resume the devices that the worker gate of the Java library has stopped.",
         subcommands = {ListCommand.class, ResumeCommand.class})
 public final class GateCommand {}

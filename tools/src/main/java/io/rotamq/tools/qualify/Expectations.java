@@ -58,7 +58,7 @@ final class Expectations {
             if (receivers.size() > 1) {
                 throw violates(
                         SHARING,
-                        "%s went to %s, which are members of one group."
+                        "%s went to %s, which are workers of one group."
                                 .formatted(event, join(receivers, " and ")));
             }
         }

@@ -22,7 +22,7 @@ final class GroupChecks {
                     new Check(
                             "selection",
                             "Eight publishers send one record at a time on eight topics to three"
-                                    + " idle members.",
+                                    + " idle workers.",
                             GroupChecks::selection),
                     new Check(
                             "group-identity",
@@ -31,17 +31,17 @@ final class GroupChecks {
                             GroupChecks::identity),
                     new Check(
                             "membership-change",
-                            "Records flow to two members, then a third joins, then the busiest"
+                            "Records flow to two workers, then a third joins, then the busiest"
                                     + " unsubscribes.",
                             GroupChecks::membershipChange),
                     new Check(
                             "granted-qos",
-                            "A QoS 0 and a QoS 1 member join in turn; records are published at the"
+                            "A QoS 0 and a QoS 1 worker join in turn; records are published at the"
                                     + " highest QoS.",
                             GroupChecks::grantedQos),
                     new Check(
                             "retained-on-join",
-                            "Two members join a group whose filter matches a retained message.",
+                            "Two workers join a group whose filter matches a retained message.",
                             GroupChecks::retainedOnJoin),
                     new Check(
                             "offline-member",
@@ -50,7 +50,7 @@ final class GroupChecks {
                             GroupChecks::offlineMember),
                     new Check(
                             "all-offline",
-                            "Records are published while the only member is offline; then it"
+                            "Records are published while the only worker is offline; then it"
                                     + " returns.",
                             GroupChecks::allOffline),
                     new Check(
@@ -60,7 +60,7 @@ final class GroupChecks {
                             GroupChecks::fullMember),
                     new Check(
                             "receive-maximum",
-                            "The only member has Receive Maximum 4 and a backlog, and acknowledges"
+                            "The only worker has Receive Maximum 4 and a backlog, and acknowledges"
                                     + " one record.",
                             GroupChecks::receiveMaximum));
 
@@ -89,7 +89,7 @@ final class GroupChecks {
         Expectations.deliveredOnce(scenario, events, members);
         List<Integer> shares = members.stream().map(member -> member.deliveries().size()).toList();
         return Finding.choice(
-                "%s: the members received %s records."
+                "%s: the workers received %s records."
                         .formatted(
                                 SelectionPolicy.infer(sample, members.size()),
                                 Expectations.join(shares, ", ")));
@@ -142,7 +142,7 @@ final class GroupChecks {
                     leaver + " received records that were published after its UNSUBACK.");
         }
         return Finding.conforms(
-                "No record was lost. Of %d devices, %d changed member after the join and %d after the leave."
+                "No record was lost. Of %d devices, %d changed worker after the join and %d after the leave."
                         .formatted(
                                 DEVICES.length(),
                                 differences(atFirst, afterJoin),
@@ -161,7 +161,7 @@ final class GroupChecks {
                 Expectations.hasQos(delivery, qos);
             }
         }
-        return Finding.conforms("Every delivery had the QoS granted to its member.");
+        return Finding.conforms("Every delivery had the QoS granted to its worker.");
     }
 
     private static Finding retainedOnJoin(Scenario scenario) {
@@ -197,7 +197,7 @@ final class GroupChecks {
         List<EventId> events = scenario.publish("AAB", 1);
         member.resume();
         Expectations.delivered(scenario, events, List.of(member));
-        return Finding.conforms("The records were queued and delivered when the member returned.");
+        return Finding.conforms("The records were queued and delivered when the worker returned.");
     }
 
     private static Finding fullMember(Scenario scenario) {
@@ -226,7 +226,7 @@ final class GroupChecks {
                 .skip(1)
                 .forEach(Delivery::complete);
         Expectations.delivered(scenario, backlog, List.of(member));
-        return Finding.conforms("The member never had more than 4 unacknowledged deliveries.");
+        return Finding.conforms("The worker never had more than 4 unacknowledged deliveries.");
     }
 
     private static Finding whileUnavailable(
@@ -247,15 +247,15 @@ final class GroupChecks {
         Expectations.deliveredOnce(scenario, events, both);
         if (stalled) {
             return Finding.choice(
-                            "Records stalled until the next publish, even after the member was no longer %s."
+                            "Records stalled until the next publish, even after the worker was no longer %s."
                                     .formatted(state))
                     .withRiskIf(true, "delay");
         }
         return Finding.choice(
                         waiting == 0
-                                ? "The %s member was skipped: the other received all %d records."
+                                ? "The %s worker was skipped: the other received all %d records."
                                         .formatted(state, events.size())
-                                : "%d of %d records waited for the %s member while the other was idle."
+                                : "%d of %d records waited for the %s worker while the other was idle."
                                         .formatted(waiting, events.size(), state))
                 .withRiskIf(waiting > 0, "delay");
     }

@@ -30,13 +30,13 @@ final class OrderChecks {
                             OrderChecks::withoutGate),
                     new Check(
                             "order-with-gate",
-                            "One slow and two fast workers commit through the ordering gate.",
+                            "One slow and two fast workers commit through the worker gate.",
                             OrderChecks::withGate,
                             true),
                     new Check(
                             "missing-predecessor",
                             "A2 is published only after A3, B1 and B2 have reached workers that"
-                                    + " commit through the gate.",
+                                    + " commit through the worker gate.",
                             OrderChecks::missingPredecessor,
                             true));
 
@@ -68,7 +68,7 @@ final class OrderChecks {
                     "The non-shared subscriber received %s after a later record of the same topic."
                             .formatted(late.getFirst()));
         }
-        return Finding.choice(describe(committed) + " MQTT promises no order across members.")
+        return Finding.choice(describe(committed) + " MQTT promises no order across workers.")
                 .withRiskIf(!overtaken(committed).isEmpty(), "reordering");
     }
 
@@ -91,7 +91,7 @@ final class OrderChecks {
         scenario.publish(scenario.publisher(), withheld, 1);
         Expectations.delivered(scenario, List.of(withheld), members);
         return Finding.conforms(
-                "The gate committed %s during the gap, and %s once it was filled."
+                "The worker gate committed %s during the gap, and %s once it was filled."
                         .formatted(
                                 before,
                                 Expectations.join(

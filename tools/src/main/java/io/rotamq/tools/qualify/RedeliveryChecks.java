@@ -33,7 +33,7 @@ final class RedeliveryChecks {
                             RedeliveryChecks::sessionEnd),
                     new Check(
                             "qos1-reconnect",
-                            "The only member reconnects with an unacknowledged QoS 1 record.",
+                            "The only worker reconnects with an unacknowledged QoS 1 record.",
                             RedeliveryChecks::qos1Reconnect),
                     new Check(
                             "qos2-reconnect",
@@ -78,7 +78,7 @@ final class RedeliveryChecks {
         }
         String moved = resent ? "went to w2 and was also resent to w1" : "went to w2";
         return Finding.choice(
-                        "The record %s. Deliveries: %d; commits through the gate: %d."
+                        "The record %s. Deliveries: %d; commits through the worker gate: %d."
                                 .formatted(
                                         received(second, held)
                                                 ? moved
@@ -97,10 +97,10 @@ final class RedeliveryChecks {
         boolean moved = scenario.await(() -> received(second, held));
         Expectations.deliverTo(scenario, second, 1);
         return moved
-                ? Finding.conforms("The record went to the other member.")
+                ? Finding.conforms("The record went to the other worker.")
                 : Finding.choice(
                                 "The record was lost. §4.8.2 recommends sending it to another"
-                                        + " member, but does not require it.")
+                                        + " worker, but does not require it.")
                         .withRiskIf(true, "loss");
     }
 
@@ -139,7 +139,7 @@ final class RedeliveryChecks {
         }
         Expectations.retransmitted(scenario, held, "MQTT-4.8.2-4");
         return Finding.conforms(
-                "The delivery was resumed with the same member and went to no other.");
+                "The delivery was resumed with the same worker and went to no other.");
     }
 
     private static Finding qos2SessionEnd(Scenario scenario) {
@@ -155,7 +155,7 @@ final class RedeliveryChecks {
                             + " went to w2 after w1's session had ended during its QoS 2"
                             + " delivery.");
         }
-        return Finding.conforms("The record went to no other member.");
+        return Finding.conforms("The record went to no other worker.");
     }
 
     private static Finding rejection(Scenario scenario, int qos) {

@@ -26,7 +26,7 @@ final class SelectionPolicy {
                                                                 .size()
                                                         == members);
         if (holds(sample, _ -> "", constant)) {
-            return "One member gets everything";
+            return "One worker gets everything";
         }
         if (holds(sample, _ -> "", rotating)) {
             return "Round robin";

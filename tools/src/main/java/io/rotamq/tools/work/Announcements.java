@@ -53,7 +53,7 @@ final class Announcements {
         Matcher suggestion = SUGGESTION.matcher(fallback);
         if (settings.source().isBareName()) {
             status.log(
-                    "'%s' is taken as a topic; for the pool of that name, run: rotamq work --group %s"
+                    "'%s' is taken as a topic; for the group of that name, run: rotamq work --group %s"
                             .formatted(settings.source().text(), word(settings.source().text())));
         }
         if (!terms.results()) {
@@ -64,7 +64,7 @@ final class Announcements {
                         + " job gets a negative PUBACK, which the broker may simply discard");
         } else if (suggestion.find()) {
             status.log(
-                    "this is a plain group; %s For that pool, run: rotamq work --group %s"
+                    "this is a plain group; %s For that group, run: rotamq work --group %s"
                             .formatted(suggestion.group(), word(suggestion.group(1))));
         }
         if (!terms.persistent()) {

@@ -75,7 +75,7 @@ final class Subscription {
         }
         if (whole == null) {
             return Objects.requireNonNullElse(
-                    Packets.text(subAck, MqttProperties.REASON_STRING), "no such pool");
+                    Packets.text(subAck, MqttProperties.REASON_STRING), "no such group");
         }
         filter = whole;
         request(offersExplicit);

@@ -122,7 +122,7 @@ public final class WorkCommand implements Callable<Integer> {
         OptionValues.require(
                 first != null && (first.startsWith("$share/") || !isFirstAfterDelimiter()),
                 "the filter is missing; give it before --, as in: rotamq work '$share/NAME/TOPICS'"
-                        + " -- COMMAND, or name a pool with --group NAME");
+                        + " -- COMMAND, or name a group with --group NAME");
         return command;
     }
 

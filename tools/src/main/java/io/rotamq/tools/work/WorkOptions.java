@@ -27,10 +27,10 @@ final class WorkOptions {
     @Option(
             names = {"-g", "--group"},
             paramLabel = "NAME",
-            description = "The pool to work in, instead of FILTER. The broker knows its filter.")
+            description = "The group to work in, instead of FILTER. The broker knows its filter.")
     private @Nullable String group;
 
-    @Option(names = "--until-empty", description = "Exit once the pool has no unfinished job.")
+    @Option(names = "--until-empty", description = "Exit once the group has no unfinished job.")
     private boolean untilEmpty;
 
     @Option(
@@ -191,11 +191,11 @@ final class WorkOptions {
         String text = group == null ? filter : group;
         OptionValues.require(
                 !named || Names.checked("--group", text, "").matches("[^/+#]+"),
-                "--group takes the name of a pool, as given to rotamq groups create");
+                "--group takes the name of a group, as given to rotamq groups create");
         WorkSettings.Source source =
                 new WorkSettings.Source(checked("FILTER", text), named, untilEmpty);
         OptionValues.require(
-                source.isShared() || !untilEmpty, "--until-empty needs a pool: give --group NAME");
+                source.isShared() || !untilEmpty, "--until-empty needs a group: give --group NAME");
         return source;
     }
 

@@ -12,7 +12,7 @@ class SelectionPolicyTest {
     /** Three publishers in turn send on three topics; each digit is the selected member. */
     @ParameterizedTest
     @CsvSource({
-        "111111111, One member gets everything",
+        "111111111, One worker gets everything",
         "231231231, Round robin",
         "112112112, Affinity by topic",
         "111333111, Affinity by publisher",

@@ -31,7 +31,7 @@ public final class AclCommand extends RemoteCommand.WithUsage {
         return new AclCommand(context).withSubcommands("list", "add", "remove", "test");
     }
 
-    @Command(name = "list", description = "Lists the rules. The first that applies decides.")
+    @Command(name = "list", description = "Lists the access rules. The first that applies decides.")
     int list(@Mixin JsonOptions api) {
         return run(api, broker -> broker.get(PATH, Map.of()), this::printRules);
     }
@@ -59,14 +59,17 @@ public final class AclCommand extends RemoteCommand.WithUsage {
                     rule.path("changed-by").stringValue("-"));
             if (rule.hasNonNull("problem")) {
                 context.warn(
-                        "rule " + rule.path("number") + ": " + rule.path("problem").asString());
+                        "access rule "
+                                + rule.path("number")
+                                + ": "
+                                + rule.path("problem").asString());
             }
         }
         table.print(context.out());
         printLine(
                 answer.path("otherwise").asString().equals("deny")
                         ? "Everything else is denied"
-                        : "There are no rules: everything is allowed");
+                        : "There are no access rules: everything is allowed");
     }
 
     private static String user(JsonNode rule) {
@@ -133,7 +136,8 @@ public final class AclCommand extends RemoteCommand.WithUsage {
 
     @Command(
             name = "add",
-            description = "Adds a rule after the others. It also applies to connected clients.")
+            description =
+                    "Adds an access rule after the others. It also applies to connected clients.")
     int add(
             @Mixin JsonOptions api,
             @Mixin Rule rule,
@@ -158,14 +162,14 @@ public final class AclCommand extends RemoteCommand.WithUsage {
         return run(
                 api,
                 broker -> broker.post(PATH, body),
-                added -> printLine("Rule " + added.path("number") + ": " + describe(added)));
+                added -> printLine("Access rule " + added.path("number") + ": " + describe(added)));
     }
 
     @Command(
             name = "remove",
             description =
-                    "Removes a rule. Sessions lose the subscriptions and queued messages that only"
-                            + " it allowed.")
+                    "Removes an access rule. Sessions lose the subscriptions and queued messages"
+                        + " that only it allowed.")
     int remove(
             @Mixin JsonOptions api,
             @Parameters(
@@ -178,7 +182,7 @@ public final class AclCommand extends RemoteCommand.WithUsage {
                 broker -> broker.delete(PATH, Map.of("rule", rule)),
                 removed ->
                         printLine(
-                                "Removed rule "
+                                "Removed access rule "
                                         + removed.path("number")
                                         + ": "
                                         + describe(removed)));
@@ -186,7 +190,7 @@ public final class AclCommand extends RemoteCommand.WithUsage {
 
     @Command(
             name = "test",
-            description = "Says which rule decides. The exit status is 1 if it is denied.")
+            description = "Says which access rule decides. The exit status is 1 if it is denied.")
     int test(
             @Mixin JsonOptions api,
             @Parameters(index = "0", paramLabel = "ACTION", description = "publish or subscribe.")

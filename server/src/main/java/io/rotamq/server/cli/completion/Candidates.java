@@ -110,7 +110,12 @@ final class Candidates {
 
     private Stream<String> words(CommandSpec command, int index, String typed) {
         return Stream.concat(
-                index > 0 ? Stream.of() : command.subcommands().keySet().stream(),
+                index > 0
+                        ? Stream.of()
+                        : command.subcommands().values().stream()
+                                .map(CommandLine::getCommandSpec)
+                                .filter(each -> !each.usageMessage().hidden())
+                                .map(CommandSpec::name),
                 command.positionalParameters().stream()
                         .filter(parameter -> parameter.index().contains(index))
                         .flatMap(parameter -> values(parameter, typed)));

@@ -60,6 +60,10 @@ public final class AdminClient implements AutoCloseable {
             return httpStatus == 403;
         }
 
+        boolean isConflict() {
+            return httpStatus == 409;
+        }
+
         /** Whether the broker has said that it changed nothing. */
         public boolean isRefusal() {
             return httpStatus / 100 == 4;

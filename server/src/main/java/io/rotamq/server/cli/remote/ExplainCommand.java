@@ -53,7 +53,7 @@ final class ExplainCommand extends GroupsCommand.JsonApiCommand {
     @Option(
             names = "--property",
             paramLabel = "NAME=VALUE",
-            description = "A user property, such as the routing key.")
+            description = "A user property, such as the one that holds the key.")
     private String property = "";
 
     ExplainCommand(CommandContext context) {
@@ -141,7 +141,7 @@ final class ExplainCommand extends GroupsCommand.JsonApiCommand {
         if (group.has("delivery")) {
             line("  if " + client + " is chosen: ", group.path("delivery"));
         }
-        Table members = new Table("", "MEMBER", "NODE", "STATUS");
+        Table members = new Table("", "WORKER", "NODE", "STATUS");
         group.path("candidates")
                 .forEach(
                         each ->

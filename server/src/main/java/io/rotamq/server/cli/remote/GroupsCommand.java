@@ -49,7 +49,7 @@ final class GroupsCommand extends RemoteCommand.WithUsage {
                                 "--on-reject",
                                 "--dead-letter-topic")
                         .section("Pace", "--max-rate", "--max-running", "--max-inflight")
-                        .section("Rules for several groups", "--share", "--filter")
+                        .section("Sharing rules, for several groups", "--share", "--filter")
                         .applyTo(
                                 OptionFlags.add(
                                         new SetGroupCommand(context), GroupOption.ALL, null)),
@@ -317,7 +317,7 @@ final class GroupsCommand extends RemoteCommand.WithUsage {
     @Command(
             name = "rules",
             description = {
-                "Lists the rules in the order in which they are matched, and the default.",
+                "Lists the sharing rules in the order in which they are matched, and the default.",
                 "A plain group takes each option from the newest runtime rule that sets it, else"
                         + " from the first matching rule of the file."
             })
@@ -331,8 +331,8 @@ final class GroupsCommand extends RemoteCommand.WithUsage {
     @Command(
             name = "reset",
             description = {
-                "Removes the rule that was set at run time for the named plain group, or for"
-                        + " exactly these patterns.",
+                "Removes the sharing rule that was set at run time for the named plain group, or"
+                    + " for exactly these patterns.",
                 "The groups then use the configuration file, or another matching rule."
             })
     int reset(

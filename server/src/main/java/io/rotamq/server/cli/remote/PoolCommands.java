@@ -33,7 +33,7 @@ final class PoolCommands {
         }
 
         /** Repeats a request that makes a group durable until its backlog is in the stream. */
-        void postUntilMoved(AdminClient broker, String path, String... repeatedKeys)
+        JsonNode postUntilMoved(AdminClient broker, String path, String... repeatedKeys)
                 throws AdminClient.Failed {
             body.values().removeIf(Objects::isNull);
             ObjectNode first = (ObjectNode) broker.post(path, body);
@@ -41,7 +41,7 @@ final class PoolCommands {
             for (JsonNode last = first; last.has("moving"); last = broker.post(path, body)) {
                 context.printError(last.path("moving").asString());
             }
-            print(first.without("moving"));
+            return first.without("moving");
         }
     }
 
@@ -94,6 +94,8 @@ final class PoolCommands {
                 description = "Where it begins in an existing stream, such as earliest or latest.")
         private @Nullable String start;
 
+        private boolean nameIsShared;
+
         Create(CommandContext context) {
             super(context);
         }
@@ -129,7 +131,25 @@ final class PoolCommands {
             body.put("stream", stream);
             body.put("partitions", partitions);
             body.put("start", start);
-            postUntilMoved(broker, "/api/v1/groups?defaults=recommended", "share", "filter");
+            JsonNode answer =
+                    postUntilMoved(
+                            broker, "/api/v1/groups?defaults=recommended", "share", "filter");
+            nameIsShared =
+                    !printsJson()
+                            && isShared(broker, answer.at("/subscription/share").asString(""));
+            print(answer);
+        }
+
+        /**
+         * Whether another durable group has the name, so that {@code --group} cannot find this one.
+         */
+        private static boolean isShared(AdminClient broker, String name) {
+            try {
+                broker.get("/api/v1/sharing", Map.of("share", name));
+                return false;
+            } catch (AdminClient.Failed e) {
+                return e.isConflict();
+            }
         }
 
         @Override
@@ -150,7 +170,11 @@ final class PoolCommands {
             PoolText.sentences(answer).forEach(this::printLine);
             printLine("");
             printLine("Start its workers with:");
-            printLine("  " + answer.path("command").asString(""));
+            printLine(
+                    "  "
+                            + (nameIsShared
+                                    ? answer.path("command").asString("")
+                                    : PoolText.workerCommand(answer)));
         }
     }
 
@@ -179,7 +203,7 @@ final class PoolCommands {
         @Option(
                 names = "--key",
                 paramLabel = "K",
-                description = "The routing key of a new stream (default: the group's).")
+                description = "The key of a new stream (default: the group's).")
         private @Nullable String key;
 
         @Option(
@@ -218,7 +242,7 @@ final class PoolCommands {
             body.put("retention.max-age", maxAge);
             body.put("retention.max-bytes", maxBytes);
             body.put("dry-run", dryRun ? "true" : null);
-            postUntilMoved(broker, group.path("/make-durable"));
+            print(postUntilMoved(broker, group.path("/make-durable")));
         }
 
         @Override

@@ -18,8 +18,8 @@ import tools.jackson.databind.JsonNode;
         name = "set",
         headerHeading = "Example:%n  rotamq groups set billing --retry-for 3d --max-rate 100/s%n%n",
         description = {
-            "Sets options of the named group, plain or durable, or a rule for the groups that match"
-                    + " --share and --filter.",
+            "Sets options of the named group, plain or durable, or a sharing rule for the groups"
+                + " that match --share and --filter.",
             "A change applies to the next message, on all nodes, and is stored. Options that it"
                     + " does not name keep their values."
         })
@@ -69,7 +69,9 @@ final class SetGroupCommand extends GroupsCommand.JsonApiCommand {
         @Option(
                 names = "--share",
                 paramLabel = "PATTERN",
-                description = "The share names a rule applies to; * stands for any characters.")
+                description =
+                        "The share names that the sharing rule applies to; * stands for any"
+                            + " characters.")
         private @Nullable String share;
 
         @Option(

@@ -12,7 +12,9 @@ import tools.jackson.databind.JsonNode;
 /** {@code rotamq sharing}. */
 @Command(
         name = "sharing",
-        description = "Shows and changes the sharing settings of all groups or of one.",
+        description =
+                "Shows and changes four options of all groups or of one. groups show, set and reset"
+                    + " do the same for every option.",
         addMethodSubcommands = false)
 final class SharingCommand extends RemoteCommand {
     private static final List<GroupOption<?>> MAIN_OPTIONS =

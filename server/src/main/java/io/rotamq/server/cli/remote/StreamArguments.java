@@ -41,7 +41,7 @@ class StreamArguments {
         @Option(
                 names = "--filter",
                 paramLabel = "FILTER",
-                description = "The subscription's topic filter; needed only if there is a choice.")
+                description = "The group's topic filter; needed only if there is a choice.")
         @Nullable String filter;
 
         String path(String action) throws AdminClient.Failed {

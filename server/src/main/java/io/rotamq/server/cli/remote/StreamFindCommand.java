@@ -31,7 +31,7 @@ final class StreamFindCommand extends GroupsCommand.JsonApiCommand {
     @Option(
             names = "--key",
             paramLabel = "KEY",
-            description = "The routing key, as the stream's rule extracts it.")
+            description = "The key, as the stream's option --key extracts it.")
     private @Nullable String key;
 
     @Option(

@@ -27,7 +27,9 @@ import tools.jackson.databind.JsonNode;
 /** Declares, shows and reads the streams of a running broker. */
 @Command(
         name = "streams",
-        description = "Manages the streams and durable subscriptions of a running broker.",
+        description =
+                "Manages the streams of a running broker. For their durable groups, see also rotamq"
+                    + " groups.",
         addMethodSubcommands = false)
 final class StreamsCommand extends RemoteCommand.WithUsage {
 
@@ -164,7 +166,7 @@ final class StreamsCommand extends RemoteCommand.WithUsage {
 
     @Command(
             name = "show",
-            description = "Shows a stream, and the backlog and blocked keys of its subscriptions.")
+            description = "Shows a stream, and the backlog and blocked keys of its groups.")
     int show(@Mixin JsonOptions api, @Mixin StreamArguments stream) {
         return run(
                 api,
@@ -172,7 +174,7 @@ final class StreamsCommand extends RemoteCommand.WithUsage {
                 answer -> StreamTables.stream(answer, context.out()));
     }
 
-    @Command(name = "delete", description = "Deletes a stream with its messages and subscriptions.")
+    @Command(name = "delete", description = "Deletes a stream with its messages and groups.")
     int delete(@Mixin JsonOptions api, @Mixin StreamArguments stream) {
         return run(
                 api,
@@ -259,7 +261,11 @@ final class StreamsCommand extends RemoteCommand.WithUsage {
         }
     }
 
-    @Command(name = "subscribe", description = "Creates a durable subscription.")
+    @Command(
+            name = "subscribe",
+            description =
+                    "Adds a durable group to an existing stream. Unlike one from groups create, it"
+                        + " gives no job up until you set a limit.")
     int subscribe(
             @Mixin JsonOptions api,
             @Mixin StreamArguments.OfSubscription subscription,
@@ -283,7 +289,8 @@ final class StreamsCommand extends RemoteCommand.WithUsage {
 
     @Command(
             name = "update-subscription",
-            description = "Changes the given options of a subscription.")
+            hidden = true,
+            description = "Changes the given options of a durable group, as groups set does.")
     int updateSubscription(
             @Mixin JsonOptions api, @Mixin StreamArguments.OfSubscription subscription) {
         return run(
@@ -294,17 +301,24 @@ final class StreamsCommand extends RemoteCommand.WithUsage {
 
     @Command(
             name = "unsubscribe",
-            description = "Deletes a subscription; its consumers become an ordinary share group.")
+            description =
+                    "Removes a durable group from a stream, even with a backlog, and keeps the"
+                        + " stream. Its workers become a plain group.")
     int unsubscribe(@Mixin JsonOptions api, @Mixin StreamArguments.OfSubscription subscription) {
         return run(
                 api,
                 broker -> broker.delete(subscription.path(""), Map.of()),
                 answer ->
                         printLine(
-                                "Deleted subscription " + answer.path("deleted").asString() + "."));
+                                "Deleted the durable group "
+                                        + answer.path("deleted").asString()
+                                        + "."));
     }
 
-    @Command(name = "seek", description = "Moves a subscription, to replay or to skip messages.")
+    @Command(
+            name = "seek",
+            hidden = true,
+            description = "Moves a durable group, as groups seek does.")
     int seek(
             @Mixin JsonOptions api,
             @Mixin StreamArguments.OfSubscription subscription,
@@ -323,7 +337,10 @@ final class StreamsCommand extends RemoteCommand.WithUsage {
                 this::printSummary);
     }
 
-    @Command(name = "pause", description = "Stops the deliveries of a subscription.")
+    @Command(
+            name = "pause",
+            hidden = true,
+            description = "Stops a durable group's deliveries, as groups pause does.")
     int pause(@Mixin JsonOptions api, @Mixin StreamArguments.OfSubscription subscription) {
         return run(
                 api,
@@ -331,7 +348,10 @@ final class StreamsCommand extends RemoteCommand.WithUsage {
                 this::printSummary);
     }
 
-    @Command(name = "resume", description = "Lets a paused subscription deliver again.")
+    @Command(
+            name = "resume",
+            hidden = true,
+            description = "Lets a paused durable group deliver again, as groups resume does.")
     int resume(@Mixin JsonOptions api, @Mixin StreamArguments.OfSubscription subscription) {
         return run(
                 api,
@@ -343,7 +363,12 @@ final class StreamsCommand extends RemoteCommand.WithUsage {
         printLine(StreamTables.summary(answer));
     }
 
-    @Command(name = "redrive", description = "Sends the dead letters of a subscription back to it.")
+    @Command(
+            name = "redrive",
+            hidden = true,
+            description =
+                    "Redrives a durable group's dead letters, as groups dead-letters --redrive all"
+                        + " does.")
     static final class SendBack extends GroupsCommand.JsonApiCommand {
         private static final int MAX_LIMIT = 10_000;
 

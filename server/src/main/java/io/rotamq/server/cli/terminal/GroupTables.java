@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Prints the API's share groups as tables. */
+/** Prints the API's groups as tables. */
 @Internal
 public final class GroupTables {
     private static final Set<String> NAMES = Set.of("share", "filter", "origin", "name", "rule");
@@ -43,7 +43,7 @@ public final class GroupTables {
                         "DROPPED",
                         "DEAD LETTERS",
                         "STREAM",
-                        "RULE");
+                        "SHARING RULE");
         for (JsonNode group : groups) {
             table.add(
                     text(group, "share"),
@@ -59,7 +59,7 @@ public final class GroupTables {
                     sum(group.path("dropped")),
                     orDash(group.at("/dead-letters/waiting")),
                     orDash(group.path("stream")),
-                    text(group, "rule"));
+                    isDurable(group) ? "-" : text(group, "rule"));
         }
         table.print(out);
         out.println(groups.size() + (groups.size() == 1 ? " group" : " groups"));
@@ -131,7 +131,7 @@ public final class GroupTables {
             facts.add("key", text(group.path("settings"), "key") + origin(group, "key-origin"));
         }
         if (!isDurable(group)) {
-            facts.add("rule", text(group, "rule"));
+            facts.add("sharing rule", text(group, "rule"));
         }
         return facts;
     }

@@ -37,6 +37,20 @@ public final class PoolText {
         return lines;
     }
 
+    /** The answer's command for a worker, with {@code --group NAME} in place of the filter. */
+    public static String workerCommand(JsonNode answer) {
+        JsonNode group = answer.path("subscription");
+        String name = text(group, "share");
+        return text(answer, "command")
+                .replace(
+                        quoted("$share/" + name + "/" + text(group, "filter")),
+                        "--group " + (name.matches("[\\w.-]+") ? name : quoted(name)));
+    }
+
+    private static String quoted(String word) {
+        return "'" + word.replace("'", "'\\''") + "'";
+    }
+
     /** What a durable group's type means for the order of its jobs. */
     static String order(String type, String key) {
         return switch (type) {

@@ -24,7 +24,7 @@ public final class StreamTables {
                         "PARTITIONS",
                         "MESSAGES",
                         "BYTES",
-                        "SUBSCRIPTIONS",
+                        "GROUPS",
                         "MAX BACKLOG");
         for (JsonNode stream : streams) {
             JsonNode subscriptions = stream.path("subscriptions");
@@ -68,7 +68,7 @@ public final class StreamTables {
                             .filter(name -> name.equals("repeats") || gate.path(name).asLong() != 0)
                             .filter(name -> !name.endsWith("-partitions"))
                             .toArray(String[]::new);
-            out.println("Gate: " + pairs(gate, shown));
+            out.println("Stream gate: " + pairs(gate, shown));
         }
         offsets(stream.path("offsets")).print(out);
         if (!moving(stream).isEmpty()) {
@@ -168,11 +168,11 @@ public final class StreamTables {
                 Table.escapeControls(
                         summary(subscription)
                                 + ", "
-                                + pairs(
-                                        subscription,
-                                        "blocked-keys",
-                                        "consumers",
-                                        "dead-letters")));
+                                + pairs(subscription, "blocked-keys")
+                                + ", workers "
+                                + text(subscription, "consumers")
+                                + ", "
+                                + pairs(subscription, "dead-letters")));
         String[] options =
                 GroupOption.OF_SUBSCRIPTIONS.stream().map(GroupOption::key).toArray(String[]::new);
         out.println(Table.escapeControls("Options: " + pairs(subscription, options)));

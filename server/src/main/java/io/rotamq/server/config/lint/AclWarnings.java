@@ -79,12 +79,12 @@ public final class AclWarnings {
         boolean publish = parsed.rule().action() == Action.PUBLISH;
         if (SharePattern.hasSharePrefix(topic) && publish) {
             return Optional.of(
-                    "never matches: clients publish to topics, not to share groups; remove the"
+                    "never matches: clients publish to topics, not to groups; remove the"
                             + " share prefix");
         }
         if (SharePattern.hasSharePrefix(topic) && parsed.share() == null) {
             return Optional.of(
-                    "never matches: a share group has a name and a filter; write $share/NAME/# or"
+                    "never matches: a group has a name and a filter; write $share/NAME/# or"
                             + " $share/NAME/FILTER");
         }
         if (publish && topic.startsWith("$SYS/") && !BRIDGE_STATES.overlaps(parsed.topics())) {

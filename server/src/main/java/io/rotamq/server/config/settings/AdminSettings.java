@@ -22,7 +22,7 @@ public final class AdminSettings {
                     ValueTypes.host(),
                     "127.0.0.1",
                     "The address to listen on. Without `admin.tokens-file`, anyone who reaches it"
-                            + " can publish and change rules and streams.");
+                            + " can publish and change groups and streams.");
     public static final Setting<Integer> PORT =
             Setting.of("admin.port", NumericTypes.port(), "8080", "The port; 0 picks a free one.");
 

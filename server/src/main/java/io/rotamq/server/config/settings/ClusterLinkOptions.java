@@ -76,7 +76,7 @@ final class ClusterLinkOptions {
                     NumericTypes.duration(Duration.ofSeconds(1), Duration.ofSeconds(10)),
                     "3s",
                     "How long another node may be silent before its link counts as down, and its"
-                            + " unconfirmed QoS 1 messages go to other members. Set it a second"
+                            + " unconfirmed QoS 1 messages go to other workers. Set it a second"
                             + " above the longest stall of your machines, and"
                             + " `cluster.etcd.lease-ttl` at least as high.");
 

@@ -123,9 +123,9 @@ public record ClusterSettings(
                     ValueTypes.text(),
                     "",
                     "This node's unique name: up to 64 letters, digits, dots, dashes and"
-                        + " underscores. Group members on other nodes are ordered by their node's"
-                        + " name. With `cluster.peers`, the default is the peer that has this"
-                        + " host's name or address, or else the host's name.");
+                        + " underscores. A group's workers on other nodes are ordered by their"
+                        + " node's name. With `cluster.peers`, the default is the peer that has"
+                        + " this host's name or address, or else the host's name.");
     static final Setting<String> PREFIX =
             Setting.of(
                     "cluster.prefix",
@@ -139,7 +139,7 @@ public record ClusterSettings(
                     "2s",
                     "How long another node may take to confirm a forwarded message while its link"
                             + " is neither congested nor stalled. A QoS 1 message then goes to the"
-                            + " next member, and may be duplicated.");
+                            + " next worker, and may be duplicated.");
     static final Setting<Duration> ACK_WAIT =
             timeout(
                     "cluster.ack-wait",
@@ -152,7 +152,7 @@ public record ClusterSettings(
                             "30s",
                             "How long a lost node is awaited: by messages for its clean"
                                     + " subscribers, by sessions that move, by wills that it was"
-                                    + " publishing, and by groups after its members' sessions have"
+                                    + " publishing, and by groups after its workers' sessions have"
                                     + " ended.")
                     .with(Caveat.BARE_SECONDS);
     static final Setting<Duration> AGREEMENT_WAIT =

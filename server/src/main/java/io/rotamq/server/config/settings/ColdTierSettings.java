@@ -79,7 +79,7 @@ public record ColdTierSettings(
                     "storage.cold.cache",
                     NumericTypes.size(MIB, 64 * GIB),
                     "32MiB",
-                    "Heap for downloaded blocks. Allow 1MiB for each partition that a subscription"
+                    "Heap for downloaded blocks. Allow 1MiB for each partition that a group"
                             + " replays at the same time.");
 
     static final List<Setting<?>> ALL =

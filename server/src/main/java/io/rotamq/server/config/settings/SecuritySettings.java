@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param allowAnonymous who may connect without a user name
  * @param usersFile the names and password hashes; null if there are no users
- * @param acl in file order. The first rule that applies decides, and no match denies; an empty list
- *     allows everything
+ * @param acl in file order. The first access rule that applies decides, and no match denies; an
+ *     empty list allows everything
  * @param filterDeliveries whether the ACL applies to each message of a plain subscription
  * @param certificateLogin whether a verified client certificate needs no user name
  * @param runtimeUsers whether user names are verified against the users added while running
@@ -186,8 +186,8 @@ public record SecuritySettings(
                             "security.filter-deliveries",
                             ValueTypes.flag(),
                             "false",
-                            "Accept every plain subscription and deliver only the topics that the"
-                                    + " ACL allows, as Mosquitto does. A change needs a restart.")
+                            "Accept every non-shared subscription and deliver only the topics that"
+                                + " the ACL allows, as Mosquitto does. A change needs a restart.")
                     .with(
                             Caveat.needs(
                                     "security.acl",
@@ -196,7 +196,11 @@ public record SecuritySettings(
                                     "security.http.authorize.url"));
 
     private static final Setting<Glob> ACL_USER =
-            Setting.of("user", ValueTypes.glob(), "*", "The user names to which the rule applies.");
+            Setting.of(
+                    "user",
+                    ValueTypes.glob(),
+                    "*",
+                    "The user names to which the access rule applies.");
     private static final Setting<Boolean> ACL_ANONYMOUS =
             Setting.of(
                     "anonymous",
@@ -214,7 +218,7 @@ public record SecuritySettings(
                     "action",
                     ValueTypes.choice(Action.class),
                     "all",
-                    "The operation that the rule applies to.");
+                    "The operation that the access rule applies to.");
     public static final Setting<String> ACL_TOPIC =
             Setting.of(
                             "topic",
@@ -222,7 +226,7 @@ public record SecuritySettings(
                             "#",
                             "A topic filter; `%u` and `%c` in it stand for user name and client"
                                 + " identifier. A subscription is allowed if the filter covers it,"
-                                + " and denied if the two overlap. `$share/NAME/FILTER` names share"
+                                + " and denied if the two overlap. `$share/NAME/FILTER` names"
                                 + " groups.")
                     .with(Caveat.NOT_A_LIST);
     private static final Setting<Permission> ACL_PERMISSION =
@@ -230,7 +234,7 @@ public record SecuritySettings(
                     "permission",
                     ValueTypes.choice(Permission.class),
                     "allow",
-                    "Whether the rule allows or denies it.");
+                    "Whether the access rule allows or denies it.");
     private static final Schema ACL_ENTRY =
             Schema.of(
                     List.of(
@@ -245,9 +249,10 @@ public record SecuritySettings(
                     "security.acl",
                     new EntryListType(ACL_ENTRY),
                     "",
-                    "Who may publish and subscribe to which topics. The first rule that applies"
-                        + " decides. Without rules everything is allowed; with rules, anything that"
-                        + " none allows is denied. The rules of `rotamq acl add` follow these.");
+                    "Who may publish and subscribe to which topics. The first access rule that"
+                        + " applies decides. Without rules everything is allowed; with rules,"
+                        + " anything that none allows is denied. The rules of `rotamq acl add`"
+                        + " follow these.");
 
     public static final Section SECTION =
             new Section(

@@ -56,13 +56,13 @@ public final class StreamOptions {
                     "type",
                     ValueTypes.choice(SubscriptionType.class),
                     "shared",
-                    "How messages are divided among consumers.");
+                    "How messages are divided among workers.");
     private static final Setting<Position> START =
             Setting.of(
                     "start",
                     ValueType.of(Position.ALLOWED, (text, _) -> parsePosition(text)),
                     "earliest",
-                    "Where a new subscription begins.");
+                    "Where a new group begins.");
 
     private static final Schema SUBSCRIPTION =
             Schema.ofEntry(
@@ -77,7 +77,7 @@ public final class StreamOptions {
                     "subscriptions",
                     new EntryListType(SUBSCRIPTION),
                     "",
-                    "The stream's durable subscriptions.");
+                    "The stream's durable groups.");
 
     static final Schema STREAM =
             Schema.of(

@@ -26,7 +26,7 @@ public record SubscriptionSettings(Overlap overlap) {
                     "subscriptions.overlap",
                     ValueTypes.choice(Overlap.class),
                     "merge",
-                    "How a message that matches several plain subscriptions of a client is"
+                    "How a message that matches several non-shared subscriptions of a client is"
                         + " delivered. `merge`: one copy at the highest QoS, with all subscription"
                         + " identifiers. `separate`: one copy each.");
 

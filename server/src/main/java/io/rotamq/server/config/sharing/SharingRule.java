@@ -25,7 +25,10 @@ public final class SharingRule {
 
     public static final Setting<Glob> SHARE =
             Setting.of(
-                    "share", ValueTypes.glob(), "*", "The share names to which the rule applies.");
+                    "share",
+                    ValueTypes.glob(),
+                    "*",
+                    "The share names to which the sharing rule applies.");
     public static final Setting<Glob> FILTER =
             Setting.of(
                     "filter",

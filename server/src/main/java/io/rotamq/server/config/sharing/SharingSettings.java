@@ -23,10 +23,10 @@ public record SharingSettings(boolean enabled, SharingRules rules) {
                             "sharing.rules",
                             new EntryListType(SharingRule.SCHEMA),
                             "",
-                            "Options for individual groups. The first rule whose `share` and"
-                                + " `filter` match a group applies. Options that it omits have the"
-                                + " values above. Runtime rules override only the options that they"
-                                + " name.")
+                            "Options for individual groups. The first sharing rule whose `share`"
+                                + " and `filter` match a group applies. Options that it omits have"
+                                + " the values above. Runtime rules override only the options that"
+                                + " they name.")
                     .with(Caveat.FIRST_MATCH);
 
     public static final Section SECTION =

@@ -94,7 +94,7 @@ final class Subscriber extends LoadClient {
         return filter
                 + " "
                 + refusal
-                + (type == null ? "" : "; declare it as a durable subscription of type " + type);
+                + (type == null ? "" : "; declare it as a durable group of type " + type);
     }
 
     @Override
@@ -204,8 +204,7 @@ final class Subscriber extends LoadClient {
 
     private void warnUnlessFromStream(String properties) {
         if (!properties.contains("offset")) {
-            loop.warnings.add(
-                    "deliveries carry no stream offset: " + filter + " is an ordinary share group");
+            loop.warnings.add("deliveries carry no stream offset: " + filter + " is a plain group");
         }
     }
 

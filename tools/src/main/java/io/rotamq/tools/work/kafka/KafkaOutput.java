@@ -62,7 +62,9 @@ final class KafkaOutput implements Output {
     public void joined(Group group) {
         if (!warned && group.durable() && !group.ordersKeys() && !group.ordersPartitions()) {
             warned = true;
-            log.accept("a shared pool keeps no order; for order per key, use the type failover");
+            log.accept(
+                    "a group of the type shared keeps no order; for order per key, use the type"
+                        + " failover");
         }
     }
 
