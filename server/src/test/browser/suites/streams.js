@@ -152,7 +152,7 @@ test("creates a pool and its stream in one form, keeps the input after a refusal
   await api("POST", "/publish", { topic: "renders/a", payload: '{"seq": 0}' });
   await eventually(() => stat("Backlog"), "1");
   await tab("Options").click();
-  const shown = ["Type", "Routing key", "Attempts", "Maximum rate", "Running jobs", "On rejection"].map((label) =>
+  const shown = ["Type", "Key", "Attempts", "Maximum rate", "Running jobs", "On rejection"].map((label) =>
     property(label),
   );
   assert.deepEqual(await Promise.all(shown), ["key_shared", "json:scene.id", "3", "100/s", "8", "redeliver"]);

@@ -114,7 +114,7 @@ class MonitoringFilesTest {
     void theManualNamesExportedMetrics() throws IOException {
         check(Files.readString(Path.of("../docs/operations/monitoring.md")));
         String metrics = Files.readString(Path.of("../docs/reference/metrics.md"));
-        check(metrics.substring(metrics.indexOf("## Share groups"), metrics.indexOf("## Streams")));
+        check(metrics.substring(metrics.indexOf("## Groups"), metrics.indexOf("## Streams")));
         check(metrics.substring(metrics.indexOf("## Latency"), metrics.indexOf("## Replication")));
     }
 
