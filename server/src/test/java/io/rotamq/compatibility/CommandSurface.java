@@ -22,6 +22,17 @@ final class CommandSurface {
     private static final Pattern FLAG = Pattern.compile("(?m)^  (?:(-\\w),|   ) (--[\\w-]+=?)");
     private static final Pattern SUBCOMMAND = Pattern.compile("(?m)^  ([a-z-]+)[ ,]");
 
+    /** The help does not list these, because other commands do the same. */
+    private static final List<String> UNLISTED =
+            List.of(
+                    "sharing",
+                    "version",
+                    "streams seek",
+                    "streams pause",
+                    "streams resume",
+                    "streams update-subscription",
+                    "streams redrive");
+
     private CommandSurface() {}
 
     /** Each key with its default, unless that depends on the heap, and the keys of list entries. */
@@ -83,6 +94,7 @@ final class CommandSurface {
     static Set<String> flags() {
         Set<String> lines = new TreeSet<>();
         addFlags("", lines);
+        UNLISTED.forEach(command -> addFlags(command + " ", lines));
         return lines;
     }
 

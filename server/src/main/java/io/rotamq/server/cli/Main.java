@@ -140,7 +140,7 @@ public final class Main implements Callable<Integer> {
     }
 
     /** Commands are built by reflection, which is slow, so it has only the named ones. */
-    private CommandLine withCommands(CommandContext context, String... names) {
+    CommandLine withCommands(CommandContext context, String... names) {
         CommandLine commandLine = new CommandLine(new Main(starter, stopSignal));
         Map<String, IHelpSectionRenderer> sections = new HashMap<>(commandLine.getHelpSectionMap());
         sections.put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING, _ -> "");

@@ -1,0 +1,142 @@
+package io.rotamq.server.cli;
+
+import io.rotamq.server.Broker;
+import io.rotamq.server.cli.remote.AdminOptions;
+import io.rotamq.server.cli.terminal.CommandContext;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.lang.reflect.Field;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** Writes docs/reference/commands.md from the commands' own definitions. */
+final class CommandReference {
+    private static final int WIDTH = 110;
+    private static final String UNLISTED =
+            """
+
+            ## Commands that the help does not list
+
+            Each of these does what another command does. They keep working, and answer `--help`.
+
+            | Command | What it does |
+            |---|---|
+            """;
+
+    private final CommandContext context;
+
+    private CommandReference() {
+        PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
+        context = new CommandContext(Map.of(), nowhere, nowhere, _ -> null);
+    }
+
+    static String text() {
+        return new CommandReference().page();
+    }
+
+    private String page() {
+        CommandLine.Help status = command("status").getHelp();
+        String connection = status.optionListExcludingGroups(connection(status.commandSpec()));
+        StringBuilder page =
+                new StringBuilder(
+                        introduction(Cli.output("--help").strip(), connection.stripTrailing()));
+        List<CommandLine> all =
+                Overview.names().stream()
+                        .map(this::command)
+                        .flatMap(CommandReference::tree)
+                        .toList();
+        all.stream().filter(each -> !isHidden(each)).forEach(each -> page.append(section(each)));
+        return page
+                + UNLISTED
+                + Stream.concat(
+                                Overview.UNLISTED.stream().map(this::command),
+                                all.stream().filter(CommandReference::isHidden))
+                        .map(CommandReference::row)
+                        .collect(Collectors.joining());
+    }
+
+    private static String introduction(String overview, String connection) {
+        return """
+        # Commands
+
+        This page is generated from the commands' own help, which `rotamq help COMMAND` prints.
+        [The command line](../guides/commands.md) explains how a command finds its broker, and
+        [Configuration](configuration.md) lists the settings that `--set` takes.
+
+        ```text
+        %s
+        ```
+
+        ## Connection options
+
+        The commands that ask a running broker all take these options, so they are listed only here.
+
+        ```text
+        %s
+        ```
+        """
+                .formatted(overview, connection);
+    }
+
+    private CommandLine command(String name) {
+        CommandLine root =
+                new Main(Broker::start, new Cli.StopAtOnce()).withCommands(context, name);
+        root.setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF)).setUsageHelpWidth(WIDTH);
+        return root.getSubcommands().get(name);
+    }
+
+    private static Stream<CommandLine> tree(CommandLine command) {
+        return Stream.concat(
+                Stream.of(command),
+                command.getSubcommands().values().stream()
+                        .distinct()
+                        .flatMap(CommandReference::tree));
+    }
+
+    private static boolean isHidden(CommandLine command) {
+        return command.getCommandSpec().usageMessage().hidden();
+    }
+
+    private static List<OptionSpec> connection(CommandSpec command) {
+        return command.options().stream()
+                .filter(
+                        option ->
+                                option.userObject() instanceof Field field
+                                        && field.getDeclaringClass() == AdminOptions.class)
+                .toList();
+    }
+
+    private static String section(CommandLine command) {
+        CommandSpec spec = command.getCommandSpec();
+        List<OptionSpec> connection = connection(spec);
+        connection.forEach(spec::remove);
+        String usage =
+                command.getUsageMessage()
+                        .replaceAll("(?m)^ +-h, --help .*\\n", "")
+                        .replaceAll("\\nOther options:\\n(?=\\n|$)", "")
+                        .replaceAll("(?m) +$", "");
+        return "\n%s %s\n\n```text\n%s\n```\n%s"
+                .formatted(
+                        spec.parent().parent() == null ? "##" : "###",
+                        spec.qualifiedName(),
+                        usage.strip(),
+                        connection.isEmpty()
+                                ? ""
+                                : "\n"
+                                        + "It also takes the [connection"
+                                        + " options](#connection-options).\n");
+    }
+
+    private static String row(CommandLine command) {
+        CommandSpec spec = command.getCommandSpec();
+        return "| `%s` | %s |\n"
+                .formatted(
+                        spec.qualifiedName(), String.join(" ", spec.usageMessage().description()));
+    }
+}
