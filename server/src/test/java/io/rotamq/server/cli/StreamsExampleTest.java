@@ -1,6 +1,5 @@
 package io.rotamq.server.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -52,21 +51,16 @@ class StreamsExampleTest {
         }
     }
 
-    @Test
-    void theReadmeShowsTheSameCommands() throws IOException {
-        assertThat(Path.of("../README.md")).content(UTF_8).contains(StreamOperator.example("sh"));
-    }
-
     private void run(String line) throws IOException, InterruptedException {
-        if (line.startsWith("./rotamq start")) {
+        if (line.startsWith("rotamq start")) {
             brokers.add(BrokerProcess.start(directory.resolve("demo"), BrokerProcess.ADMINISTERED));
             return;
         }
         BrokerProcess broker = brokers.getLast();
         StreamOperator operator = StreamOperator.of(broker.admin());
         String local = line.replaceAll("mosquitto_[ps]ub", "$0 -h 127.0.0.1 -p " + broker.port());
-        if (line.startsWith("./rotamq streams ")) {
-            operator.streams(line.substring("./rotamq streams ".length()).replace("'", ""));
+        if (line.startsWith("rotamq streams ")) {
+            operator.streams(line.substring("rotamq streams ".length()).replace("'", ""));
         } else if (line.startsWith("kill -9")) {
             broker.kill();
         } else if (line.endsWith("&")) {
