@@ -59,8 +59,11 @@ class StreamsExampleTest {
         BrokerProcess broker = brokers.getLast();
         StreamOperator operator = StreamOperator.of(broker.admin());
         String local = line.replaceAll("mosquitto_[ps]ub", "$0 -h 127.0.0.1 -p " + broker.port());
-        if (line.startsWith("rotamq streams ")) {
-            operator.streams(line.substring("rotamq streams ".length()).replace("'", ""));
+        if (line.startsWith("rotamq ")) {
+            String arguments = line.substring("rotamq ".length()) + " --admin " + operator.url();
+            StreamOperator.Answer answer =
+                    StreamOperator.rotamq(arguments.replace("'", "").split(" "));
+            assertThat(answer.status()).as(answer.text()).isZero();
         } else if (line.startsWith("kill -9")) {
             broker.kill();
         } else if (line.endsWith("&")) {
