@@ -1,10 +1,10 @@
 package io.rotamq.bench;
 
+import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.StrategyName;
-import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.share.Backpressure;
 import io.rotamq.core.share.Dispatcher;

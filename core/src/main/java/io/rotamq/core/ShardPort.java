@@ -1,5 +1,6 @@
 package io.rotamq.core;
 
+import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ClusterShard;
 import io.rotamq.core.cluster.forward.LocalShard;
@@ -14,7 +15,6 @@ import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.WaitingSessions;
 import io.rotamq.core.link.Frame.Version;
 import io.rotamq.core.port.CoreSettings;
-import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.publish.MessageSequence;
 import io.rotamq.core.retry.DeadLetterSink;

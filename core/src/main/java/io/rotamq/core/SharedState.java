@@ -1,10 +1,10 @@
 package io.rotamq.core;
 
+import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.durable.IdGenerator;
 import io.rotamq.core.lifecycle.SessionDirectory;
 import io.rotamq.core.paging.PageBudget;
 import io.rotamq.core.port.CoreSettings;
-import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Ports;
 import io.rotamq.core.retained.RetainedStore;
 import io.rotamq.core.retained.RetainedVersions;

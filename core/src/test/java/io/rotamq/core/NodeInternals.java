@@ -1,5 +1,6 @@
 package io.rotamq.core;
 
+import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.cluster.ClusterShard;
 import io.rotamq.core.cluster.ClusterSnapshot;
 import io.rotamq.core.lifecycle.SessionDirectory;
@@ -7,7 +8,6 @@ import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.migration.MigrationRouter;
 import io.rotamq.core.migration.SessionSnapshots;
-import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.retained.RetainedStore;
 import io.rotamq.core.session.SessionInsight;
 import io.rotamq.core.share.Group;

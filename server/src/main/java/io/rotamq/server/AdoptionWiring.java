@@ -16,7 +16,7 @@ import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.config.sharing.SharingRules;
 import io.rotamq.server.net.EventLoops;
 import io.rotamq.server.sharing.NodeSharing;
-import io.rotamq.server.stream.StreamLifecycle;
+import io.rotamq.server.stream.lifecycle.StreamLifecycle;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;

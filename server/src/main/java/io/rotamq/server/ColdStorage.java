@@ -9,7 +9,7 @@ import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.config.settings.ColdLocation;
 import io.rotamq.server.config.settings.ColdTierSettings;
 import io.rotamq.server.metrics.MetricsSink;
-import io.rotamq.server.stream.TieredSlots;
+import io.rotamq.server.stream.lifecycle.TieredSlots;
 import io.rotamq.storage.RocksDbStore;
 import io.rotamq.storage.cold.ColdTier;
 import io.rotamq.storage.cold.ColdUsage;

@@ -92,7 +92,7 @@ class ReleasedInterfaceTest {
     void internalPackagesTypesAndMethodsAreNotRecorded() {
         assertThat(
                         List.of(
-                                "io.rotamq.core.client.LoginGrant",
+                                "io.rotamq.core.access.LoginGrant",
                                 "io.rotamq.core.paging.PageBudget",
                                 "io.rotamq.core.Node uses:(Lio/rotamq/core/paging/PageBudget;)V",
                                 "io.rotamq.tools.client.Connection flush:()V"))

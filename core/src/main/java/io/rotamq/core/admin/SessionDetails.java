@@ -1,7 +1,6 @@
 package io.rotamq.core.admin;
 
 import io.rotamq.core.client.Disconnection;
-import io.rotamq.core.client.RateStatus;
 import io.rotamq.core.client.Traffic;
 import io.rotamq.core.job.UnsettledJob;
 import io.rotamq.core.lifecycle.AttachedClient;
@@ -9,6 +8,7 @@ import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.paging.PagedUsage;
 import io.rotamq.core.paging.QueueLimit;
 import io.rotamq.core.port.Identity;
+import io.rotamq.core.ratelimit.RateStatus;
 import io.rotamq.core.session.Subscription;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.mqtt.Internal;

@@ -1,4 +1,4 @@
-/** What is known of one client's connection: its login, certificate, traffic and limits. */
+/** What operators can see of a client's connections: traffic, refusals, and why one ended. */
 @Internal
 @NullMarked
 package io.rotamq.core.client;

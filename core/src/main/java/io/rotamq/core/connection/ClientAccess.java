@@ -1,7 +1,6 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.client.AccessRequest;
-import io.rotamq.core.client.RateLimit;
+import io.rotamq.core.access.AccessRequest;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Authorizer.Answer;
@@ -9,6 +8,7 @@ import io.rotamq.core.port.Authorizer.Decision;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.publish.TopicPermissions;
+import io.rotamq.core.ratelimit.RateLimit;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
 import io.rotamq.core.stream.delay.DelayedTopic;

@@ -1,9 +1,8 @@
 package io.rotamq.core.connection;
 
+import io.rotamq.core.access.PeerCertificate;
 import io.rotamq.core.client.DisconnectReason;
 import io.rotamq.core.client.Disconnection;
-import io.rotamq.core.client.PeerCertificate;
-import io.rotamq.core.client.RateStatus;
 import io.rotamq.core.client.Traffic;
 import io.rotamq.core.connection.InboundQueue.Finish;
 import io.rotamq.core.durable.Journal;
@@ -18,6 +17,7 @@ import io.rotamq.core.port.Identity;
 import io.rotamq.core.port.Operation;
 import io.rotamq.core.presence.ConnectionEvent;
 import io.rotamq.core.presence.ShardPresence;
+import io.rotamq.core.ratelimit.RateStatus;
 import io.rotamq.core.session.AckHandler;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;

@@ -1,9 +1,8 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.client.AccessRequest;
-import io.rotamq.core.client.BridgeSessions;
-import io.rotamq.core.client.LoginMethod;
-import io.rotamq.core.client.SpentRates;
+import io.rotamq.core.access.AccessRequest;
+import io.rotamq.core.access.BridgeSessions;
+import io.rotamq.core.access.LoginMethod;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.lifecycle.ClusterSessions;
 import io.rotamq.core.lifecycle.ClusterSessions.AcquireCallback;
@@ -21,6 +20,7 @@ import io.rotamq.core.presence.ConnectionEvent;
 import io.rotamq.core.presence.ShardPresence;
 import io.rotamq.core.publish.PublishResult;
 import io.rotamq.core.publish.TopicPermissions;
+import io.rotamq.core.ratelimit.SpentRates;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.session.AckHandler;
 import io.rotamq.core.session.Session;

@@ -1,6 +1,6 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.client.BridgeSessions;
+import io.rotamq.core.access.BridgeSessions;
 import io.rotamq.core.job.ConnectionJobs;
 import io.rotamq.core.lifecycle.ClusterSessions;
 import io.rotamq.core.lifecycle.ReplaceableSessions;

@@ -1,6 +1,6 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.client.LoginMethod;
+import io.rotamq.core.access.LoginMethod;
 import io.rotamq.core.job.ConnectionJobs;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.CoreSettings;

@@ -1,15 +1,15 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.client.Rate;
-import io.rotamq.core.client.RateLimit;
-import io.rotamq.core.client.RateStatus;
-import io.rotamq.core.client.SpentRates;
-import io.rotamq.core.client.TokenBucket;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.loop.Timers.Timer;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.Identity;
+import io.rotamq.core.ratelimit.Rate;
+import io.rotamq.core.ratelimit.RateLimit;
+import io.rotamq.core.ratelimit.RateStatus;
+import io.rotamq.core.ratelimit.SpentRates;
+import io.rotamq.core.ratelimit.TokenBucket;
 import io.rotamq.mqtt.Publish;
 import org.jspecify.annotations.Nullable;
 

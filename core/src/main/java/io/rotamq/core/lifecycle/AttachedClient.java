@@ -1,7 +1,7 @@
 package io.rotamq.core.lifecycle;
 
-import io.rotamq.core.client.RateStatus;
 import io.rotamq.core.client.Traffic;
+import io.rotamq.core.ratelimit.RateStatus;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.ProtocolVersion;
 import io.rotamq.mqtt.ReasonCode;

@@ -1,6 +1,6 @@
 package io.rotamq.core.lifecycle;
 
-import io.rotamq.core.client.LoginMethod;
+import io.rotamq.core.access.LoginMethod;
 import io.rotamq.core.port.AccessToken;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Identity;

@@ -1,6 +1,6 @@
 package io.rotamq.core.lifecycle;
 
-import io.rotamq.core.client.BridgeSessions;
+import io.rotamq.core.access.BridgeSessions;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Authorizer.Decision;

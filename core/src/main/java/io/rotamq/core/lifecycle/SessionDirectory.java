@@ -1,7 +1,7 @@
 package io.rotamq.core.lifecycle;
 
-import io.rotamq.core.client.BridgeSessions;
-import io.rotamq.core.client.SpentRates;
+import io.rotamq.core.access.BridgeSessions;
+import io.rotamq.core.ratelimit.SpentRates;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;

@@ -1,12 +1,12 @@
 package io.rotamq.core.lifecycle;
 
 import io.rotamq.core.client.Disconnection;
-import io.rotamq.core.client.RateStatus;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.lifecycle.ClusterSessions.Registration;
 import io.rotamq.core.loop.Timers.Timer;
 import io.rotamq.core.publish.SessionCommits;
+import io.rotamq.core.ratelimit.RateStatus;
 import io.rotamq.core.session.Session;
 import io.rotamq.mqtt.Will;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.rotamq.core.lifecycle;
 
+import io.rotamq.core.budget.MemoryBudget;
+import io.rotamq.core.budget.SessionMemory;
 import io.rotamq.core.durable.SessionRecord;
-import io.rotamq.core.port.MemoryBudget;
-import io.rotamq.core.port.SessionMemory;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.session.PlainSubscriptionIndex;
 import io.rotamq.core.session.Session;

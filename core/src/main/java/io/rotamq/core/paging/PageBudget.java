@@ -1,7 +1,7 @@
 package io.rotamq.core.paging;
 
+import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.port.CoreSettings;
-import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.mqtt.Internal;
 import java.util.concurrent.atomic.AtomicLong;
 

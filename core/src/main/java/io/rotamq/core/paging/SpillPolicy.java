@@ -1,9 +1,9 @@
 package io.rotamq.core.paging;
 
+import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.paging.QueueLimit.Reason;
 import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
-import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 

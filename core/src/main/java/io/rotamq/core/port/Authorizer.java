@@ -1,7 +1,7 @@
 package io.rotamq.core.port;
 
-import io.rotamq.core.client.AccessRequest;
-import io.rotamq.core.client.RateLimit;
+import io.rotamq.core.access.AccessRequest;
+import io.rotamq.core.ratelimit.RateLimit;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;

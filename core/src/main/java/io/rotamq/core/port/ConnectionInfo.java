@@ -1,6 +1,6 @@
 package io.rotamq.core.port;
 
-import io.rotamq.core.client.PeerCertificate;
+import io.rotamq.core.access.PeerCertificate;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -149,7 +149,7 @@ public final class PublishPipeline {
     }
 
     /** Publishes a dead letter, which must not return to the group that gave it up. */
-    PublishResult publishExcept(String group, Publish publish, Publisher publisher) {
+    public PublishResult publishExcept(String group, Publish publish, Publisher publisher) {
         return publish(
                 matches.match(publish.topic()).without(group), publish, publisher, Source.BROKER);
     }
@@ -157,7 +157,7 @@ public final class PublishPipeline {
     /**
      * The same for a redriven dead letter, which only this group gets; null if it has no member.
      */
-    @Nullable PublishResult publishTo(
+    public @Nullable PublishResult publishTo(
             SubscriptionFilter filter, Publish publish, Publisher publisher) {
         for (Group group : matches.all(publish.topic()).groups()) {
             if (group.toString().equals(filter.toString())) {

@@ -1,6 +1,7 @@
 package io.rotamq.core.recovery;
 
 import io.rotamq.core.adoption.InDoubtDeliveries;
+import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ReplicatedNodes;
 import io.rotamq.core.durable.BacklogRecord;
@@ -13,7 +14,6 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.LogSubject;
-import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.retry.FailureCounts.Attempts;
 import io.rotamq.core.retry.RetryDelays;
 import io.rotamq.core.route.Routes;

@@ -1,6 +1,6 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.port.MemoryBudget;
+import io.rotamq.core.budget.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
 /**

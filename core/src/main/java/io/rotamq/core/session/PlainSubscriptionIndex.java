@@ -1,6 +1,6 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.client.BridgeSessions;
+import io.rotamq.core.access.BridgeSessions;
 import io.rotamq.core.index.Ranks;
 import io.rotamq.core.index.TopicCache;
 import io.rotamq.core.index.TopicTrie;

@@ -1,5 +1,6 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.paging.PageBudget;
@@ -10,7 +11,6 @@ import io.rotamq.core.paging.SpillPolicy;
 import io.rotamq.core.paging.SpillPolicy.Client;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.DropReason;
-import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.session.SessionChange.Disposition;
 import io.rotamq.core.strategy.Message;

@@ -1,9 +1,9 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.paging.ExpiryWatch;
 import io.rotamq.core.port.CoreSettings;
-import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.share.KeyLock;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Grant;

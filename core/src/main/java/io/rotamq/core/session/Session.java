@@ -1,5 +1,6 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.budget.SessionMemory;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.flow.SendQuota;
 import io.rotamq.core.flow.Window;
@@ -10,7 +11,6 @@ import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.port.LogSubject;
-import io.rotamq.core.port.SessionMemory;
 import io.rotamq.core.retry.FailureCounts;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.DispatchFence;

@@ -1,5 +1,6 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.durable.DeliveryRecord;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.durable.PageRecord;
@@ -13,7 +14,6 @@ import io.rotamq.core.paging.Pager;
 import io.rotamq.core.paging.QueueSegment;
 import io.rotamq.core.paging.SpillPolicy;
 import io.rotamq.core.port.DropReason;
-import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.session.SessionChange.Disposition;
 import io.rotamq.core.share.MessageStore;

@@ -1,11 +1,11 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.durable.Receipts;
 import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.index.Replay;
 import io.rotamq.core.port.CoreSettings;
-import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.share.BacklogEntry;
 import io.rotamq.core.share.Group;

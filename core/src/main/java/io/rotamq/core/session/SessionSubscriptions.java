@@ -1,9 +1,9 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.budget.SessionMemory;
 import io.rotamq.core.durable.SubscriptionRecord;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Counter;
-import io.rotamq.core.port.SessionMemory;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;

@@ -1,7 +1,7 @@
 package io.rotamq.core.share;
 
+import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.port.DropReason;
-import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.strategy.Message;
 

@@ -1,9 +1,9 @@
 package io.rotamq.core.share;
 
+import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Overflow;
-import io.rotamq.core.port.MemoryBudget;
 import java.util.Objects;
 
 /**

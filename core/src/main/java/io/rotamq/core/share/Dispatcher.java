@@ -1,11 +1,11 @@
 package io.rotamq.core.share;
 
+import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Overflow;
-import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.strategy.Candidate;
 import io.rotamq.core.strategy.DispatchAttempt;

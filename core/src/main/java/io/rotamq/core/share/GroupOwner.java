@@ -1,11 +1,11 @@
 package io.rotamq.core.share;
 
+import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.durable.SegmentRecord;
 import io.rotamq.core.index.IndexedHeap;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
-import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.retry.Failure;
 import io.rotamq.core.share.BacklogDispatcher.Outcome;

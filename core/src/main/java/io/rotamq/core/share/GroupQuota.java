@@ -1,5 +1,6 @@
 package io.rotamq.core.share;
 
+import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.paging.PageBudget;
 import io.rotamq.core.paging.PagedUsage;
 import io.rotamq.core.paging.QueueLimit;
@@ -8,7 +9,6 @@ import io.rotamq.core.paging.SpillPolicy;
 import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Overflow;
-import io.rotamq.core.port.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package io.rotamq.core.share;
 
+import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
-import io.rotamq.core.port.MemoryBudget;
 
 /**
  * When a group's publishers are slowed, and when they are released. Slowing makes input follow

@@ -8,6 +8,7 @@ import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.delay.DelayedSink;
 import io.rotamq.core.stream.delay.QueueClock;
 import io.rotamq.core.stream.log.AppendListener;
+import io.rotamq.core.stream.log.OperationQueue;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.DelayedStream;

@@ -5,6 +5,8 @@ import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.port.LogSubject;
+import io.rotamq.core.stream.conversion.Cutover;
+import io.rotamq.core.stream.deadletter.DeadLetterQueues;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.delay.DelayedQueue;
@@ -18,6 +20,7 @@ import io.rotamq.core.stream.gate.WaitingKey;
 import io.rotamq.core.stream.jobs.JobOperation;
 import io.rotamq.core.stream.jobs.JobReply;
 import io.rotamq.core.stream.jobs.JobRequest;
+import io.rotamq.core.stream.log.OperationQueue;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.log.RetentionEnforcer;
 import io.rotamq.core.stream.model.Callback;
@@ -77,7 +80,11 @@ public final class OwnedPartitions {
         this.loop = home.loop();
         this.subject = LogSubject.of("stream", definition.name());
         this.operations = new OperationQueue(loop);
-        this.deadLetters = new DeadLetterQueues(definition.name(), home);
+        this.deadLetters =
+                new DeadLetterQueues(
+                        definition.name(),
+                        home.loop(),
+                        new Redrive(home.streams(), home.loop().index()));
         this.gates =
                 new StreamGates(
                         definition,
@@ -137,7 +144,7 @@ public final class OwnedPartitions {
     /** That of this node's latest term as the leader. */
     public DelayedQueue delayed() throws StreamException {
         if (delayed == null) {
-            throw leaderChanged(0);
+            throw StreamException.leaderChanged(0);
         }
         return delayed;
     }
@@ -162,16 +169,11 @@ public final class OwnedPartitions {
         for (int index : indexes) {
             Partition partition = partitions.get(index);
             if (partition == null) {
-                throw leaderChanged(index);
+                throw StreamException.leaderChanged(index);
             }
             found.add(partition);
         }
         return found;
-    }
-
-    static StreamException leaderChanged(int partition) {
-        return StreamException.unavailable(
-                "the leader of partition " + partition + " has changed; try again");
     }
 
     /** Opens the partitions added so far, and starts the timers. */
@@ -309,7 +311,7 @@ public final class OwnedPartitions {
             List<Partition> chosen,
             int limit,
             Callback<Redrive.Result> then) {
-        deadLetters.redrive(subscription.group().toString(), chosen, limit, then);
+        Redrive.run(deadLetters, subscription.group().toString(), chosen, limit, then);
     }
 
     public void read(

@@ -1,16 +1,19 @@
 package io.rotamq.core.stream;
 
-import io.rotamq.core.client.BridgeSessions;
+import io.rotamq.core.access.BridgeSessions;
 import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.strategy.RoutingKeys;
 import io.rotamq.core.stream.deadletter.DeadLetterQueue;
+import io.rotamq.core.stream.deadletter.DeadLetterQueues;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
+import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.deadletter.StoredDeadLetter;
 import io.rotamq.core.stream.dispatch.DeadLetters;
 import io.rotamq.core.stream.failure.JobId;
 import io.rotamq.core.stream.failure.RedrivenJob;
+import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -21,6 +24,7 @@ import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
@@ -58,6 +62,32 @@ public final class Redrive implements DeadLetterQueue.Groups {
     Redrive(Streams streams, int shard) {
         this.streams = streams;
         this.shard = shard;
+    }
+
+    /** Redrives a group's dead letters in these partitions, which share the limit. */
+    static void run(
+            DeadLetterQueues queues,
+            String group,
+            List<Partition> chosen,
+            int limit,
+            Callback<Result> then) {
+        if (chosen.isEmpty()) {
+            then.done(Result.NONE);
+            return;
+        }
+        queues.handle(
+                chosen.getFirst(),
+                new DeadLetterRequest(DeadLetterRequest.Action.REDRIVE, group, List.of(), 0, limit),
+                then.after(
+                        reply -> {
+                            Result own = Result.of(reply, group);
+                            run(
+                                    queues,
+                                    group,
+                                    chosen.subList(1, chosen.size()),
+                                    limit - reply.decided().size(),
+                                    then.after(rest -> then.done(rest.plus(own))));
+                        }));
     }
 
     /** The cursor in the dead-letter stream in which earlier releases recorded their redrives. */

@@ -7,6 +7,7 @@ import io.rotamq.core.source.BacklogSink;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Rendezvous;
 import io.rotamq.core.strategy.RoutingKeys;
+import io.rotamq.core.stream.conversion.TargetStream;
 import io.rotamq.core.stream.log.AppendListener;
 import io.rotamq.core.stream.log.PartitionWriter;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * The publishers' side of a stream: chooses a message's partition and carries it to the stream's
  * shard. Any shard.
  */
-public final class Stream {
+public final class Stream implements TargetStream {
     /** The mailbox's limit on entries is enough to bound smaller records. */
     private static final int MIN_COUNTED_BYTES = 256;
 
@@ -37,7 +38,7 @@ public final class Stream {
     private final List<PartitionWriter> partitions;
     private volatile boolean degraded;
 
-    /** The stream itself, if this is its view during a {@link Cutover}. */
+    /** The stream itself, if this is its view during a {@code Cutover}. */
     private final @Nullable Stream base;
 
     /** The groups of a view that get its messages from the stream alone. */
@@ -84,8 +85,8 @@ public final class Stream {
         definition = next;
     }
 
-    /** The identifier of its definition. */
     @Internal
+    @Override
     public long id() {
         return definition.id();
     }
@@ -107,12 +108,9 @@ public final class Stream {
         return during == null ? this : during;
     }
 
-    /**
-     * From now on publishes bypass these groups, and append through the wrapped writers.
-     *
-     * @return the writers that earlier publishes use
-     */
-    synchronized List<PartitionWriter> beginCutover(
+    @Internal
+    @Override
+    public synchronized List<PartitionWriter> beginCutover(
             Set<String> groups, UnaryOperator<PartitionWriter> wrap) {
         Stream before = current();
         Set<String> all = new HashSet<>(before.bypassed);
@@ -122,7 +120,9 @@ public final class Stream {
         return before.partitions;
     }
 
-    synchronized void endCutover() {
+    @Internal
+    @Override
+    public synchronized void endCutover() {
         if (--cutovers == 0) {
             view = null;
         }
@@ -151,6 +151,7 @@ public final class Stream {
     }
 
     /** Brings {@link #refuses} up to date. */
+    @Override
     public void checkWriters() {
         degraded = current().partitions.stream().anyMatch(PartitionWriter::isRefusing);
     }
@@ -174,8 +175,9 @@ public final class Stream {
         append(message, message.publish(), target, from, listener);
     }
 
-    /** Stores a queued message for one subscription, with what is left of its expiry. */
-    void appendFor(
+    @Internal
+    @Override
+    public void appendFor(
             long subscription, Message message, long now, int from, AppendListener listener) {
         Publish original = message.publish();
         Publish publish =
@@ -206,11 +208,15 @@ public final class Stream {
         append(key, record, from, listener);
     }
 
-    EventLoop loop() {
+    @Internal
+    @Override
+    public EventLoop loop() {
         return loop;
     }
 
-    void append(String key, byte[] record, int from, @Nullable AppendListener listener) {
+    /** Stores an encoded record in the partition of its key. */
+    @Internal
+    public void append(String key, byte[] record, int from, @Nullable AppendListener listener) {
         PartitionWriter partition = writerOf(key);
         if (from == shard) {
             partition.append(record, listener);

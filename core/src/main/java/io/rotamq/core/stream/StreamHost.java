@@ -1,37 +1,18 @@
 package io.rotamq.core.stream;
 
-import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.route.Routes;
-import io.rotamq.core.share.Group;
+import io.rotamq.core.stream.binding.GroupHost;
 import io.rotamq.core.stream.delay.DelayedSink;
-import io.rotamq.core.stream.model.Callback;
 import io.rotamq.mqtt.Internal;
-import java.util.stream.IntStream;
 
 /** What streams need from the node. Any thread. */
-public interface StreamHost {
-    int shards();
-
-    EventLoop loop(int shard);
+public interface StreamHost extends GroupHost {
+    @Override
+    Routes routes();
 
     DeadLetterSink deadLetters(int shard);
 
     @Internal
     DelayedSink delayed(int shard);
-
-    Routes routes();
-
-    /** Schedules the clean-up of a group whose last member has left. */
-    void groupEnded(Group group);
-
-    void requestDispatch(Group group);
-
-    /** Runs an action on a shard after every shard has processed its current mailbox. */
-    default void afterEachShard(EventLoop on, Runnable action) {
-        Callback.<Integer, Boolean>all(
-                IntStream.range(0, shards()).boxed().toList(),
-                (shard, done) -> loop(shard).execute(() -> done.done(true)),
-                Callback.of(_ -> on.execute(action), _ -> {}));
-    }
 }

@@ -3,6 +3,7 @@ package io.rotamq.core.stream;
 import io.rotamq.core.index.TopicTrie;
 import io.rotamq.core.port.Logs;
 import io.rotamq.core.port.Store;
+import io.rotamq.core.stream.conversion.BacklogImports;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.dispatch.DispatchPreview;
@@ -47,7 +48,7 @@ public final class Streams {
 
     private final StreamHost host;
     private final long seed;
-    private final BacklogImports imports = new BacklogImports(this);
+    private final BacklogImports imports;
     private final DelayedStore delayed = new DelayedStore(this);
     private final ParkingPolicy parking = new ParkingPolicy(level -> backend().allNodesHave(level));
 
@@ -72,6 +73,11 @@ public final class Streams {
     public Streams(StreamHost host, long seed) {
         this.host = host;
         this.seed = seed;
+        this.imports =
+                new BacklogImports(
+                        host,
+                        (change, then) -> change(change::apply, then),
+                        level -> backend().allNodesHave(level));
     }
 
     /** What a store holds of streams. */

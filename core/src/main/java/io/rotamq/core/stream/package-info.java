@@ -1,6 +1,6 @@
 /**
- * Streams as the rest of the broker sees them: declaring, capturing publishes, and feeding share
- * groups.
+ * Streams as the rest of the broker sees them: declaring them, capturing publishes, and running
+ * this node's partitions.
  */
 @NullMarked
 package io.rotamq.core.stream;

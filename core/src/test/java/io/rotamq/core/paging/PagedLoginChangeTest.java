@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.ClusterClient;
 import io.rotamq.core.ClusterWorld;
-import io.rotamq.core.client.AccessRequest;
+import io.rotamq.core.access.AccessRequest;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings.StrategyName;

@@ -3,11 +3,11 @@ package io.rotamq.core.route;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
+import io.rotamq.core.budget.MemoryBudget;
+import io.rotamq.core.budget.SessionMemory;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.CoreSettings;
-import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
-import io.rotamq.core.port.SessionMemory;
 import io.rotamq.core.port.SharingSettings;
 import io.rotamq.core.session.PlainSubscriptionIndex;
 import io.rotamq.core.session.QuietPort;

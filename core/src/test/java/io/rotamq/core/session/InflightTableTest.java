@@ -2,7 +2,7 @@ package io.rotamq.core.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.port.MemoryBudget;
+import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;

@@ -1,7 +1,7 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.port.CoreSettings;
-import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.share.BacklogEntry;
 import io.rotamq.core.share.Group;

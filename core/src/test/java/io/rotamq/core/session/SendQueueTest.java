@@ -2,14 +2,14 @@ package io.rotamq.core.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.budget.MemoryBudget;
+import io.rotamq.core.budget.SessionMemory;
 import io.rotamq.core.flow.Window;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
-import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
-import io.rotamq.core.port.SessionMemory;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;

@@ -1,8 +1,8 @@
 package io.rotamq.core.share;
 
+import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.port.GroupSettings;
-import io.rotamq.core.port.MemoryBudget;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.strategy.FakeRecipient;
 import io.rotamq.core.strategy.Grant;

@@ -2,6 +2,7 @@ package io.rotamq.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.deadletter.DeadLetterStore;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;

@@ -24,15 +24,20 @@ public final class MessageViews {
         view.put("topic", publish.topic().toString());
         view.put("qos", publish.qos());
         view.put("bytes", payload.length);
-        view.putAll(PropertyViews.of(publish.properties()));
-        view.put("user-properties", UserProperties.decode(publish.properties()));
+        putContent(view, publish.properties(), payload);
+        return view;
+    }
+
+    /** Adds the properties, and the payload as text or else in Base64. */
+    public static void putContent(Map<String, Object> view, byte[] properties, byte[] payload) {
+        view.putAll(PropertyViews.of(properties));
+        view.put("user-properties", UserProperties.decode(properties));
         String text = text(payload, payload.length);
         if (text == null) {
             view.put("payload-base64", Base64.getEncoder().encodeToString(payload));
         } else {
             view.put("payload", text);
         }
-        return view;
     }
 
     /** The first characters; null if they are not UTF-8. */

@@ -1,6 +1,6 @@
 package io.rotamq.server.bridge;
 
-import io.rotamq.core.client.BridgeSessions;
+import io.rotamq.core.access.BridgeSessions;
 import io.rotamq.core.stream.deadletter.StoredDeadLetter;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -12,9 +12,9 @@ import io.rotamq.server.api.Nodes;
 import io.rotamq.server.api.Route;
 import io.rotamq.server.api.resource.Refusals;
 import io.rotamq.server.config.bridge.BridgeDefinition;
-import io.rotamq.server.stream.DeadLetterRequests;
-import io.rotamq.server.stream.DeadLetterService;
-import io.rotamq.server.stream.DeadLetterService.Letter;
+import io.rotamq.server.deadletter.DeadLetterRequests;
+import io.rotamq.server.deadletter.DeadLetterService;
+import io.rotamq.server.deadletter.DeadLetterService.Letter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -9,7 +9,7 @@ import io.rotamq.server.api.Futures;
 import io.rotamq.server.api.NodeQuery;
 import io.rotamq.server.api.Nodes;
 import io.rotamq.server.api.Route;
-import io.rotamq.server.stream.DeadLetterService;
+import io.rotamq.server.deadletter.DeadLetterService;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -12,7 +12,7 @@ import io.rotamq.server.api.Answers;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiJson;
 import io.rotamq.server.config.lint.Problem;
-import io.rotamq.server.stream.DeadLetterService;
+import io.rotamq.server.deadletter.DeadLetterService;
 import io.rotamq.server.stream.StreamViews;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.rotamq.server.group;
 
 import io.rotamq.core.port.GroupOption;
-import io.rotamq.core.stream.ImportProgress;
+import io.rotamq.core.stream.conversion.ImportProgress;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.server.api.ApiException;
@@ -12,7 +12,6 @@ import io.rotamq.server.api.Route;
 import io.rotamq.server.api.resource.Refusals;
 import io.rotamq.server.config.settings.StreamOption;
 import io.rotamq.server.config.settings.StreamOptions;
-import io.rotamq.server.stream.Pools;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -15,8 +15,8 @@ import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
-import io.rotamq.server.stream.MergedList;
-import io.rotamq.server.stream.Result;
+import io.rotamq.server.api.BlockingCall;
+import io.rotamq.server.api.paging.MergedList;
 import io.rotamq.server.text.Tokens;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -144,7 +144,7 @@ record GroupJobs(Streams streams, StreamDefinition stream, SubscriptionDefinitio
     }
 
     private JobReply ask(int partition, JobRequest request) throws StreamException {
-        return Result.of(then -> streams.jobs(stream.name(), partition, request, then));
+        return BlockingCall.of(then -> streams.jobs(stream.name(), partition, request, then));
     }
 
     private final class Listing implements MergedList.Source<JobSnapshot> {

@@ -7,8 +7,8 @@ import io.rotamq.core.stream.failure.RedrivenJob;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.UserProperties;
-import io.rotamq.server.stream.DeadLetterRequests;
-import io.rotamq.server.stream.DeadLetterSearch;
+import io.rotamq.server.deadletter.DeadLetterSearch;
+import io.rotamq.server.deadletter.DeadLetterViews;
 import io.rotamq.server.stream.StreamViews;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -62,8 +62,7 @@ final class JobViews {
         view.put("state", fate.state());
         view.put(
                 "history",
-                DeadLetterRequests.view(
-                        job.history() == null ? List.of() : job.history().attempts()));
+                DeadLetterViews.of(job.history() == null ? List.of() : job.history().attempts()));
         view.put("dead-letter", null);
         if (job.record() != null) {
             copy(StreamViews.of(job.partition(), job.record()), CONTENT, view);
@@ -77,7 +76,7 @@ final class JobViews {
 
     private static void addLetter(
             JobFate fate, DeadLetterSearch.Found found, Map<String, @Nullable Object> view) {
-        Map<String, @Nullable Object> letter = DeadLetterRequests.view(found.letter());
+        Map<String, @Nullable Object> letter = DeadLetterViews.of(found.letter());
         Map<String, @Nullable Object> summary = new LinkedHashMap<>();
         copy(letter, List.of("id", "time", "reason"), summary);
         summary.put("decision", found.decision().name().toLowerCase(Locale.ROOT));

@@ -1,11 +1,11 @@
 package io.rotamq.server.net;
 
 import io.netty.util.concurrent.EventExecutor;
-import io.rotamq.core.client.Rate;
-import io.rotamq.core.client.TokenBucket;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.Meter;
+import io.rotamq.core.ratelimit.Rate;
+import io.rotamq.core.ratelimit.TokenBucket;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;

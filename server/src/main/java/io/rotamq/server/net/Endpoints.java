@@ -6,7 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
-import io.rotamq.core.client.Rate;
+import io.rotamq.core.ratelimit.Rate;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

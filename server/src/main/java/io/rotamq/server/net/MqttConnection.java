@@ -3,7 +3,7 @@ package io.rotamq.server.net;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
-import io.rotamq.core.client.PeerCertificate;
+import io.rotamq.core.access.PeerCertificate;
 import io.rotamq.core.client.Traffic;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Connection;

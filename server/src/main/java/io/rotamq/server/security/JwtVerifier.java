@@ -2,8 +2,8 @@ package io.rotamq.server.security;
 
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
-import io.rotamq.core.client.LoginGrant;
-import io.rotamq.core.client.LoginMethod;
+import io.rotamq.core.access.LoginGrant;
+import io.rotamq.core.access.LoginMethod;
 import io.rotamq.core.port.AccessToken;
 import io.rotamq.core.port.Authenticator.Result;
 import io.rotamq.mqtt.ReasonCode;

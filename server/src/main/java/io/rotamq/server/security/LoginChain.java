@@ -1,8 +1,8 @@
 package io.rotamq.server.security;
 
-import io.rotamq.core.client.LoginGrant;
-import io.rotamq.core.client.LoginMethod;
-import io.rotamq.core.client.PeerCertificate;
+import io.rotamq.core.access.LoginGrant;
+import io.rotamq.core.access.LoginMethod;
+import io.rotamq.core.access.PeerCertificate;
 import io.rotamq.core.port.AccessToken;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.ConnectionInfo;

@@ -1,13 +1,13 @@
 package io.rotamq.server.security;
 
-import io.rotamq.core.client.AccessRequest;
-import io.rotamq.core.client.PeerCertificate;
-import io.rotamq.core.client.RateLimit;
+import io.rotamq.core.access.AccessRequest;
+import io.rotamq.core.access.PeerCertificate;
 import io.rotamq.core.port.AccessToken;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.Identity;
+import io.rotamq.core.ratelimit.RateLimit;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.ReasonCode;

@@ -1,6 +1,6 @@
 package io.rotamq.server.security;
 
-import io.rotamq.core.client.PeerCertificate;
+import io.rotamq.core.access.PeerCertificate;
 import io.rotamq.server.text.FileErrors;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

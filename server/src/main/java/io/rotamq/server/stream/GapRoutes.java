@@ -14,6 +14,7 @@ import io.rotamq.mqtt.Internal;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiModule;
 import io.rotamq.server.api.ApiRequest;
+import io.rotamq.server.api.BlockingCall;
 import io.rotamq.server.api.Route;
 import io.rotamq.server.api.resource.Refusals;
 import io.rotamq.server.text.Tokens;
@@ -115,7 +116,7 @@ public record GapRoutes(Streams streams, StreamService service) implements ApiMo
         }
         StreamStatus status = service.status(stream.name());
         List<WaitingKey> found = new ArrayList<>();
-        for (Result<List<WaitingKey>> each :
+        for (BlockingCall<List<WaitingKey>> each :
                 status.partitions().stream()
                         .map(each -> ask(stream, each.partition(), asked))
                         .toList()) {
@@ -166,9 +167,9 @@ public record GapRoutes(Streams streams, StreamService service) implements ApiMo
         return new Changed(views(stream, changed, MAX_LIMIT));
     }
 
-    private Result<List<WaitingKey>> ask(
+    private BlockingCall<List<WaitingKey>> ask(
             StreamDefinition stream, int partition, GapRequest request) {
-        return Result.start(then -> streams.gaps(stream.name(), partition, request, then));
+        return BlockingCall.start(then -> streams.gaps(stream.name(), partition, request, then));
     }
 
     private static Sequence sequenceOf(StreamDefinition stream) throws StreamException {

@@ -21,6 +21,8 @@ import io.rotamq.server.config.lint.DeadLetterProblems;
 import io.rotamq.server.config.lint.Problem;
 import io.rotamq.server.config.settings.StreamOption;
 import io.rotamq.server.config.settings.StreamOptionViews;
+import io.rotamq.server.deadletter.DeadLetterRequests;
+import io.rotamq.server.deadletter.DeadLetterService;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

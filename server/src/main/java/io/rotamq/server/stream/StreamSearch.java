@@ -16,6 +16,7 @@ import io.rotamq.core.stream.peer.Encoder;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
+import io.rotamq.server.api.BlockingCall;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -158,7 +159,7 @@ final class StreamSearch {
                         ? stream.indexes()
                         : List.of(Stream.partitionOf(key, stream.partitions()));
         Map<Integer, Long> ends = new HashMap<>();
-        Result.<StreamStatus>of(then -> streams.status(stream.name(), then))
+        BlockingCall.<StreamStatus>of(then -> streams.status(stream.name(), then))
                 .partitions()
                 .forEach(each -> ends.put(each.partition(), each.end()));
         List<Integer> missing =
@@ -167,9 +168,9 @@ final class StreamSearch {
             throw StreamException.unavailable(
                     "partitions " + missing + " have no reachable leader");
         }
-        List<Result<List<StreamRecord>>> firsts =
+        List<BlockingCall<List<StreamRecord>>> firsts =
                 partitions.stream().map(each -> read(each, query.from(), 1)).toList();
-        List<Result<List<StreamRecord>>> lasts =
+        List<BlockingCall<List<StreamRecord>>> lasts =
                 partitions.stream().map(each -> read(each, query.to(), 1)).toList();
         for (int i = 0; i < partitions.size(); i++) {
             long end = Objects.requireNonNull(ends.get(partitions.get(i)));
@@ -181,7 +182,8 @@ final class StreamSearch {
         }
     }
 
-    private static long offset(Result<List<StreamRecord>> first, long end) throws StreamException {
+    private static long offset(BlockingCall<List<StreamRecord>> first, long end)
+            throws StreamException {
         return first.await().stream().mapToLong(StreamRecord::offset).reduce(end, Math::min);
     }
 
@@ -189,7 +191,7 @@ final class StreamSearch {
     private void fill(List<Range> empty, PriorityQueue<Range> queue) throws StreamException {
         List<Range> open = empty.stream().filter(each -> each.next < each.end).toList();
         int page = BUFFERED_RECORDS / Math.max(1, ranges.size());
-        List<Result<List<StreamRecord>>> reads =
+        List<BlockingCall<List<StreamRecord>>> reads =
                 open.stream().map(each -> readPage(each, page)).toList();
         for (int i = 0; i < open.size(); i++) {
             Range range = open.get(i);
@@ -210,20 +212,20 @@ final class StreamSearch {
         }
     }
 
-    private Result<List<StreamRecord>> readPage(Range range, long page) {
+    private BlockingCall<List<StreamRecord>> readPage(Range range, long page) {
         int count = (int) Math.min(page, range.end - range.next);
         long from = query.newestFirst() ? range.end - count : range.next;
         return read(range.partition, new Position.Offset(from), count);
     }
 
     /** Retention may have removed some, or all. */
-    private static List<StreamRecord> within(Range range, Result<List<StreamRecord>> read)
+    private static List<StreamRecord> within(Range range, BlockingCall<List<StreamRecord>> read)
             throws StreamException {
         return read.await().stream().filter(each -> each.offset() < range.end).toList();
     }
 
-    private Result<List<StreamRecord>> read(int partition, Position from, int max) {
-        return Result.start(then -> streams.read(stream.name(), partition, from, max, then));
+    private BlockingCall<List<StreamRecord>> read(int partition, Position from, int max) {
+        return BlockingCall.start(then -> streams.read(stream.name(), partition, from, max, then));
     }
 
     private String cursor() {

@@ -2,9 +2,9 @@ package io.rotamq.server.stream;
 
 import io.rotamq.core.share.Group;
 import io.rotamq.core.strategy.Roster;
-import io.rotamq.core.stream.ImportProgress;
 import io.rotamq.core.stream.Redrive;
 import io.rotamq.core.stream.Streams;
+import io.rotamq.core.stream.conversion.ImportProgress;
 import io.rotamq.core.stream.delay.DelayedReply;
 import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.model.Catalog;
@@ -21,10 +21,14 @@ import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
+import io.rotamq.server.api.BlockingCall;
 import io.rotamq.server.config.lint.Problem;
 import io.rotamq.server.config.parser.Suggestions;
 import io.rotamq.server.config.settings.StreamOptions;
 import io.rotamq.server.config.settings.StreamSettings;
+import io.rotamq.server.deadletter.DeadLetterService;
+import io.rotamq.server.stream.conversion.GroupConversion;
+import io.rotamq.server.stream.conversion.SubscriptionPatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -87,7 +91,7 @@ public final class StreamService {
                 new GroupConversion(group, streams.host().routes().settingsOf(group), request));
     }
 
-    GroupConversion.Outcome makeDurable(SubscriptionFilter group, GroupConversion conversion)
+    public GroupConversion.Outcome makeDurable(SubscriptionFilter group, GroupConversion conversion)
             throws StreamException {
         Catalog before = streams.catalog();
         GroupConversion.Outcome plan = conversion.plan(before);
@@ -104,7 +108,7 @@ public final class StreamService {
         return plan;
     }
 
-    void awaitImport(SubscriptionFilter group) {
+    public void awaitImport(SubscriptionFilter group) {
         long deadline = System.nanoTime() + IMPORT_WAIT.toNanos();
         while (!importProgress(group).isDone() && System.nanoTime() < deadline) {
             LockSupport.parkNanos(IMPORT_POLL.toNanos());
@@ -126,17 +130,17 @@ public final class StreamService {
     }
 
     public List<StreamStatus> list() throws StreamException {
-        return Result.of(then -> streams.status(then));
+        return BlockingCall.of(then -> streams.status(then));
     }
 
     /** Covers only the partitions that this node leads, so that metrics add up over a cluster. */
     public List<StreamStatus> listLocal() throws StreamException {
-        return Result.of(streams::localStatus);
+        return BlockingCall.of(streams::localStatus);
     }
 
     public StreamStatus status(String name) throws StreamException {
         String known = definition(name).name();
-        return Result.of(then -> streams.status(known, then));
+        return BlockingCall.of(then -> streams.status(known, then));
     }
 
     public SubscriptionStatus status(String name, SubscriptionFilter group) throws StreamException {
@@ -255,7 +259,7 @@ public final class StreamService {
     /** Its log is empty, so nothing else shows what a deletion would lose. */
     private void refuseIfDelaying(String name) throws StreamException {
         DelayedReply reply =
-                Result.of(then -> streams.delayed().request(DelayedRequest.TOTALS, then));
+                BlockingCall.of(then -> streams.delayed().request(DelayedRequest.TOTALS, then));
         if (reply.totals().messages() > 0) {
             throw StreamException.conflict(
                     "stream %s holds the delayed messages, %d now; first run rotamq delayed cancel --all"
@@ -322,20 +326,20 @@ public final class StreamService {
             String name, SubscriptionFilter group, @Nullable Integer partition, Position to)
             throws StreamException {
         String known = definition(name).name();
-        Result.<List<Long>>of(then -> streams.seek(known, group, partition, to, then));
+        BlockingCall.<List<Long>>of(then -> streams.seek(known, group, partition, to, then));
         return status(name, group);
     }
 
     public List<StreamRecord> read(String name, int partition, Position from, int max)
             throws StreamException {
         String known = definition(name).name();
-        return Result.of(then -> streams.read(known, partition, from, max, then));
+        return BlockingCall.of(then -> streams.read(known, partition, from, max, then));
     }
 
     public Redrive.Result redrive(String name, SubscriptionFilter group, int limit)
             throws StreamException {
         String known = definition(name).name();
-        return Result.of(then -> streams.redrive(known, group, limit, then));
+        return BlockingCall.of(then -> streams.redrive(known, group, limit, then));
     }
 
     /** Such a member would work without order now, and be refused when it next subscribes. */
@@ -355,7 +359,7 @@ public final class StreamService {
     }
 
     private void change(Streams.Change change) throws StreamException {
-        Result.<Catalog>of(then -> streams.change(change, then));
+        BlockingCall.<Catalog>of(then -> streams.change(change, then));
     }
 
     private static SubscriptionDefinition subscription(
@@ -367,7 +371,7 @@ public final class StreamService {
         return StreamException.notFound("subscription " + group + " has been deleted");
     }
 
-    void refuseIfInFile(String name, SubscriptionFilter group) throws StreamException {
+    public void refuseIfInFile(String name, SubscriptionFilter group) throws StreamException {
         refuseIfInFile(isInFile(name, group), "subscription " + group);
     }
 

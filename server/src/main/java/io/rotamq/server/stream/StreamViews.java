@@ -1,21 +1,15 @@
 package io.rotamq.server.stream;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.rotamq.core.stream.deadletter.StoredDeadLetter;
-import io.rotamq.core.stream.dispatch.DeadLetters;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.UserProperties;
-import io.rotamq.server.api.PropertyViews;
+import io.rotamq.server.api.MessageViews;
 import io.rotamq.server.config.settings.StreamOptions;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import io.rotamq.server.stream.conversion.GroupConversion;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -64,7 +58,7 @@ public final class StreamViews {
         view.put("key", record.key());
         view.put("publisher", record.publisher());
         view.put("qos", record.qos());
-        withContent(view, record.properties(), record);
+        MessageViews.putContent(view, record.properties(), record.payload());
         if (record.isExempt() && record.publisher().equals(GateOptions.REJECTING_CLIENT)) {
             view.put("rejected", rejection(record));
         }
@@ -82,37 +76,6 @@ public final class StreamViews {
         return view;
     }
 
-    /** A dead letter with the topic, publisher and properties of its original. */
-    public static Map<String, Object> of(DeadLetterService.Letter letter) {
-        StoredDeadLetter stored = letter.stored();
-        Map<String, String> added = stored.added();
-        Map<String, Object> view = new LinkedHashMap<>();
-        view.put("id", letter.id());
-        view.put("time", Instant.ofEpochMilli(stored.record().time()).toString());
-        view.put("reason", added.getOrDefault("dead-letter-reason", ""));
-        view.put("detail", added.getOrDefault("dead-letter-detail", ""));
-        view.put("attempts", number(added, "dead-letter-attempts"));
-        view.put("consumer", added.getOrDefault("dead-letter-consumer", ""));
-        view.put("topic", stored.topic().toString());
-        view.put("publisher", stored.publisher());
-        String stream = added.get(DeadLetters.ORIGINAL_STREAM);
-        if (stream != null) {
-            Map<String, Object> origin = new LinkedHashMap<>();
-            origin.put("stream", stream);
-            origin.put("partition", number(added, "original-partition"));
-            origin.put("offset", number(added, "original-offset"));
-            view.put("key", added.getOrDefault(Catalog.ORIGINAL_KEY, ""));
-            view.put("origin", origin);
-        }
-        return withContent(view, stored.properties(), stored.record());
-    }
-
-    /** A client may connect under the broker's name for dead letters, and send anything. */
-    private static long number(Map<String, String> properties, String name) {
-        String text = properties.getOrDefault(name, "");
-        return text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;
-    }
-
     public static Map<String, Object> of(GroupConversion.Outcome outcome) {
         Map<String, Object> view = new LinkedHashMap<>();
         view.put("stream", StreamOptions.describe(outcome.stream()));
@@ -120,20 +83,6 @@ public final class StreamViews {
         view.put("stream-created", outcome.streamCreated());
         view.put("dry-run", outcome.dryRun());
         view.put("warnings", outcome.warnings());
-        return view;
-    }
-
-    private static Map<String, Object> withContent(
-            Map<String, Object> view, byte[] properties, StreamRecord record) {
-        view.putAll(PropertyViews.of(properties));
-        view.put("user-properties", UserProperties.decode(properties));
-        try {
-            view.put(
-                    "payload",
-                    UTF_8.newDecoder().decode(ByteBuffer.wrap(record.payload())).toString());
-        } catch (CharacterCodingException e) {
-            view.put("payload-base64", Base64.getEncoder().encodeToString(record.payload()));
-        }
         return view;
     }
 

@@ -1,4 +1,6 @@
-/** Streams for operators: start-up, blocking operations for the admin API, and their JSON views. */
+/**
+ * Streams for operators: the admin API's routes and blocking operations, JSON views and metrics.
+ */
 @NullMarked
 package io.rotamq.server.stream;
 

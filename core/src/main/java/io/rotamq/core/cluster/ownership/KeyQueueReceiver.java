@@ -194,7 +194,7 @@ final class KeyQueueReceiver {
                 shard.memory().queued();
             }
             case HEAD -> {
-                // The key is unlocked only once the message is back at the head of its queue.
+                // The key is unlocked only once the message is first in its per-key queue again.
                 boolean locked = locks().isLocked(state.group, message.identity());
                 state.deliveryEnded(message.identity());
                 shard.groups().requeue(state.group, List.of(entry));

@@ -9,7 +9,7 @@ import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.core.registry.Registry;
-import io.rotamq.core.stream.OperationQueue;
+import io.rotamq.core.stream.log.OperationQueue;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;

@@ -1,11 +1,11 @@
 package io.rotamq.core.stream.cluster;
 
 import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.stream.Cutover;
-import io.rotamq.core.stream.ImportProgress;
 import io.rotamq.core.stream.OwnedPartitions;
 import io.rotamq.core.stream.Stream;
 import io.rotamq.core.stream.StreamShard;
+import io.rotamq.core.stream.conversion.Cutover;
+import io.rotamq.core.stream.conversion.ImportProgress;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.RecordRange;
 import io.rotamq.core.stream.model.StreamDefinition;

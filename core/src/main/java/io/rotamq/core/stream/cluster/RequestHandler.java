@@ -1,7 +1,7 @@
 package io.rotamq.core.stream.cluster;
 
-import io.rotamq.core.stream.BacklogImports;
 import io.rotamq.core.stream.OwnedPartitions;
+import io.rotamq.core.stream.conversion.BacklogImports;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.gate.GapRequest;

@@ -1,10 +1,10 @@
 package io.rotamq.core.stream.cluster;
 
 import io.rotamq.core.stream.CatalogRecord;
-import io.rotamq.core.stream.Cutover;
-import io.rotamq.core.stream.GroupBinding;
 import io.rotamq.core.stream.Streams;
+import io.rotamq.core.stream.binding.GroupBinding;
 import io.rotamq.core.stream.catalog.CatalogVersion;
+import io.rotamq.core.stream.conversion.Cutover;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;

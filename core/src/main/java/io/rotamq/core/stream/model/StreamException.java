@@ -1,5 +1,7 @@
 package io.rotamq.core.stream.model;
 
+import io.rotamq.mqtt.Internal;
+
 /** A request about streams was refused. Stackless; the message is for the operator or client. */
 public final class StreamException extends Exception {
     private static final long serialVersionUID = 1L;
@@ -36,6 +38,11 @@ public final class StreamException extends Exception {
 
     public static StreamException unavailable(String message) {
         return new StreamException(Kind.UNAVAILABLE, message);
+    }
+
+    @Internal
+    public static StreamException leaderChanged(int partition) {
+        return unavailable("the leader of partition " + partition + " has changed; try again");
     }
 
     public Kind kind() {

@@ -1,7 +1,7 @@
 package io.rotamq.core.stream.remote;
 
 import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.stream.GroupBinding;
+import io.rotamq.core.stream.binding.GroupBinding;
 import io.rotamq.core.stream.dispatch.ConsumerGroup;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.pace.SharedPace;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.job.JobListener;
 import io.rotamq.core.job.JobResult;
-import io.rotamq.core.stream.MemberConsumer;
+import io.rotamq.core.stream.binding.MemberConsumer;
 import io.rotamq.core.stream.peer.Peer;
 import io.rotamq.core.stream.peer.PeerMessage.Allowance;
 import io.rotamq.core.stream.peer.PeerMessage.Deliveries;

@@ -2,7 +2,7 @@ package io.rotamq.server.bridge.local;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.core.client.BridgeSessions;
+import io.rotamq.core.access.BridgeSessions;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.config.bridge.TopicMapping;

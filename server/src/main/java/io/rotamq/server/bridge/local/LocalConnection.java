@@ -2,8 +2,8 @@ package io.rotamq.server.bridge.local;
 
 import io.rotamq.core.Client;
 import io.rotamq.core.Shard;
-import io.rotamq.core.client.LoginGrant;
-import io.rotamq.core.client.LoginMethod;
+import io.rotamq.core.access.LoginGrant;
+import io.rotamq.core.access.LoginMethod;
 import io.rotamq.core.client.Traffic;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Connection;

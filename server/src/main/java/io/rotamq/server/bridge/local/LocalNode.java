@@ -1,10 +1,10 @@
 package io.rotamq.server.bridge.local;
 
 import io.rotamq.core.Node;
+import io.rotamq.core.access.BridgeSessions;
 import io.rotamq.core.admin.Outcome;
 import io.rotamq.core.admin.ShardAdmin;
 import io.rotamq.core.choice.Enrollment;
-import io.rotamq.core.client.BridgeSessions;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.session.Session;

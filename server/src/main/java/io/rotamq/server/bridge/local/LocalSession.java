@@ -1,7 +1,7 @@
 package io.rotamq.server.bridge.local;
 
 import io.rotamq.core.Shard;
-import io.rotamq.core.client.BridgeSessions;
+import io.rotamq.core.access.BridgeSessions;
 import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.ConnackProperties;
 import io.rotamq.mqtt.Connect;

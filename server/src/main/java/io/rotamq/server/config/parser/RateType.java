@@ -1,6 +1,6 @@
 package io.rotamq.server.config.parser;
 
-import io.rotamq.core.client.Rate;
+import io.rotamq.core.ratelimit.Rate;
 import io.rotamq.formats.Numbers;
 import io.rotamq.server.text.Tokens;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.rotamq.server.config.settings;
 
-import io.rotamq.core.client.Rate;
-import io.rotamq.core.client.RateLimit;
+import io.rotamq.core.ratelimit.Rate;
+import io.rotamq.core.ratelimit.RateLimit;
 import io.rotamq.server.config.parser.Caveat;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.parser.EntryListType;

@@ -1,6 +1,5 @@
 package io.rotamq.server.config.sharing;
 
-import io.rotamq.core.client.Rate;
 import io.rotamq.core.port.DeliveryRate;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOption.Scope;
@@ -8,6 +7,7 @@ import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.OptionType;
 import io.rotamq.core.port.OrAuto;
+import io.rotamq.core.ratelimit.Rate;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.config.parser.AutoType;

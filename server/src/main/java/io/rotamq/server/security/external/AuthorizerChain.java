@@ -1,7 +1,7 @@
 package io.rotamq.server.security.external;
 
-import io.rotamq.core.client.AccessRequest;
-import io.rotamq.core.client.ParsedRules;
+import io.rotamq.core.access.AccessRequest;
+import io.rotamq.core.access.ParsedRules;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.Internal;

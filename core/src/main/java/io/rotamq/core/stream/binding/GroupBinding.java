@@ -1,0 +1,270 @@
+package io.rotamq.core.stream.binding;
+
+import io.rotamq.core.job.JobRules;
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.session.Session;
+import io.rotamq.core.share.Group;
+import io.rotamq.core.share.Member;
+import io.rotamq.core.source.GroupSource;
+import io.rotamq.core.strategy.Roster;
+import io.rotamq.core.stream.dispatch.ConsumerGroup;
+import io.rotamq.core.stream.dispatch.StreamConsumer;
+import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Presents the local members of a share group as the consumers of a durable subscription. The group
+ * ends with its last session and may begin again, so it is looked up after each change. Owned by
+ * the stream's shard, but for the calls of {@link GroupSource}.
+ */
+public final class GroupBinding implements GroupSource, ConsumerGroup {
+    /**
+     * How long deliveries from before the binding can hold the subscription up while no member
+     * completes one.
+     */
+    private static final long MAX_DRAIN_MILLIS = 30_000;
+
+    /** Lets a message that was forwarded to another node arrive there, or be refused and return. */
+    private static final long FORWARD_MILLIS = 300;
+
+    private final GroupHost host;
+    private final SubscriptionFilter filter;
+    private final EventLoop loop;
+    private final AtomicBoolean changed = new AtomicBoolean(true);
+    private volatile @Nullable Runnable wake;
+    private volatile JobRules rules = JobRules.NONE;
+
+    private @Nullable Group group;
+    private Map<Member, MemberConsumer> connected = Map.of();
+    private List<StreamConsumer> consumers = List.of();
+
+    /** Members may still have deliveries that the group made itself. */
+    private boolean draining;
+
+    /** Whether the members get the plain backlog; if not, a {@code BacklogImport} takes it. */
+    private final boolean finishesBacklog;
+
+    private boolean asking;
+    private long drainDeadline = Long.MAX_VALUE;
+    private long acknowledged;
+    private boolean forwards;
+
+    /** Until when the backlog counts as not empty; 0 for no longer, -1 if it has yet to begin. */
+    private long queuedUntil;
+
+    /** Not yet bound to its group. */
+    public GroupBinding(GroupHost host, SubscriptionDefinition subscription, EventLoop loop) {
+        this.host = host;
+        this.filter = subscription.group();
+        this.finishesBacklog = subscription.backlog() == SubscriptionDefinition.Backlog.NONE;
+        this.draining = finishesBacklog;
+        this.loop = loop;
+    }
+
+    /** From now on live publishes bypass the group; any thread. */
+    public static GroupBinding bind(
+            GroupHost host, SubscriptionDefinition subscription, EventLoop loop) {
+        GroupBinding binding = new GroupBinding(host, subscription, loop);
+        host.routes().sources().bind(binding.filter.toString(), binding);
+        binding.draining &= host.routes().group(binding.filter) != null;
+        if (binding.draining) {
+            binding.keepBacklog();
+        }
+        return binding;
+    }
+
+    /** Once it is bound to a live group: the backlog outlasts the group's members. Any thread. */
+    public void keepBacklog() {
+        if (finishesBacklog) {
+            BacklogPlaceholder.join(host, filter, loop, () -> draining);
+        }
+    }
+
+    public static List<Member> connectedMembers(GroupHost host, SubscriptionFilter filter) {
+        Group found = host.routes().group(filter);
+        Roster roster = found == null ? Roster.EMPTY : found.roster();
+        return IntStream.range(0, roster.size())
+                .mapToObj(i -> Member.of(roster.member(i)))
+                .filter(member -> member.recipient().isLocal() && member.recipient().isOnline())
+                .filter(member -> !member.isTentative())
+                .toList();
+    }
+
+    /** Answers, on that loop, whether any of the members has a delivery of the plain group. */
+    public static void askBusy(
+            GroupHost host, List<Member> members, EventLoop on, Consumer<Boolean> then) {
+        Callback.<Member, Boolean>all(
+                members,
+                (member, answer) -> {
+                    Session session = (Session) member.recipient();
+                    host.loop(session.shard())
+                            .execute(
+                                    () ->
+                                            answer.done(
+                                                    session.sourceDeliveries()
+                                                            .hasGroupDeliveries(member)));
+                },
+                Callback.of(
+                        answers -> on.execute(() -> then.accept(answers.contains(true))), _ -> {}));
+    }
+
+    @Override
+    public void membersChanged() {
+        changed.set(true);
+        wake();
+    }
+
+    /** A plain group would take the PUBACK of an explicit member for the end of its job. */
+    @Override
+    public void unbound() {
+        for (Member member : connectedMembers(host, filter)) {
+            if (rules.explicit() || member.grant().explicitSettlement()) {
+                Session session = (Session) member.recipient();
+                host.loop(session.shard())
+                        .execute(
+                                () ->
+                                        session.sourceDeliveries()
+                                                .expel(
+                                                        filter,
+                                                        "the group is no longer durable, so it has"
+                                                                + " no explicit settlement"));
+            }
+        }
+    }
+
+    @Override
+    public void creditAvailable() {
+        wake();
+    }
+
+    @Override
+    public void onChange(Runnable action) {
+        wake = action;
+    }
+
+    @Override
+    public List<StreamConsumer> consumers() {
+        if (changed.get() && changed.getAndSet(false)) {
+            group = host.routes().group(filter);
+            Map<Member, MemberConsumer> next = new LinkedHashMap<>();
+            for (Member member : connectedMembers(host, filter)) {
+                MemberConsumer known = connected.get(member);
+                next.put(
+                        member,
+                        known != null && known.isCurrent()
+                                ? known
+                                : new MemberConsumer(
+                                        member,
+                                        () -> rules,
+                                        loop,
+                                        host.loop(member.recipient().shard())));
+            }
+            connected = next;
+            next.values().forEach(MemberConsumer::refresh);
+            // An MQTT 3 member may have subscribed before the option was set.
+            consumers =
+                    next.values().stream()
+                            .filter(each -> each.isExplicit() || !rules.explicit())
+                            .map(StreamConsumer.class::cast)
+                            .toList();
+        }
+        return consumers;
+    }
+
+    @Override
+    public boolean hasBacklog() {
+        if (hasQueued()) {
+            expectBacklog();
+        } else if (draining && !asking) {
+            askMembers();
+        }
+        return draining;
+    }
+
+    /** Before its first use: the group has been live in a cluster until now. */
+    public void expectForwarded() {
+        forwards = true;
+        queuedUntil = -1;
+    }
+
+    @Override
+    public void configure(JobRules next) {
+        if (!next.equals(rules)) {
+            rules = next;
+            membersChanged();
+        }
+    }
+
+    @Override
+    public long jobTimeMicros() {
+        return Math.round(
+                connected.values().stream()
+                        .mapToLong(MemberConsumer::jobTimeMicros)
+                        .filter(time -> time > 0)
+                        .average()
+                        .orElse(0));
+    }
+
+    @Override
+    public Set<String> explicitConsumers() {
+        return connected.values().stream()
+                .filter(MemberConsumer::isExplicit)
+                .map(MemberConsumer::clientId)
+                .collect(Collectors.toSet());
+    }
+
+    /** Whether the group may have messages from this node that no member has taken. */
+    public boolean hasQueued() {
+        if (!finishesBacklog) {
+            return false;
+        }
+        boolean pending = group != null && group.pending() > 0;
+        if (forwards && (pending || queuedUntil < 0)) {
+            queuedUntil = loop.now() + FORWARD_MILLIS;
+        } else if (queuedUntil > 0 && loop.now() >= queuedUntil) {
+            queuedUntil = 0;
+        }
+        return pending || queuedUntil > 0;
+    }
+
+    /** Members may yet get messages from the group's backlog, here or on another node. */
+    public void expectBacklog() {
+        draining = true;
+        drainDeadline = Long.MAX_VALUE;
+    }
+
+    private void askMembers() {
+        asking = true;
+        long completed = group == null ? 0 : group.totals().acknowledged();
+        if (completed != acknowledged || drainDeadline == Long.MAX_VALUE) {
+            acknowledged = completed;
+            drainDeadline = loop.now() + MAX_DRAIN_MILLIS;
+        }
+        askBusy(host, List.copyOf(connected.keySet()), loop, this::answered);
+    }
+
+    private void answered(boolean busy) {
+        asking = false;
+        draining = (busy && loop.now() < drainDeadline) || drainDeadline == Long.MAX_VALUE;
+        if (!draining) {
+            wake();
+        }
+    }
+
+    private void wake() {
+        Runnable action = wake;
+        if (action != null) {
+            action.run();
+        }
+    }
+}

@@ -1,0 +1,250 @@
+package io.rotamq.core.stream.binding;
+
+import io.rotamq.core.flow.Window;
+import io.rotamq.core.job.ConnectionJobs;
+import io.rotamq.core.job.JobHost;
+import io.rotamq.core.job.JobListener;
+import io.rotamq.core.job.JobResult;
+import io.rotamq.core.job.JobRules;
+import io.rotamq.core.job.JobTracker;
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.session.Session;
+import io.rotamq.core.session.SourceDeliveries;
+import io.rotamq.core.share.Member;
+import io.rotamq.core.source.DeliveryListener;
+import io.rotamq.core.strategy.ConnectionDetails;
+import io.rotamq.core.strategy.KeyFilter;
+import io.rotamq.core.strategy.Message;
+import io.rotamq.core.strategy.Publisher;
+import io.rotamq.core.strategy.Roster;
+import io.rotamq.core.stream.dispatch.StreamConsumer;
+import io.rotamq.core.trace.hook.SessionTrace;
+import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.topic.TopicName;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One connection of a group member as a consumer: carries deliveries to the session's shard, and
+ * their results back. The methods of {@link JobHost} run on the session's shard.
+ */
+public final class MemberConsumer implements StreamConsumer, JobHost {
+    private final Member member;
+    private final Session session;
+    private final SourceDeliveries deliveries;
+    private final Window window;
+    private final long epoch;
+    private final EventLoop streamLoop;
+    private final EventLoop sessionLoop;
+
+    private final Supplier<JobRules> rules;
+    private final JobTracker tracker;
+    private final int sessionLimit;
+
+    /** A copy, so that no key changes its owner in the middle of a round of dispatching. */
+    private KeyFilter keys = KeyFilter.ALL_KEYS;
+
+    private final @Nullable ConnectionDetails connection;
+
+    /** Written by the stream's shard. */
+    private final AtomicLong claimed = new AtomicLong();
+
+    MemberConsumer(
+            Member member, Supplier<JobRules> rules, EventLoop streamLoop, EventLoop sessionLoop) {
+        this.rules = rules;
+        this.sessionLimit = streamLoop.settings().sessions().maximumInflight();
+        this.tracker = new JobTracker(this, sessionLoop);
+        this.member = member;
+        this.session = (Session) member.recipient();
+        this.deliveries = session.sourceDeliveries();
+        this.window = session.window();
+        this.epoch = window.epoch();
+        this.connection = session.connectionDetails();
+        this.streamLoop = streamLoop;
+        this.sessionLoop = sessionLoop;
+    }
+
+    /** How many deliveries the client may have unanswered. */
+    public int windowSize() {
+        if (connection == null) {
+            return 0;
+        }
+        int limit = rules().maxInflight();
+        return Math.min(limit == 0 ? sessionLimit : limit, connection.receiveMaximum());
+    }
+
+    /** How many more it can take now. */
+    public int room() {
+        return hasCredit() ? Math.min(window.room(), freePlaces()) : 0;
+    }
+
+    /** Whether its jobs end with a publish instead of their PUBACK. */
+    public boolean isExplicit() {
+        return connection != null
+                && connection.mqtt5()
+                && (rules().explicit() || member.grant().explicitSettlement());
+    }
+
+    /** Takes up the member's key filter, and a {@code max-inflight} above its window's size. */
+    void refresh() {
+        keys = member.keys();
+        int wanted = windowSize();
+        ConnectionDetails now = session.connectionDetails();
+        if (now != null && wanted > now.window()) {
+            sessionLoop.execute(() -> session.widenWindow(wanted));
+        }
+    }
+
+    long jobTimeMicros() {
+        return tracker.jobTimeMicros();
+    }
+
+    private int freePlaces() {
+        return windowSize() - (int) (claimed.getOpaque() - tracker.released());
+    }
+
+    /** False once the client is on another connection. */
+    boolean isCurrent() {
+        return window.epoch() == epoch;
+    }
+
+    @Override
+    public String clientId() {
+        return session.clientId();
+    }
+
+    @Override
+    public KeyFilter keys() {
+        return keys;
+    }
+
+    @Override
+    public boolean wantsDetails() {
+        return member.grant().jobDetails();
+    }
+
+    @Override
+    public boolean hasCredit() {
+        return window.peek() == epoch && !member.hasLeft() && freePlaces() > 0;
+    }
+
+    @Override
+    public boolean claim() {
+        long taken = hasCredit() ? window.claim() : Window.FULL;
+        if (taken == epoch) {
+            claimed.setOpaque(claimed.getPlain() + 1);
+        } else if (taken >= 0) {
+            sessionLoop.execute(() -> session.unclaim(taken));
+        }
+        return taken == epoch;
+    }
+
+    @Override
+    public void deliver(int partition, Publish publish, JobListener listener) {
+        if (isLocal()) {
+            start(publish, listener);
+        } else {
+            sessionLoop.execute(() -> start(publish, listener));
+        }
+    }
+
+    private void start(Publish publish, JobListener listener) {
+        ConnectionJobs jobs = deliveries.jobs(epoch, sessionLoop.clock());
+        if (jobs == null || member.hasLeft()) {
+            returnUnsent(listener);
+        } else {
+            tracker.start(jobs, publish, listener, isExplicit());
+        }
+    }
+
+    @Override
+    public void returnUnsent(JobListener listener) {
+        report(listener, JobResult.Kind.UNSENT.result());
+        session.unclaim(epoch);
+    }
+
+    @Override
+    public void supersede(JobListener delivery) {
+        sessionLoop.execute(() -> tracker.supersede(delivery));
+    }
+
+    @Override
+    public String group() {
+        return member.group().toString();
+    }
+
+    @Override
+    public JobRules rules() {
+        return rules.get();
+    }
+
+    @Override
+    public void send(Publish publish, DeliveryListener listener) {
+        // The time matters only for the expiry, so most messages need no clock.
+        long now = publish.messageExpiry() < 0 ? 0 : sessionLoop.now();
+        deliveries.deliver(member, epoch, new Message(publish, Publisher.BROKER, 0, now), listener);
+    }
+
+    @Override
+    public void report(JobListener listener, JobResult result) {
+        switch (result.kind()) {
+            case ACKNOWLEDGED -> member.tally().countAcknowledged();
+            case REJECTED, RETRY, DEAD -> member.tally().countRefused();
+            case LOST, UNSENT, TOO_LARGE, RETURNED, EVICTED -> member.tally().countRedispatched();
+            case TIMED_OUT, UNRESPONSIVE, STALLED -> {}
+        }
+        if (isLocal()) {
+            listener.ended(result);
+        } else {
+            streamLoop.execute(() -> listener.ended(result));
+        }
+    }
+
+    @Override
+    public boolean hasLeft() {
+        return member.hasLeft();
+    }
+
+    @Override
+    public boolean hasOtherMembers() {
+        Roster roster = member.group().roster();
+        return IntStream.range(0, roster.size())
+                .mapToObj(roster::member)
+                .anyMatch(other -> !other.equals(member) && other.recipient().isOnline());
+    }
+
+    @Override
+    public boolean isReading() {
+        return deliveries.isReading();
+    }
+
+    @Override
+    public boolean isFull() {
+        return window.free() == 0 || freePlaces() <= 0;
+    }
+
+    @Override
+    public void disconnect(String reason) {
+        deliveries.disconnect(epoch, reason);
+    }
+
+    /** Like {@link #disconnect}, from the stream's shard. */
+    public void evict(String reason) {
+        sessionLoop.execute(() -> disconnect(reason));
+    }
+
+    @Override
+    public @Nullable SessionTrace trace(TopicName topic, byte[] properties) {
+        if (!sessionLoop.meter().tracer().isOn()) {
+            return null;
+        }
+        Publish header = new Publish(topic, new byte[0], 1, false, false, 0, -1, properties);
+        return deliveries.trace(member, new Message(header, Publisher.BROKER, 0, 0));
+    }
+
+    private boolean isLocal() {
+        return streamLoop.index() == sessionLoop.index();
+    }
+}

@@ -1,0 +1,114 @@
+package io.rotamq.core.stream.conversion;
+
+import io.rotamq.core.stream.binding.GroupHost;
+import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.Position;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.model.SubscriptionDefinition.Backlog;
+import io.rotamq.mqtt.Internal;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which subscriptions import a backlog, and keeps this node's imports. Any thread. */
+@Internal
+public final class BacklogImports {
+    private final GroupHost host;
+    private final ImportCatalog catalog;
+    private final IntPredicate allNodesHave;
+    private final Map<Long, BacklogImport> running = new ConcurrentHashMap<>();
+
+    /**
+     * @param allNodesHave asked about a feature level
+     */
+    public BacklogImports(GroupHost host, ImportCatalog catalog, IntPredicate allNodesHave) {
+        this.host = host;
+        this.catalog = catalog;
+        this.allNodesHave = allNodesHave;
+    }
+
+    /** Carries the state of imports over to the next catalog, and marks the new ones. */
+    public Catalog mark(Catalog next, Catalog previous) {
+        Catalog marked = next;
+        for (StreamDefinition stream : next.streams()) {
+            StreamDefinition old = previous.find(stream.name()).orElse(null);
+            // A record can name only one subscription that skips it.
+            boolean free = old == null || old.importing().isEmpty();
+            StreamDefinition changed = stream;
+            for (SubscriptionDefinition each : stream.subscriptions()) {
+                SubscriptionDefinition known =
+                        old == null ? null : old.subscription(each.group()).orElse(null);
+                if (known != null) {
+                    changed =
+                            changed.with(
+                                    each.backlog() == Backlog.IMPORTED
+                                            ? each
+                                            : each.withBacklog(known.backlog()));
+                } else if (free && continuesPlainGroup(each, old == null)) {
+                    free = false;
+                    changed = changed.with(each.withBacklog(Backlog.IMPORTING));
+                } else {
+                    changed = changed.with(each.withBacklog(Backlog.NONE));
+                }
+            }
+            marked = marked.with(changed);
+        }
+        return marked;
+    }
+
+    /** One that replays a stream would get the backlog behind newer records. */
+    private boolean continuesPlainGroup(SubscriptionDefinition added, boolean newStream) {
+        return (newStream || added.start() instanceof Position.Latest)
+                && host.routes().group(added.group()) != null
+                && allNodesHave.test(BacklogImport.FEATURE_LEVEL);
+    }
+
+    /**
+     * Creates or updates a stream's imports. Call it before its {@link Cutover} begins and the
+     * catalog is installed.
+     */
+    public void prepare(StreamDefinition next, TargetStream capture, BacklogImport.Nodes others) {
+        for (SubscriptionDefinition each : next.subscriptions()) {
+            BacklogImport known = running.get(each.id());
+            if (known != null) {
+                known.update(each);
+            } else if (each.backlog() != Backlog.NONE) {
+                running.put(each.id(), new BacklogImport(host, catalog, capture, each, others));
+            }
+        }
+    }
+
+    /** Starts the import of a new subscription, if it has one, once its group is bound. */
+    public void start(SubscriptionDefinition added, @Nullable Cutover cutover) {
+        BacklogImport prepared = running.get(added.id());
+        if (prepared != null) {
+            prepared.start(cutover);
+        }
+    }
+
+    public void remove(SubscriptionDefinition removed) {
+        BacklogImport known = running.remove(removed.id());
+        if (known != null) {
+            known.close();
+        }
+    }
+
+    /** That of all nodes. */
+    public ImportProgress progress(SubscriptionDefinition subscription) {
+        BacklogImport known = running.get(subscription.id());
+        return known == null ? ImportProgress.DONE : known.progress();
+    }
+
+    /** That of this node, for another. Called and answered on the stream's shard. */
+    public void measure(long subscription, Callback<ImportProgress> then) {
+        BacklogImport known = running.get(subscription);
+        if (known == null) {
+            then.done(ImportProgress.UNKNOWN);
+        } else {
+            known.measure(then);
+        }
+    }
+}

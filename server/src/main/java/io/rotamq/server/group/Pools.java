@@ -1,0 +1,271 @@
+package io.rotamq.server.group;
+
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOptions;
+import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.stream.Streams;
+import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.mqtt.Internal;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.server.api.BlockingCall;
+import io.rotamq.server.config.settings.StreamOption;
+import io.rotamq.server.config.settings.StreamOptions;
+import io.rotamq.server.config.sharing.OptionSettings;
+import io.rotamq.server.stream.StreamService;
+import io.rotamq.server.stream.conversion.GroupConversion;
+import io.rotamq.server.stream.conversion.SubscriptionPatch;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates and deletes a durable group together with its stream. Blocks; never for a shard's thread.
+ */
+@Internal
+public record Pools(Streams streams, StreamService service) {
+    private static final Logger LOG = LoggerFactory.getLogger(Pools.class);
+    private static final String KEY = "key";
+    private static final String START = "start";
+
+    /** The group as it is now; {@code created} is false if it was durable before. */
+    public record Creation(
+            StreamDefinition stream,
+            SubscriptionDefinition subscription,
+            boolean created,
+            boolean streamCreated,
+            List<String> warnings) {}
+
+    /**
+     * Repeating it changes nothing. A plain group of that name is converted, and keeps its backlog,
+     * its order and the options that it was given.
+     *
+     * @param stated options of the subscription and of its stream
+     */
+    public Creation create(SubscriptionFilter group, Map<String, String> stated)
+            throws StreamException {
+        Map<String, String> request = new LinkedHashMap<>(stated);
+        if (request.containsKey(KEY) && !request.containsKey("strategy")) {
+            request.putIfAbsent("type", "key_shared");
+        }
+        if (service.streamOf(group).isEmpty()) {
+            try {
+                return add(group, request);
+            } catch (StreamException e) {
+                // Another request may have created it meanwhile.
+                if (e.kind() != StreamException.Kind.CONFLICT
+                        || service.streamOf(group).isEmpty()) {
+                    throw e;
+                }
+            }
+        }
+        Creation existing = existing(group, request);
+        service.awaitImport(group);
+        return existing;
+    }
+
+    private Creation add(SubscriptionFilter group, Map<String, String> stated)
+            throws StreamException {
+        boolean plain =
+                streams.host().routes().group(String.valueOf(group.shareName()), group.filter())
+                        != null;
+        GroupOptions inherited =
+                plain ? streams.host().routes().settingsOf(group).options() : GroupOptions.DEFAULTS;
+        // A rule that writes a default, such as max-attempts: 0, means it too.
+        Predicate<GroupOption<?>> given =
+                option ->
+                        !inherited.isDefault(option)
+                                || (plain && streams.host().routes().rulesOf(group).names(option));
+        Map<String, Object> request = new LinkedHashMap<>();
+        for (GroupOption<?> option : GroupOption.OF_SUBSCRIPTIONS) {
+            if (!given.test(option)) {
+                request.put(option.key(), OptionSettings.json(GroupOptions.POOL, option));
+            }
+        }
+        // An explicit max-attempts keeps its meaning.
+        if (stated.containsKey(GroupOption.MAX_ATTEMPTS.key())
+                || given.test(GroupOption.MAX_ATTEMPTS)
+                || !streams.allNodesHave(GroupOption.RETRY_FOR.featureLevel())) {
+            request.remove(GroupOption.RETRY_FOR.key());
+        }
+
+        request.putAll(stated);
+        GroupConversion.Outcome made =
+                plain
+                        ? service.makeDurable(
+                                group,
+                                GroupConversion.ofPool(
+                                        group, streams.host().routes().settingsOf(group), request))
+                        : subscribe(group, request);
+        List<String> warnings = new ArrayList<>(made.warnings());
+        warnings.addAll(warnings(made.stream(), group));
+        if (made.streamCreated()) {
+            warnings.addAll(overlaps(made.stream()));
+        }
+        return new Creation(
+                made.stream(), made.subscription(), true, made.streamCreated(), warnings);
+    }
+
+    private GroupConversion.Outcome subscribe(SubscriptionFilter group, Map<String, Object> request)
+            throws StreamException {
+        Object start = request.remove(START);
+        GroupConversion conversion = GroupConversion.ofPool(group, GroupSettings.DEFAULTS, request);
+        GroupConversion.Outcome plan = conversion.plan(streams.catalog());
+        Streams.Change change =
+                current -> current.with(startingAt(start, conversion.plan(current)));
+        StreamDefinition stream =
+                BlockingCall.<Catalog>of(then -> streams.change(change, then))
+                        .serving(group)
+                        .orElseThrow();
+        LOG.info("Created {} in stream {}", group, stream.name());
+        return new GroupConversion.Outcome(
+                stream,
+                stream.subscription(group).orElseThrow(),
+                plan.streamCreated(),
+                false,
+                stream.retention().equals(Retention.FOREVER)
+                        ? List.of(
+                                "stream %1$s also keeps finished jobs, until the disk is full; to remove them: rotamq streams update %1$s --until-acknowledged"
+                                        .formatted(stream.name()))
+                        : List.of());
+    }
+
+    /**
+     * A stream that keeps jobs until they are acknowledged would remove what its first group skips.
+     */
+    private static StreamDefinition startingAt(
+            @Nullable Object stated, GroupConversion.Outcome plan) throws StreamException {
+        StreamDefinition stream = plan.stream();
+        boolean first =
+                stream.retention().untilAcknowledged() && stream.subscriptions().size() == 1;
+        Object start = stated == null && first ? "earliest" : stated;
+        return start == null
+                ? stream
+                : stream.with(
+                        StreamOptions.subscription(
+                                StreamOptions.describe(plan.subscription()), Map.of(START, start)));
+    }
+
+    private List<String> warnings(StreamDefinition stream, SubscriptionFilter group) {
+        List<String> warnings = new ArrayList<>();
+        Retention retention = stream.retention();
+        if (retention.maxAge() > 0 || retention.limitsSize()) {
+            warnings.add(
+                    "stream %s removes its oldest messages at its limits, also unfinished jobs"
+                            .formatted(stream.name()));
+        }
+        stream.subscriptions().stream()
+                .map(SubscriptionDefinition::group)
+                .filter(other -> !other.equals(group))
+                .findFirst()
+                .ifPresent(
+                        other ->
+                                warnings.add(
+                                        "%s reads stream %s too: a job that matches both groups is done once by each"
+                                                .formatted(other, stream.name())));
+        return warnings;
+    }
+
+    private List<String> overlaps(StreamDefinition created) {
+        List<String> others =
+                streams.catalog().streams().stream()
+                        .filter(
+                                each ->
+                                        !each.name().equals(created.name())
+                                                && each.overlaps(created))
+                        .map(StreamDefinition::name)
+                        .toList();
+        return others.isEmpty()
+                ? List.of()
+                : List.of(
+                        "stream %s shares topics with %s: a message on those is stored in each, and done by the groups of each"
+                                .formatted(created.name(), String.join(", ", others)));
+    }
+
+    /** Options that the request does not name may have been changed since. */
+    private Creation existing(SubscriptionFilter group, Map<String, String> stated)
+            throws StreamException {
+        StreamDefinition stream = serving(group);
+        SubscriptionDefinition old = stream.subscription(group).orElseThrow();
+        List<String> different = new ArrayList<>();
+        for (Map.Entry<String, String> option : stated.entrySet()) {
+            Map<String, String> one = Map.ofEntries(option);
+            boolean same =
+                    switch (option.getKey().split("\\.", 2)[0]) {
+                        case START -> true; // as in the file, it counts only at creation
+                        case "stream" -> option.getValue().strip().equals(stream.name());
+                        case String key when StreamOption.isOfNewStream(key) ->
+                                StreamOptions.describe(
+                                                StreamOptions.stream(
+                                                        StreamOptions.describe(stream), one))
+                                        .equals(StreamOptions.describe(stream));
+                        default ->
+                                StreamOptions.describe(SubscriptionPatch.apply(old, stream, one))
+                                        .equals(StreamOptions.describe(old));
+                    };
+            if (!same) {
+                different.add(option.getKey());
+            }
+        }
+        if (!different.isEmpty()) {
+            throw StreamException.conflict(
+                    "%s exists already, with another %s; see rotamq groups show, and change it with rotamq groups set or delete it first"
+                            .formatted(group, String.join(" and ", different)));
+        }
+        return new Creation(stream, old, false, false, List.of());
+    }
+
+    /**
+     * Also deletes a stream that keeps jobs until they are acknowledged once no group can read it,
+     * since it would fill the disk.
+     *
+     * @param discard whether unfinished jobs may be given up
+     * @return the name of the stream, if it was deleted too
+     */
+    public Optional<String> delete(SubscriptionFilter group, boolean discard)
+            throws StreamException {
+        String name = serving(group).name();
+        service.refuseIfInFile(name, group);
+        long lag = service.status(name, group).lag();
+        boolean uncounted =
+                !service.importProgress(group).isDone()
+                        || !service.status(name).unavailablePartitions().isEmpty();
+        if (!discard && (lag > 0 || uncounted)) {
+            throw StreamException.conflict(
+                    "%s has unfinished jobs (%s); let its workers finish, or give the jobs up with --discard"
+                            .formatted(group, uncounted ? "they cannot be counted now" : lag));
+        }
+        Streams.Change change =
+                current -> {
+                    StreamDefinition rest = current.get(name).without(group);
+                    boolean unused =
+                            rest.subscriptions().isEmpty()
+                                    && rest.retention().untilAcknowledged()
+                                    && !rest.clientSubscriptions()
+                                    && !service.isInFile(name);
+                    return unused ? current.with(rest).without(name) : current.with(rest);
+                };
+        Catalog after = BlockingCall.of(then -> streams.change(change, then));
+        LOG.info("Deleted {} with {} unfinished jobs", group, lag);
+        return after.find(name).isEmpty() ? Optional.of(name) : Optional.empty();
+    }
+
+    private StreamDefinition serving(SubscriptionFilter group) throws StreamException {
+        return service.streamOf(group)
+                .orElseThrow(
+                        () ->
+                                StreamException.conflict(
+                                        group
+                                                + " is not durable; a plain group ends with the"
+                                                + " session of its last worker"));
+    }
+}

@@ -1,0 +1,52 @@
+package io.rotamq.server.stream.conversion;
+
+import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.server.config.settings.StreamOptions;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Which type of durable subscription, and which stream, keep the order of a plain strategy. */
+final class Equivalence {
+    private Equivalence() {}
+
+    static SubscriptionType typeOf(GroupSettings.StrategyName strategy) {
+        return switch (strategy) {
+            case ROUND_ROBIN_PER_GROUP, ROUND_ROBIN, RANDOM, LOCAL, LEAST_INFLIGHT ->
+                    SubscriptionType.SHARED;
+            case STICKY, HASH_CLIENTID, HASH_TOPIC, KEY_SHARED -> SubscriptionType.KEY_SHARED;
+            case FAILOVER -> SubscriptionType.FAILOVER;
+            case EXCLUSIVE -> SubscriptionType.EXCLUSIVE;
+        };
+    }
+
+    /** Empty unless the strategy keeps order by a key. */
+    static Optional<RoutingKey> keyOf(GroupSettings.Choice choice) {
+        return switch (choice.strategy()) {
+            case STICKY, HASH_CLIENTID -> Optional.of(RoutingKey.BY_CLIENT_ID);
+            case HASH_TOPIC -> Optional.of(RoutingKey.BY_TOPIC);
+            case KEY_SHARED -> Optional.of(choice.key());
+            default -> Optional.empty();
+        };
+    }
+
+    /** Which order of the strategy the stream cannot keep; null if none. */
+    static @Nullable String lostOrder(GroupSettings.Choice choice, StreamDefinition stream) {
+        Optional<RoutingKey> key = keyOf(choice);
+        if (key.isPresent() && !key.get().equals(stream.key())) {
+            return "the group keeps order by %s, but stream %s by %s"
+                    .formatted(
+                            StreamOptions.describe(key.get()),
+                            stream.name(),
+                            StreamOptions.describe(stream.key()));
+        }
+        SubscriptionType type = typeOf(choice.strategy());
+        return (type == SubscriptionType.FAILOVER || type == SubscriptionType.EXCLUSIVE)
+                        && stream.partitions() > 1
+                ? "the group keeps the order of all messages, but stream %s only that within each of its %d partitions"
+                        .formatted(stream.name(), stream.partitions())
+                : null;
+    }
+}

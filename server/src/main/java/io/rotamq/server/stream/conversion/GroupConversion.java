@@ -1,0 +1,284 @@
+package io.rotamq.server.stream.conversion;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.mqtt.Internal;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.mqtt.topic.TopicName;
+import io.rotamq.server.config.settings.StreamOption;
+import io.rotamq.server.config.settings.StreamOptions;
+import io.rotamq.server.text.Tokens;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Plans how a plain group becomes durable: in which stream, and with which options. */
+@Internal
+public final class GroupConversion {
+    private final SubscriptionFilter group;
+    private final GroupSettings settings;
+    private final Map<String, @Nullable Object> streamOptions = new LinkedHashMap<>();
+    private final Map<String, @Nullable Object> subscriptionOptions = new LinkedHashMap<>();
+    private @Nullable String streamName;
+    private boolean dryRun;
+
+    /**
+     * Whether a new stream is a pool's own, rather than one that a plain group's operator shapes.
+     */
+    private boolean forPool;
+
+    /**
+     * * What was done, or would be.
+     *
+     * @param warnings how the group will behave differently, each with its fix
+     */
+    public record Outcome(
+            StreamDefinition stream,
+            SubscriptionDefinition subscription,
+            boolean streamCreated,
+            boolean dryRun,
+            List<String> warnings) {}
+
+    public GroupConversion(SubscriptionFilter group, GroupSettings settings, Map<?, ?> request)
+            throws StreamException {
+        this.group = group;
+        this.settings = settings;
+        for (Map.Entry<?, ?> each : request.entrySet()) {
+            if (each.getValue() != null) {
+                take(String.valueOf(each.getKey()), each.getValue());
+            }
+        }
+    }
+
+    private void take(String key, Object value) throws StreamException {
+        if (key.equals("stream")) {
+            streamName = value.toString().strip();
+        } else if (key.equals("dry-run")) {
+            dryRun =
+                    Tokens.bool(value.toString())
+                            .orElseThrow(
+                                    () ->
+                                            StreamException.invalid(
+                                                    "dry-run: allowed: true or false"));
+        } else if (List.of("share", "filter", "start").contains(key)) {
+            throw StreamException.invalid(
+                    key + ": cannot be given; the group keeps its name, and goes on where it is");
+        } else if (StreamOption.isOfNewStream(key)) {
+            streamOptions.put(key, value);
+        } else {
+            subscriptionOptions.put(key, value);
+        }
+    }
+
+    /** The conversion for {@code groups create}. */
+    public static GroupConversion ofPool(
+            SubscriptionFilter group, GroupSettings settings, Map<?, ?> request)
+            throws StreamException {
+        GroupConversion conversion = new GroupConversion(group, settings, request);
+        conversion.forPool = true;
+        return conversion;
+    }
+
+    public boolean isDryRun() {
+        return dryRun;
+    }
+
+    /** The stream with the group as its subscription. */
+    public Outcome plan(Catalog catalog) throws StreamException {
+        Optional<StreamDefinition> serving = catalog.serving(group);
+        if (serving.isPresent()) {
+            return repeat(serving.get());
+        }
+        Optional<StreamDefinition> covering = existingStream(catalog);
+        Optional<SubscriptionDefinition> moving = covering.flatMap(StreamDefinition::importing);
+        if (moving.isPresent()) {
+            throw StreamException.conflict(
+                    "the backlog of %s is still moving into this stream; try again after that"
+                            .formatted(moving.get().group()));
+        }
+        StreamDefinition stream = covering.isPresent() ? covering.get() : newStream(catalog);
+        Map<String, Object> options =
+                new LinkedHashMap<>(StreamOptions.describe(settings.options()));
+        options.put("share", String.valueOf(group.shareName()));
+        options.put("filter", group.filter().toString());
+        options.put("type", Equivalence.typeOf(settings.choice().strategy()).label());
+        // What an existing stream holds, the group has had live.
+        options.put("start", covering.isPresent() ? "latest" : "earliest");
+        SubscriptionDefinition subscription =
+                StreamOptions.subscription(
+                                options, SubscriptionPatch.normalize(subscriptionOptions, stream))
+                        .withPaused(settings.get(GroupOption.PAUSED));
+        String disorder = Equivalence.lostOrder(settings.choice(), stream);
+        // A new stream differs from the group only where the request says so.
+        if (disorder != null && covering.isPresent() && type() == null) {
+            throw StreamException.conflict(disorder + "; give a type to accept that");
+        }
+        List<String> warnings = warnings(stream, subscription, disorder);
+        return new Outcome(
+                stream.with(subscription), subscription, covering.isEmpty(), dryRun, warnings);
+    }
+
+    /** The stream that the request names, or else the only one that fits it. */
+    private Optional<StreamDefinition> existingStream(Catalog catalog) throws StreamException {
+        if (streamName != null) {
+            Optional<StreamDefinition> named =
+                    catalog.find(streamName).filter(each -> each.covers(group.filter()));
+            return named.isPresent() ? Optional.of(checkExisting(named.get())) : named;
+        }
+        List<StreamDefinition> fitting = new ArrayList<>();
+        for (StreamDefinition each : catalog.allCovering(group.filter())) {
+            if (hasStatedOptions(each) && hasWantedKey(each) && !wouldLoop(each)) {
+                fitting.add(each);
+            }
+        }
+        if (fitting.size() > 1) {
+            throw StreamException.conflict(
+                    "stream: the streams %s fit this group; name one of them, or a new one, with --stream NAME"
+                            .formatted(
+                                    String.join(
+                                            " and ",
+                                            fitting.stream()
+                                                    .map(StreamDefinition::name)
+                                                    .toList())));
+        }
+        return fitting.stream().findFirst();
+    }
+
+    private boolean hasStatedOptions(StreamDefinition stream) throws StreamException {
+        Map<String, Object> inForce = StreamOptions.describe(stream);
+        return StreamOptions.describe(StreamOptions.stream(inForce, streamOptions)).equals(inForce);
+    }
+
+    /** Whether the stream would capture the group's own dead letters. */
+    private boolean wouldLoop(StreamDefinition stream) {
+        Object stated = subscriptionOptions.get(GroupOption.DEAD_LETTER_TOPIC.key());
+        TopicName topic =
+                stated == null
+                        ? settings.retry().deadLetterTopic()
+                        : TopicName.parse(stated.toString().getBytes(UTF_8));
+        return topic != null && stream.captures(topic);
+    }
+
+    /** A key that the request states is among its options. */
+    private boolean hasWantedKey(StreamDefinition stream) {
+        if (streamOptions.containsKey("key")) {
+            return true;
+        }
+        if (type() == null) {
+            return Equivalence.lostOrder(settings.choice(), stream) == null;
+        }
+        return !isKeySharedPool() || stream.key().equals(defaultKey()) || isKeyedByOperator(stream);
+    }
+
+    /** Its operator has declared it with a key or a gate, for the pools that would come. */
+    private static boolean isKeyedByOperator(StreamDefinition stream) {
+        boolean ofPool =
+                stream.retention().untilAcknowledged() && !stream.subscriptions().isEmpty();
+        return !ofPool && (stream.gate().isOn() || !stream.key().equals(RoutingKey.BY_CLIENT_ID));
+    }
+
+    private RoutingKey defaultKey() {
+        return Equivalence.keyOf(settings.choice())
+                .orElse(isKeySharedPool() ? RoutingKey.BY_KEY_PROPERTY : RoutingKey.BY_CLIENT_ID);
+    }
+
+    private boolean isKeySharedPool() {
+        return forPool
+                && Tokens.fold(String.valueOf(type()).strip())
+                        .equals(Tokens.fold(SubscriptionType.KEY_SHARED.label()));
+    }
+
+    /** As the request states it. */
+    private @Nullable Object type() {
+        return subscriptionOptions.getOrDefault("type", subscriptionOptions.get("strategy"));
+    }
+
+    /** A request that asks for what is in force changes nothing. */
+    private Outcome repeat(StreamDefinition stream) throws StreamException {
+        SubscriptionDefinition existing = stream.subscription(group).orElseThrow();
+        Map<String, Object> inForce = StreamOptions.describe(existing);
+        SubscriptionDefinition asked =
+                StreamOptions.subscription(
+                        inForce, SubscriptionPatch.normalize(subscriptionOptions, stream));
+        if (existing.backlog() == SubscriptionDefinition.Backlog.NONE
+                || !StreamOptions.describe(asked).equals(inForce)) {
+            throw StreamException.conflict(
+                    group
+                            + " is durable already, in stream "
+                            + stream.name()
+                            + "; change it with rotamq groups set");
+        }
+        return new Outcome(checkExisting(stream), existing, false, dryRun, List.of());
+    }
+
+    private StreamDefinition checkExisting(StreamDefinition stream) throws StreamException {
+        if (streamName != null && !streamName.equals(stream.name())) {
+            throw StreamException.conflict(
+                    "stream: %s is durable already, in stream %s".formatted(group, stream.name()));
+        }
+        if (!hasStatedOptions(stream)) {
+            throw StreamException.conflict(
+                    "%s: stream %s exists already, with other options; leave them out, change them with rotamq streams update, or name a new stream"
+                            .formatted(String.join(", ", streamOptions.keySet()), stream.name()));
+        }
+        return stream;
+    }
+
+    private StreamDefinition newStream(Catalog catalog) throws StreamException {
+        String name =
+                streamName == null
+                        ? catalog.freeName(String.valueOf(group.shareName()), "")
+                        : streamName;
+        if (catalog.find(name).isPresent()) {
+            throw StreamException.conflict(
+                    "stream: %s does not capture all of %s; add that to its topics first, or give another name"
+                            .formatted(name, group.filter()));
+        }
+        Map<String, Object> options = new LinkedHashMap<>();
+        options.put("name", name);
+        options.put("topics", List.of(group.filter().toString()));
+        options.put("key", StreamOptions.describe(defaultKey()));
+        options.put(StreamOption.UNTIL_ACKNOWLEDGED.key(), forPool);
+        return StreamOptions.stream(options, streamOptions);
+    }
+
+    private List<String> warnings(
+            StreamDefinition stream,
+            SubscriptionDefinition subscription,
+            @Nullable String disorder) {
+        List<String> warnings = new ArrayList<>();
+        GroupSettings.StrategyName strategy = settings.choice().strategy();
+        if (disorder != null) {
+            warnings.add(disorder);
+        }
+        if (subscription.type() == SubscriptionType.KEY_SHARED
+                && strategy != GroupSettings.StrategyName.KEY_SHARED) {
+            warnings.add(
+                    "key_shared sends one message per key at a time, and refuses new subscriptions"
+                            + " at QoS 0");
+        }
+        if (settings.offlineMembers() == GroupSettings.OfflineMembers.KEEP) {
+            warnings.add(
+                    "offline-members: keep ends; what an offline worker has been given stays with"
+                            + " it, and later messages go to the others");
+        }
+        if (stream.retention().equals(Retention.FOREVER)) {
+            warnings.add(
+                    "stream %1$s keeps every message until the disk is full; set a limit: rotamq streams update %1$s --max-age 7d"
+                            .formatted(stream.name()));
+        }
+        return warnings;
+    }
+}

@@ -1,0 +1,213 @@
+package io.rotamq.server.stream.lifecycle;
+
+import io.rotamq.core.cluster.Cluster;
+import io.rotamq.core.port.Logs;
+import io.rotamq.core.port.Store;
+import io.rotamq.core.registry.Registry;
+import io.rotamq.core.replica.Slots;
+import io.rotamq.core.stream.Streams;
+import io.rotamq.core.stream.catalog.CatalogVersion;
+import io.rotamq.core.stream.cluster.ClusterStreams;
+import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.DefaultDeadLetters;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.server.api.BlockingCall;
+import io.rotamq.server.config.settings.StreamSettings;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts and stops a broker's streams, standalone or in a cluster. Blocks; never for a shard's
+ * thread.
+ */
+public final class StreamLifecycle {
+    private static final Logger LOG = LoggerFactory.getLogger(StreamLifecycle.class);
+    private static final long MAX_BUFFER_BYTES = 64 << 20;
+    private static final Duration DELAYED_WAIT = Duration.ofSeconds(2);
+    private static final Duration DELAYED_POLL = Duration.ofMillis(2);
+
+    private final Streams streams;
+    private final @Nullable Cluster cluster;
+    private @Nullable BlockingCall<Catalog> opening;
+    private @Nullable ClusterStreams replicated;
+    private @Nullable StandaloneImport standalone;
+
+    public StreamLifecycle(Streams streams, @Nullable Cluster cluster) {
+        this.streams = streams;
+        this.cluster = cluster;
+    }
+
+    /**
+     * Finds the stored streams, before the node recovers.
+     *
+     * @param slots null on a standalone broker
+     */
+    public void open(Store store, Logs logs, @Nullable Slots slots) {
+        long bufferBytes = Math.min(MAX_BUFFER_BYTES, Runtime.getRuntime().maxMemory() / 8);
+        if (cluster != null && slots != null) {
+            replicated =
+                    ClusterStreams.open(
+                            streams,
+                            cluster,
+                            store,
+                            slots,
+                            Thread::startVirtualThread,
+                            bufferBytes);
+            standalone = new StandaloneImport(store, logs, replicated);
+            return;
+        }
+        if (!CatalogVersion.stored(store).catalog().streams().isEmpty()) {
+            LOG.warn(
+                    "This store is of a cluster with streams, which a standalone broker neither"
+                            + " captures nor serves");
+        }
+        StandaloneImport.clearMark(store);
+        opening = new BlockingCall<>();
+        streams.open(store, logs, bufferBytes, opening);
+    }
+
+    /**
+     * Once the shards work and the node has joined: waits for the streams, then applies the
+     * configuration file.
+     */
+    public void start(StreamSettings settings) throws StreamException {
+        if (opening != null) {
+            opening.await();
+        } else if (replicated != null) {
+            join(replicated);
+        } else if (cluster != null) {
+            checkNoStreams(cluster.ports().registry());
+        }
+        Streams.Change merge =
+                current -> {
+                    Catalog next = current;
+                    for (StreamDefinition declared : settings.declared()) {
+                        next = next.merge(declared);
+                    }
+                    return next;
+                };
+        try {
+            if (!isApplied(merge)) {
+                BlockingCall.<Catalog>of(then -> streams.change(merge, then));
+            }
+        } catch (StreamException e) {
+            // Another node that does not confirm must not keep this one from starting.
+            if (replicated == null || !isApplied(merge)) {
+                throw e;
+            }
+            LOG.warn("Streams of the configuration file: {}", e.getMessage());
+        }
+        streams.delayed().releasing(true);
+    }
+
+    /**
+     * Stops releasing delayed messages, and waits for those that the next leader would repeat.
+     *
+     * @param barrier returns once every shard has finished its current task
+     */
+    public void stopReleasing(Runnable barrier) {
+        streams.delayed().releasing(false);
+        barrier.run();
+        waitWhile(streams.delayed()::hasUnfinishedReleases);
+    }
+
+    /** Wills and QoS 0 publishes have no acknowledgement that would hold the stop up. */
+    public void awaitDelayedWrites() {
+        waitWhile(() -> streams.delayed().uncommittedBytes().get() > 0);
+    }
+
+    private static void waitWhile(BooleanSupplier busy) {
+        long began = System.nanoTime();
+        while (busy.getAsBoolean() && System.nanoTime() - began < DELAYED_WAIT.toNanos()) {
+            LockSupport.parkNanos(DELAYED_POLL.toNanos());
+        }
+    }
+
+    /** Before the shards stop. */
+    public void close() {
+        ClusterStreams leaving = replicated;
+        try {
+            if (leaving != null) {
+                BlockingCall.<Boolean>of(then -> leaving.leave(() -> then.done(true)));
+            }
+        } catch (StreamException e) {
+            LOG.warn("Streams did not stop in order: {}", e.getMessage());
+        }
+    }
+
+    /**
+     * In place of {@link #open} and {@link #start}, for an adopted node: it leads nothing, but its
+     * wills are captured.
+     */
+    public void openAdopted(Store store) {
+        replicated =
+                ClusterStreams.open(
+                        streams,
+                        Objects.requireNonNull(cluster),
+                        store,
+                        new NoSlots(),
+                        Runnable::run,
+                        MAX_BUFFER_BYTES);
+    }
+
+    private static final class NoSlots implements Slots {
+        @Override
+        public void start(Listener listener) {}
+
+        @Override
+        public int count() {
+            return 0;
+        }
+
+        @Override
+        public @Nullable String leader(int slot) {
+            return null;
+        }
+    }
+
+    private void join(ClusterStreams joining) throws StreamException {
+        if (!BlockingCall.<Boolean>of(joining::join)) {
+            LOG.warn("etcd has not registered this node yet: its streams may be out of date");
+        }
+        Objects.requireNonNull(standalone).run(streams.catalog());
+    }
+
+    private boolean isApplied(Streams.Change change) throws StreamException {
+        Catalog current = streams.catalog();
+        return change.apply(current).resolve(current, () -> 0).streams().equals(current.streams());
+    }
+
+    /** A node without storage would acknowledge publishes that no stream gets. */
+    private static void checkNoStreams(Registry registry) throws StreamException {
+        BlockingCall<String> value = new BlockingCall<>();
+        registry.read(
+                CatalogVersion.KEY,
+                new Registry.Reading() {
+                    @Override
+                    public void found(Registry.@Nullable Entry entry) {
+                        value.done(entry == null ? "" : entry.value());
+                    }
+
+                    @Override
+                    public void failed(String reason) {
+                        LOG.warn(
+                                "Cannot check whether the cluster has streams, which need storage:"
+                                        + " {}",
+                                reason);
+                        value.done("");
+                    }
+                });
+        String encoded = value.await();
+        if (!encoded.isEmpty()
+                && !DefaultDeadLetters.isAllOf(CatalogVersion.decode(encoded).catalog())) {
+            throw StreamException.conflict(
+                    "the cluster has streams, so every node needs storage.enabled: true");
+        }
+    }
+}
