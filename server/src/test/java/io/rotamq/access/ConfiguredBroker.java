@@ -56,8 +56,10 @@ final class ConfiguredBroker implements AutoCloseable {
         yaml = next;
     }
 
+    /** The broker stops while its clients are connected, which costs seconds if there are any. */
     void restart() throws Exception {
-        close();
+        broker.stop();
+        clients.forEach(RawClient::close);
         broker = Broker.start(configuration(directory, yaml));
     }
 
@@ -111,7 +113,7 @@ final class ConfiguredBroker implements AutoCloseable {
 
     @Override
     public void close() {
+        clients.forEach(RawClient::close); // first, or the broker would wait for them
         broker.stop();
-        clients.forEach(RawClient::close);
     }
 }

@@ -101,6 +101,7 @@ class ReplicatedMakeDurableTest {
     }
 
     @Test
+    @Tag("full") // MakeDurableSimulationTest and StreamsInClusterTest cover the move
     void neitherADyingWorkerNorADeletedSessionNorALostNodeLosesTheBacklog() throws IOException {
         startWithBacklog(1_000);
 

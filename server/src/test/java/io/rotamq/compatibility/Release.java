@@ -1,5 +1,6 @@
 package io.rotamq.compatibility;
 
+import io.rotamq.testkit.FullCheck;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -33,6 +34,12 @@ enum Release {
 
     Release(String commit) {
         this.commit = commit;
+    }
+
+    /** This release and the later ones, of which the default check takes only the latest. */
+    List<Release> andLater() {
+        List<Release> all = List.of(values()).subList(ordinal(), values().length);
+        return FullCheck.IS_ON ? all : List.of(all.getLast());
     }
 
     List<String> lines(String list) throws IOException {

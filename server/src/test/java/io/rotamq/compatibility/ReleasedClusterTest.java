@@ -23,8 +23,7 @@ class ReleasedClusterTest {
 
     /** The fast check opens the latest only: each takes a cluster of processes. */
     static List<Release> releases() {
-        List<Release> replicated = List.copyOf(EnumSet.complementOf(EnumSet.of(Release.FIRST)));
-        return Boolean.getBoolean("rotamq.full") ? replicated : List.of(replicated.getLast());
+        return Release.SECOND.andLater();
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.rotamq.compatibility;
 
+import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.EnumSource.Mode.EXCLUDE;
 
@@ -16,11 +17,23 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The files that a release's standalone broker wrote open whole. */
+/** The files that a release's standalone broker wrote open whole. The default check opens the stores of every release, and the backups of the latest. */
 @Timeout(180)
 class ReleasedStoreTest {
     @TempDir Path directory;
     @AutoClose private CliProcess broker;
+
+    static List<Release> releases() {
+        return Release.FIRST.andLater();
+    }
+
+    static List<Release> releasesWithStreams() {
+        return Release.SECOND.andLater();
+    }
+
+    static List<Release> releasesWithPages() {
+        return Release.THIRD.andLater();
+    }
 
     @ParameterizedTest
     @EnumSource
@@ -33,7 +46,7 @@ class ReleasedStoreTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("releases")
     void aBackupRestoresWholeAndSurvivesAnotherRestart(Release release) throws Exception {
         release.unpack("files.zip", directory);
         restore();
@@ -57,7 +70,7 @@ class ReleasedStoreTest {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EXCLUDE, names = "FIRST")
+    @MethodSource("releasesWithStreams")
     void aBackupOfStreamsRestoresWholeBesideItsColdTier(Release release) throws Exception {
         release.unpack("streams.zip", directory);
         restore();
@@ -98,9 +111,7 @@ class ReleasedStoreTest {
     }
 
     @ParameterizedTest
-    @EnumSource(
-            mode = EXCLUDE,
-            names = {"FIRST", "SECOND"})
+    @MethodSource("releasesWithPages")
     void aBackupWithPagesRestoresWhole(Release release) throws Exception {
         release.unpack("queues.zip", directory);
         restore();

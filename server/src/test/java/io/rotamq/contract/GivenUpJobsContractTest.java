@@ -41,8 +41,9 @@ class GivenUpJobsContractTest extends GroupContract {
                     say(member, member.delivery(), "dead no such customer");
 
                     group.assertStoredLetters("job rejected 1 no such customer");
-                    assertThat(group.view().at("/dead-letters/stream").asString())
-                            .isEqualTo("rotamq-dead-letters");
+                    // Another node has listed the letter; this one may learn of it later.
+                    await().untilAsserted(() -> assertThat(group.view().at("/dead-letters/stream").asString()).isEqualTo("rotamq-dead-letters"));
+                    await().until(() -> group.view().at("/dead-letters/waiting").asLong(0) == 1);
                     group.brokers.call(
                             0,
                             "POST",
@@ -178,7 +179,8 @@ class GivenUpJobsContractTest extends GroupContract {
 
                     List<String> done = new ArrayList<>();
                     await().until(() -> group.view().path("in-flight").asInt() == 4);
-                    for (int round = 0; round < 100 && !isFinished(group); round++) {
+                    long end = System.nanoTime() + Duration.ofMinutes(2).toNanos();
+                    while (System.nanoTime() - end < 0 && !isFinished(group)) {
                         // The bad job kills the worker before any job beside it has ended.
                         List<Received> running = takeAll(member);
                         if (running.stream().anyMatch(job -> job.text().equals("bad"))) {

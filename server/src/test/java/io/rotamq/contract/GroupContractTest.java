@@ -41,8 +41,7 @@ class GroupContractTest extends GroupContract {
     private static final Semaphore TRACES = new Semaphore(8);
 
     @TestFactory
-    List<DynamicTest> timeBehindEarlierJobsDoesNotCountTowardsTheTimeout() {
-        return forAll(
+    List<DynamicTest> timeBehindEarlierJobsDoesNotCountTowardsTheTimeout() { return forEach(GroupType::isTimed,
                 group -> {
                     group.create("ack-timeout", "3s", "max-attempts", 1);
                     group.watchDeadLetters();
@@ -67,7 +66,7 @@ class GroupContractTest extends GroupContract {
 
     @TestFactory
     List<DynamicTest> onlyTheJobThatHangsItsWorkerIsCharged() {
-        return forAll(group -> assertOnlyTheBadJobIsGivenUp(group, HANG, "bad ack_timeout 2"));
+        return forEach(GroupType::isTimed, group -> assertOnlyTheBadJobIsGivenUp(group, HANG, "bad ack_timeout 2"));
     }
 
     @TestFactory
@@ -77,7 +76,7 @@ class GroupContractTest extends GroupContract {
 
     @TestFactory
     List<DynamicTest> onlyTheJobThatAConcurrentWorkerNeverFinishesIsCharged() {
-        return forAll(group -> assertOnlyTheBadJobIsGivenUp(group, IGNORE, "bad ack_timeout 2"));
+        return forEach(GroupType::isTimed, group -> assertOnlyTheBadJobIsGivenUp(group, IGNORE, "bad ack_timeout 2"));
     }
 
     private static void assertOnlyTheBadJobIsGivenUp(

@@ -1,5 +1,6 @@
 package io.rotamq.contract;
 
+import io.rotamq.testkit.FullCheck;
 import java.util.Locale;
 
 /** A plain group's strategy, or a durable group's type. */
@@ -25,9 +26,16 @@ enum GroupType {
      * The fast check tries {@code exclusive}, which is failover with one member, only standalone.
      */
     boolean isInThisRun(Deployment brokers) {
-        return Boolean.getBoolean("rotamq.full")
+        return FullCheck.IS_ON
                 || (compareTo(DURABLE_EXCLUSIVE) <= 0
                         && (brokers.size() == 1 || allowsSeveralMembers()));
+    }
+
+    /**
+     * Whether rules that wait for a timeout are tried on it. The default check takes one plain and one durable type, since {@code AckTimeoutTest} has all on the simulated clock.
+     */
+    boolean isTimed() {
+        return FullCheck.IS_ON || this == PLAIN_ROUND_ROBIN_PER_GROUP || this == DURABLE_KEY_SHARED;
     }
 
     boolean isDurable() {

@@ -122,9 +122,15 @@ final class TestGroup implements AutoCloseable {
 
     /** The group as an operator sees it once all nodes answer: a partial view lacks jobs. */
     JsonNode view() {
-        return await().until(
-                        () -> brokers.call(0, "GET", "/api/v1/group?share=" + name, null),
-                        view -> view.path("unreachable").isEmpty());
+        return await().until(() -> read(0, "/api/v1/group?share=" + name), view -> view.path("unreachable").isEmpty());
+    }
+
+    /** A node has no answer while a stream is being created, or a slot elects its leader. */
+    private JsonNode read(int node, String path) {
+        HttpResponse<String> answer =
+                await().until(() -> brokers.send(node, "GET", path, null), each -> each.statusCode() < 500);
+        assertThat(answer.statusCode()).as("%s: %s", path, answer.body()).isEqualTo(200);
+        return JsonMapper.shared().readTree(answer.body());
     }
 
     void change(Object... options) {
@@ -312,12 +318,7 @@ final class TestGroup implements AutoCloseable {
     }
 
     private List<String> storedLetters() {
-        HttpResponse<String> answer =
-                brokers.send(2, "GET", "/api/v1/group/dead-letters?share=" + name, null);
-        // The stream for the first letter may have no leader yet.
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        return JsonMapper.shared()
-                .readTree(answer.body())
+        return read(2, "/api/v1/group/dead-letters?share=" + name)
                 .path("items")
                 .valueStream()
                 .map(

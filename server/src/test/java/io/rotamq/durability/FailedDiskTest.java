@@ -1,5 +1,6 @@
 package io.rotamq.durability;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
@@ -113,6 +114,7 @@ class FailedDiskTest {
     }
 
     @Test
+    @Tag("full") // a variant of the test above
     void startsAgainByItselfOnceAReadOnlyDiskIsWritable() throws Exception {
         try (SmallDisk disk = SmallDisk.mount(data, 160);
                 BrokerProcess broker =

@@ -57,6 +57,7 @@ class KilledSessionsTest {
     }
 
     @Test
+    @Tag("full") // four starts; CrashTest also kills the broker after a clean start
     void aCleanStartEndsIt() throws IOException {
         prepare(3_600);
         restart();

@@ -1,5 +1,6 @@
 package io.rotamq.durability;
 
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
@@ -98,16 +99,15 @@ class KilledWillsTest {
         begin();
         RawClient v5 = RawClient.connect(broker.port());
         v5.connect(v5("a", 3_600, will()));
-        restart();
-        assertThat(comes(Duration.ofSeconds(20))).isEqualTo("gone");
         RawClient v4 = RawClient.connect(broker.port());
         v4.connect(ConnectPacket.v4("b").lasting(0).will(WillMessage.of("w/b", "old").qos(1)));
-        restart();
-        assertThat(comes(Duration.ofSeconds(20))).isEqualTo("old");
         RawClient clean = RawClient.connect(broker.port());
         clean.connect(ConnectPacket.v4("c").will(WillMessage.of("w/c", "clean").qos(1)));
+
         restart();
-        assertThat(comes(Duration.ofSeconds(20))).isEqualTo("clean");
+
+        assertThat(Stream.generate(() -> comes(RawClient.PATIENCE)).limit(3))
+                .containsExactlyInAnyOrder("gone", "old", "clean");
         nothingMore();
         v5.close();
         v4.close();

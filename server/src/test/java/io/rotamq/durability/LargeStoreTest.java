@@ -101,6 +101,7 @@ class LargeStoreTest {
 
     @Test
     @Tag("C115")
+    @Tag("full") // PagedQueuesTest backs up a smaller store
     void everybodyIsServedWhileALargeStoreIsSavedCompactedAndBackedUp() throws Exception {
         Path store = data.resolve("data");
         try (BrokerProcess broker =

@@ -106,7 +106,7 @@ class NearlyFullTest {
     }
 
     @Test
-    @Tag("full") // four starts; the next test also kills a nearly full broker
+    @Tag("full") // four starts
     void losesNothingWhenItIsKilledMeanwhile() throws IOException {
         startWithoutRoom();
         RawClient reader = connect(READER);
@@ -126,6 +126,7 @@ class NearlyFullTest {
     }
 
     @Test
+    @Tag("full") // FullDiskRecoveryTest also gives the room back
     void recoversByItselfWhenThereIsRoomAgain() throws IOException {
         Path mounted = Files.createDirectory(data.resolve("small"));
         try (SmallDisk disk = SmallDisk.mount(mounted, 200)) {

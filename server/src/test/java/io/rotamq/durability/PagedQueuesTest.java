@@ -62,6 +62,7 @@ class PagedQueuesTest {
     }
 
     @Test
+    @Tag("full") // a variant of the first test
     void aBackEndMissesNothingThroughItsOwnRestartAndTheBrokers() throws IOException {
         try (BrokerProcess broker = BrokerProcess.start(directory)) {
             subscribeAndLeave(broker.port(), "back-end", "t");
@@ -106,6 +107,7 @@ class PagedQueuesTest {
 
     /** Each queue is within its own limit, and beyond its share of a quarter of the disk. */
     @Test
+    @Tag("full") // SessionPagingTest and BacklogPagingTest have the rule
     void aSmallDiskDoesNotShortenQueues() throws IOException {
         int count = 350;
         try (SmallDisk disk = SmallDisk.mount(directory, 320);

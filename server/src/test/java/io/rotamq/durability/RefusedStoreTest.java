@@ -1,5 +1,6 @@
 package io.rotamq.durability;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.testkit.BrokerProcess;
@@ -53,18 +54,21 @@ class RefusedStoreTest {
     }
 
     @Test
+    @Tag("full") // StoreDirectoryTest has the cause
     void aDamagedFormat() throws IOException {
         Files.writeString(store.resolve("format"), "scribble");
         refused("is damaged: restore a backup");
     }
 
     @Test
+    @Tag("full") // StoreDirectoryTest has the cause
     void aDamagedPointerToTheManifest() throws IOException {
         scribble("CURRENT");
         refused("cannot open the store in");
     }
 
     @Test
+    @Tag("full") // StoreDirectoryTest has the cause
     void aDamagedManifest() throws IOException {
         scribble("MANIFEST-");
         refused("cannot open the store in");
@@ -79,6 +83,7 @@ class RefusedStoreTest {
     }
 
     @Test
+    @Tag("full") // StoreDirectoryTest has the cause
     void filesThatAreLost() throws IOException {
         try (Stream<Path> files = Files.list(store.resolve("db"))) {
             for (Path file : files.toList()) {
@@ -89,6 +94,7 @@ class RefusedStoreTest {
     }
 
     @Test
+    @Tag("full") // StoreDirectoryTest has the cause
     void aDirectoryOfSomethingElse() throws IOException {
         Files.delete(store.resolve("format"));
         Files.writeString(store.resolve("thesis.txt"), "mine");

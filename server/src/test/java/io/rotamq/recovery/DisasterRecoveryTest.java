@@ -68,6 +68,7 @@ class DisasterRecoveryTest {
     }
 
     @Test
+    @Tag("full") // seven starts; RegistryWipeTest simulates these orders
     void anEmptyEtcdLosesNothingBesideAnEmptyNodeOrALateOne() throws Exception {
         start("n1", "n2", "n3");
         cluster.settings.add("cluster.bootstrap-wait=10s"); // the default

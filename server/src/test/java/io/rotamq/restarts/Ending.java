@@ -1,5 +1,6 @@
 package io.rotamq.restarts;
 
+import io.rotamq.testkit.FullCheck;
 import io.rotamq.testkit.BrokerProcess;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
@@ -20,7 +21,7 @@ enum Ending {
     /** SIGKILL of a process of its own, which gets to say nothing to anybody. */
     KILLED;
 
-    /** Every restart is a kill; so that it is tried with all scenarios ({@code soak-scenarios}). */
+    /** Every restart is a kill; {@code soak-sharing} tries all tests that way. */
     private static final boolean ALWAYS_KILLED = Boolean.getBoolean("restarts.killed");
 
     /** A broker that will end in this way. */
@@ -39,7 +40,7 @@ enum Ending {
      * A kill costs a process per start; the fast check keeps one such test for each kind of state.
      */
     static List<Ending> killedOnlyInFullCheck() {
-        return Boolean.getBoolean("rotamq.full") ? List.of(values()) : List.of(usual());
+        return FullCheck.IS_ON ? List.of(values()) : List.of(usual());
     }
 
     Life start(Path data, String... settings) {

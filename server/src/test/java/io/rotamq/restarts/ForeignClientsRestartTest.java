@@ -125,7 +125,7 @@ class ForeignClientsRestartTest extends Restarted {
 
     /** They connect again by themselves, and go on with what was under way. */
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("io.rotamq.restarts.Ending#killedOnlyInFullCheck")
     void clientsThatReconnectMissNothingAndGetQos2Once(Ending ending) throws IOException {
         start(ending, "mqtt.port=" + FreePort.take(), "session.max-queued-messages=10000");
         List<ForeignClient> readers = new ArrayList<>();

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class OptionsRestartTest extends Restarted {
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("io.rotamq.restarts.Ending#killedOnlyInFullCheck")
     void subscriptionsKeepTheirOptionsAndIdentifiers(Ending ending) {
         start(ending);
         RawClient before = client(lasting("s"));

@@ -1,5 +1,8 @@
 package io.rotamq.restarts;
 
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+import io.rotamq.testkit.FullCheck;
+import org.junit.jupiter.params.provider.Arguments;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.testkit.ConnectPacket;
@@ -18,6 +21,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** What users lost elsewhere when a broker was stopped or killed and started again. */
 class PersistenceRestartTest extends Restarted {
+    static List<Arguments> endingsAndQos() {
+        return FullCheck.widen(
+                List.of(arguments(Ending.STOPPED, 1), arguments(Ending.STOPPED, 2)),
+                List.of(arguments(Ending.KILLED, 1), arguments(Ending.KILLED, 2)));
+    }
+
+    static List<Arguments> endingsAndStrategies() {
+        return FullCheck.widen(
+                List.of(arguments(Ending.STOPPED, "round_robin_per_group"), arguments(Ending.STOPPED, "failover"), arguments(Ending.KILLED, "key_shared")),
+                List.of(arguments(Ending.KILLED, "round_robin_per_group")));
+    }
+
 
     /** The publisher is there as soon as the port is open, and its messages are not for nobody. */
     @ParameterizedTest
@@ -37,7 +52,7 @@ class PersistenceRestartTest extends Restarted {
     /** 100 sessions, and groups that have only such members; one client comes back. */
     @ParameterizedTest
     @Tag("C113")
-    @CsvSource({"STOPPED, 1", "KILLED, 2"})
+    @MethodSource("endingsAndQos")
     void subscribersThatDoNotReturnBlockNoPublisher(Ending ending, int qos) {
         start(ending);
         for (int i = 0; i < 100; i++) {
@@ -83,7 +98,7 @@ class PersistenceRestartTest extends Restarted {
 
     /** Some before, some between two restarts, some after; the client returns in between. */
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("io.rotamq.restarts.Ending#killedOnlyInFullCheck")
     void theOrderOfAPublisherIsKeptOverRestartsAndReconnects(Ending ending) {
         start(ending);
         ConnectPacket small = lasting("reader").with(Property.RECEIVE_MAXIMUM, 10);
@@ -119,7 +134,7 @@ class PersistenceRestartTest extends Restarted {
 
     @ParameterizedTest
     @Tag("C112")
-    @CsvSource({"STOPPED, 1", "KILLED, 1", "KILLED, 2"})
+    @MethodSource("endingsAndQos")
     void allOfSeveralComeAfterARestartAndNotOnlyTheLast(Ending ending, int qos) {
         start(ending);
         ConnectPacket one = lasting("reader").with(Property.RECEIVE_MAXIMUM, 1);
@@ -137,12 +152,7 @@ class PersistenceRestartTest extends Restarted {
 
     @ParameterizedTest(name = "{0}, {1}")
     @Tag("C114")
-    @CsvSource({
-        "STOPPED, round_robin_per_group",
-        "KILLED, round_robin_per_group",
-        "KILLED, key_shared",
-        "STOPPED, failover"
-    })
+    @MethodSource("endingsAndStrategies")
     void aGroupWithUnacknowledgedMessagesAndNoMemberGoesOnAfterARestart(
             Ending ending, String strategy) {
         start(ending, "sharing.default-strategy=" + strategy, "sharing.key=topic");

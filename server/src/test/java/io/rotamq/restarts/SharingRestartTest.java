@@ -96,7 +96,7 @@ class SharingRestartTest extends Restarted {
 
     @ParameterizedTest(name = "{0}")
     @Tag("C26")
-    @EnumSource
+    @MethodSource("io.rotamq.restarts.Ending#killedOnlyInFullCheck")
     void whatNobodyWasThereToTakeGoesToTheFirstWhoReturns(Ending ending) {
         start(ending);
         member(lasting("a")).leave();

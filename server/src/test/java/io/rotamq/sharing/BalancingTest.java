@@ -1,5 +1,7 @@
 package io.rotamq.sharing;
 
+import io.rotamq.testkit.FullCheck;
+import org.junit.jupiter.params.provider.MethodSource;
 import static io.rotamq.sharing.Payloads.nothingMoreAt;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -156,20 +158,14 @@ class BalancingTest {
         return AckPacket.puback(each.delivery().packetId());
     }
 
+    /** StrategyPromisesTest tries every strategy, with one kind of client. */
+    static List<String> strategies() {
+        return FullCheck.widen(List.of("round_robin_per_group", "hash_clientid", "key_shared"),
+          List.of("round_robin", "random", "local", "least_inflight", "sticky", "hash_topic", "failover"));
+    }
+
     @ParameterizedTest(name = "{0}: mixed clients get every message once")
-    @ValueSource(
-            strings = {
-                "round_robin_per_group",
-                "round_robin",
-                "random",
-                "local",
-                "least_inflight",
-                "sticky",
-                "hash_clientid",
-                "hash_topic",
-                "failover",
-                "key_shared"
-            })
+    @MethodSource("strategies")
     void everyStrategyGivesEveryMessageToOneMember(String strategy) {
         try (TestBroker broker = broker(strategy, 2);
                 ForeignClient a = Kind.HIVEMQ_5.connect(broker);

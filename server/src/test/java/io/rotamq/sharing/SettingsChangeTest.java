@@ -1,5 +1,7 @@
 package io.rotamq.sharing;
 
+import io.rotamq.testkit.FullCheck;
+import org.junit.jupiter.params.provider.MethodSource;
 import static io.rotamq.sharing.Payloads.nothingMoreAt;
 import static io.rotamq.sharing.Payloads.range;
 import static io.rotamq.sharing.Payloads.texts;
@@ -50,6 +52,10 @@ class SettingsChangeTest {
     private final String topic = Fresh.topic();
     private final String filter = "$share/g/" + topic;
 
+    static List<Integer> shards() {
+        return FullCheck.widen(List.of(2), List.of(1));
+    }
+
     /** Members of one group, and who got what. */
     private static final class Group implements AutoCloseable {
         final List<HiveMq5> members = new ArrayList<>();
@@ -65,7 +71,7 @@ class SettingsChangeTest {
         int takersOf(List<String> payloads) {
             Set<String> wanted = new HashSet<>(payloads);
             List<Integer> counts = new ArrayList<>();
-            await().atMost(Duration.ofSeconds(10))
+            await().atMost(RawClient.PATIENCE)
                     .until(
                             () -> {
                                 counts.clear();
@@ -88,13 +94,13 @@ class SettingsChangeTest {
     /** A stretch of the load under one strategy: waits until some of it was published. */
     private static int takers(Load load, Group group, int messages) {
         int from = load.published().size();
-        await().atMost(Duration.ofSeconds(10))
+        await().atMost(RawClient.PATIENCE)
                 .until(() -> load.published().size() >= from + messages);
         return group.takersOf(load.published().subList(from, from + messages));
     }
 
     @ParameterizedTest(name = "round_robin -> sticky -> hash_topic -> random, {0} shards")
-    @ValueSource(ints = {1, 2})
+    @MethodSource("shards")
     void theNextMessageObeysAndNothingIsLostOrDoubled(int shards) {
         try (TestBroker broker =
                         TestBroker.administered(
@@ -132,7 +138,7 @@ class SettingsChangeTest {
     }
 
     @ParameterizedTest(name = "from every strategy to every other, {0} shards")
-    @ValueSource(ints = {1, 2})
+    @MethodSource("shards")
     void everyChangeKeepsEveryMessage(int shards) {
         try (TestBroker broker =
                         TestBroker.administered("sharing.key=topic", "node.shards=" + shards);

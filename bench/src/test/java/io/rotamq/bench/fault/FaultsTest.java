@@ -29,6 +29,13 @@ class FaultsTest {
     }
 
     @Test
+    void noGuaranteeBreaksThroughAPartition() throws Exception {
+        assertThat(run(0, "--rounds 1 --rate 10 --faults partition"))
+                .containsPattern("PASSED 1 rounds: [1-9]\\d+ acknowledged");
+    }
+
+    @Test
+    @Tag("full")
     void noGuaranteeBreaksThroughAPauseAPartitionAndAWipedDisk() throws Exception {
         assertThat(run(0, "--rounds 3 --rate 30 --faults pause,partition,wipe"))
                 .containsPattern(

@@ -1,5 +1,6 @@
 package io.rotamq.bench.table;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.bench.page.Machine;
@@ -39,6 +40,7 @@ class MeasureTest {
     }
 
     @Test
+    @Tag("full") // runs a benchmark
     void measuresTheSelectedRowOfARealBrokerWritesItAndCleansUp() throws IOException {
         assertThat(
                         run(

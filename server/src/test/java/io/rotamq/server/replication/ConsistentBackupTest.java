@@ -1,5 +1,7 @@
 package io.rotamq.server.replication;
 
+import io.rotamq.testkit.FullCheck;
+import org.junit.jupiter.params.provider.MethodSource;
 import static io.rotamq.server.replication.ReplicationNodes.eventually;
 import static io.rotamq.server.replication.ReplicationNodes.keys;
 import static io.rotamq.server.replication.ReplicationNodes.put;
@@ -132,8 +134,12 @@ class ConsistentBackupTest {
         return keys;
     }
 
+    static List<Integer> replicas() {
+        return FullCheck.widen(List.of(3), List.of(1));
+    }
+
     @ParameterizedTest
-    @ValueSource(ints = {1, 3})
+    @MethodSource("replicas")
     void noStoreHasAWriteThatFollowedOneThatAnotherLacks(int replicas) throws Exception {
         start(replicas);
         Thread.ofPlatform().daemon().start(this::writeInTurn);

@@ -239,6 +239,7 @@ class MembershipChangesTest {
     }
 
     @Test
+    @Tag("full") // ConsistentBackupTest also restores a cluster
     void aBackupSeedsANewCluster() throws Exception {
         nodes.replicas = 1;
         nodes.start("a");

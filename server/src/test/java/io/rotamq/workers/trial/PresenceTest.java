@@ -1,5 +1,6 @@
 package io.rotamq.workers.trial;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -91,6 +92,7 @@ class PresenceTest {
     }
 
     @Test
+    @Tag("full") // waits for a lease; PresenceSimulationTest also loses nodes
     void aWorkersTableMatchesTheTruthAfterReconnectsAndTheLossOfANode() throws IOException {
         try (TrialBrokers brokers = TrialBrokers.cluster(directory, "events.presence=true")) {
             brokers.streams(

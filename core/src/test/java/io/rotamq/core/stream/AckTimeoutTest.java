@@ -1,0 +1,127 @@
+package io.rotamq.core.stream;
+
+import io.rotamq.core.port.Counter;
+import io.rotamq.core.stream.model.UserProperties;
+import io.rotamq.core.stream.model.StreamRecord;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import io.rotamq.core.Node;
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOptions;
+import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.stream.StreamClient.Seen;
+import io.rotamq.core.stream.model.DefaultDeadLetters;
+import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.StreamClient.Answer;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * The rules of {@code ack-timeout} on the simulated clock, for every strategy of a plain group and every type of a durable one. {@code GroupContractTest} tries one of each over sockets.
+ */
+class AckTimeoutTest {
+    private static final long TIMEOUT = 2_000;
+    private static final int JOBS = 20;
+    private static final String BAD = "k3:0";
+
+    private final StreamWorld world = new StreamWorld();
+
+    static Stream<Arguments> groups() {
+        return Stream.concat(
+                Stream.of(StrategyName.values()).map(each -> arguments("plain", each)),
+                Stream.of(SubscriptionType.values()).map(each -> arguments("durable", each)));
+    }
+
+    @ParameterizedTest(name = "{0} {1}")
+    @MethodSource("groups")
+    void timeBehindEarlierJobsDoesNotCount(String kind, Enum<?> type) {
+        declare(type, 1);
+        StreamClient worker = connect();
+        world.publish(1, StreamWorld.keys(JOBS));
+
+        for (int i = 0; i < JOBS; i++) {
+            world.pass(TIMEOUT - 100);
+            worker.answer(worker.unanswered.getFirst(), true);
+        }
+        world.pass(2 * TIMEOUT);
+
+        assertThat(worker.closed).isFalse();
+        assertThat(worker.payloads()).hasSize(JOBS).doesNotHaveDuplicates();
+        assertThat(world.node.total(Counter.ACK_TIMEOUTS)).isZero();
+ assertThat(world.node.total(Counter.DEAD_LETTERS)).isZero();
+    }
+
+    @ParameterizedTest(name = "{0} {1}")
+    @MethodSource("groups")
+    void onlyTheJobThatHangsItsWorkerIsCharged(String kind, Enum<?> type) {
+        assertOnlyTheBadJobIsGivenUp(type, true);
+    }
+
+    @ParameterizedTest(name = "{0} {1}")
+    @MethodSource("groups")
+    void onlyTheJobThatAConcurrentWorkerNeverFinishesIsCharged(String kind, Enum<?> type) {
+        assertOnlyTheBadJobIsGivenUp(type, false);
+    }
+
+    /** A worker that hangs answers nothing after the bad job, until it has reconnected. */
+    private void assertOnlyTheBadJobIsGivenUp(Enum<?> type, boolean hangs) {
+        declare(type, 2);
+        StreamClient worker = connect();
+        world.publish(1, StreamWorld.keys(JOBS));
+
+        Set<String> done = new HashSet<>();
+        for (long passed = 0; passed < 30 * TIMEOUT; passed += 100) {
+            worker = worker.closed ? connect() : worker;
+            for (Seen job : List.copyOf(worker.unanswered)) {
+                if (!job.payload().equals(BAD)) {
+                    worker.answer(job, true);
+                    done.add(job.payload());
+                } else if (hangs) {
+                    break;
+                }
+            }
+            world.pass(100);
+        }
+
+        assertThat(done).hasSize(JOBS - 1);
+        assertThat(deadLetters()).extracting(StreamWorld::payload).containsExactly(BAD);
+        assertThat(UserProperties.decode(deadLetters().getFirst().properties()))
+                .extracting(each -> each.name() + "=" + each.value())
+                .contains("dead-letter-reason=ack_timeout", "dead-letter-attempts=2");
+    }
+
+    private void declare(Enum<?> type, int attempts) {
+        GroupOptions options =
+                GroupOptions.DEFAULTS
+                        .with(GroupOption.ACK_TIMEOUT, TIMEOUT)
+                        .with(GroupOption.MAX_ATTEMPTS, attempts);
+        world.node.deadLetterStore().enable(1 << 20);
+        if (type instanceof StrategyName strategy) {
+            GroupOptions plain =
+                    options.with(GroupOption.STRATEGY, strategy).with(GroupOption.KEY, RoutingKey.BY_TOPIC);
+            world.node.regroup((_, _) -> GroupSettings.of("test", plain, Set.of()));
+        } else {
+            world.declare((SubscriptionType) type, 1, options);
+        }
+    }
+
+    private StreamClient connect() {
+        StreamClient worker = world.connect("worker", JOBS, 3_600);
+        world.settle();
+        worker.subscribe(StreamWorld.GROUP, 1);
+        world.settle();
+        return worker;
+    }
+
+    private List<StreamRecord> deadLetters() {
+        return world.read(DefaultDeadLetters.NAME, 0);
+    }
+}
