@@ -29,8 +29,6 @@ final class SharedCluster implements ParameterResolver {
 
         @Override
         public void close() throws IOException {
-            // A process that still runs could write while its files are deleted.
-            nodes.all().stream().filter(node -> node.pid() != 0).forEach(BrokerNode::kill);
             nodes.close();
             DurableFiles.delete(directory);
         }

@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.launcher.FreePort;
 import io.rotamq.testkit.TcpSocket;
+import io.rotamq.testkit.TestCluster;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -20,19 +20,23 @@ import java.util.stream.Stream;
  * and etcd, passes relays in this process: with them networks are parted, without namespaces, which
  * need privileges.
  */
-final class ThreeNodes implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-
-    final EtcdProcess etcd;
+final class ThreeNodes extends TestCluster {
     final BrokerNode n1;
     final BrokerNode n2;
     final BrokerNode n3;
 
     private ThreeNodes(Path directory, EtcdProcess etcd, String... settings) {
-        this.etcd = etcd;
-        n1 = node(directory, "N1", settings);
-        n2 = node(directory, "N2", settings);
-        n3 = node(directory, "N3", settings);
+        super(
+                directory,
+                etcd,
+                List.of(
+                        "storage.sync=os",
+                        "websocket.enabled=true",
+                        "websocket.port=0",
+                        "cluster.etcd.lease-ttl=3s"));
+        n1 = relayed("N1", settings);
+        n2 = relayed("N2", settings);
+        n3 = relayed("N3", settings);
     }
 
     /** Returns when each reaches both others. */
@@ -44,7 +48,7 @@ final class ThreeNodes implements AutoCloseable {
     static ThreeNodes start(Path directory, EtcdProcess etcd, String... settings) {
         ThreeNodes nodes = new ThreeNodes(directory, etcd, settings);
         try {
-            atOnce(nodes.all().stream().map(node -> node::start));
+            nodes.start("N1", "N2", "N3");
             nodes.awaitWhole();
             return nodes;
         } catch (RuntimeException | AssertionError e) {
@@ -63,16 +67,12 @@ final class ThreeNodes implements AutoCloseable {
                 .forEach(CompletableFuture::join);
     }
 
-    private BrokerNode node(Path directory, String name, String... settings) {
+    private BrokerNode relayed(String name, String... settings) {
         int port = FreePort.take();
-        return new BrokerNode(
-                name,
-                directory.resolve(name),
-                new LinkRelay(port, ThreeNodes::dialler),
-                TcpRelay.to(etcd.port()),
-                Stream.concat(
-                        Stream.of("cluster.link.port=" + port, "cluster.etcd.lease-ttl=3s"),
-                        Stream.of(settings)));
+        BrokerNode node =
+                add(new BrokerNode(this, name, port, new LinkRelay(port, ThreeNodes::dialler)));
+        node.settings.addAll(List.of(settings));
+        return node;
     }
 
     List<BrokerNode> all() {
@@ -157,11 +157,5 @@ final class ThreeNodes implements AutoCloseable {
         } catch (IOException e) {
             return false; // closed meanwhile
         }
-    }
-
-    @Override
-    public void close() {
-        all().forEach(BrokerNode::close);
-        etcd.close();
     }
 }

@@ -1,14 +1,15 @@
 package io.rotamq.compatibility;
 
-import io.rotamq.testkit.FullCheck;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.testkit.FullCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The releases whose fixtures {@link Recorder} wrote. */
 enum Release {
@@ -38,7 +39,7 @@ enum Release {
 
     /** This release and the later ones, of which the default check takes only the latest. */
     List<Release> andLater() {
-        List<Release> all = List.of(values()).subList(ordinal(), values().length);
+        List<Release> all = Stream.of(values()).filter(each -> each.compareTo(this) >= 0).toList();
         return FullCheck.IS_ON ? all : List.of(all.getLast());
     }
 

@@ -7,7 +7,6 @@ import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.server.cli.Cli;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.EnumSet;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,6 +1,5 @@
 package io.rotamq.compatibility;
 
-import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.EnumSource.Mode.EXCLUDE;
 
@@ -16,8 +15,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** The files that a release's standalone broker wrote open whole. The default check opens the stores of every release, and the backups of the latest. */
+/**
+ * The files that a release's standalone broker wrote open whole. The default check opens the stores
+ * of every release, and the backups of the latest.
+ */
 @Timeout(180)
 class ReleasedStoreTest {
     @TempDir Path directory;

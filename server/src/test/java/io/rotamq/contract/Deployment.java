@@ -1,10 +1,10 @@
 package io.rotamq.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.rotamq.launcher.EtcdProcess;
-import io.rotamq.testkit.TestBroker;
+import io.rotamq.testkit.ClusterNode;
+import io.rotamq.testkit.TestCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -16,107 +16,62 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** One broker with storage, or three with three replicas, in this process. */
-final class Deployment implements AutoCloseable {
-    private final Path directory;
-    private final @Nullable EtcdProcess etcd;
-    private final Path file;
+final class Deployment extends TestCluster {
     private final HttpClient http = HttpClient.newHttpClient();
-    private final List<TestBroker> nodes = new ArrayList<>();
-    private final List<String> adminUrls = new ArrayList<>();
+    private final List<String> names;
 
-    private Deployment(Path directory, @Nullable EtcdProcess etcd, String yaml) throws IOException {
-        this.directory = Files.createDirectories(directory);
-        this.etcd = etcd;
-        this.file = Files.writeString(directory.resolve("rotamq.yaml"), yaml);
-        start(Runnable::run);
+    private Deployment(Path directory, @Nullable EtcdProcess etcd, List<String> settings) {
+        super(directory, etcd, settings);
+        names = etcd == null ? List.of("n0") : List.of("n0", "n1", "n2");
+        names.forEach(name -> node(name).start());
+        awaitReplicas();
     }
 
     static Deployment standalone(Path directory, String yaml) throws IOException {
-        return new Deployment(directory, null, yaml);
+        Path file = Files.createDirectories(directory).resolve("rotamq.yaml");
+        return new Deployment(
+                directory, null, List.of("--config=" + Files.writeString(file, yaml)));
     }
 
-    static Deployment threeNodes(Path directory) throws IOException {
-        Path data = Files.createDirectories(directory.resolve("etcd"));
-        return new Deployment(directory, EtcdProcess.start(data), "");
+    static Deployment threeNodes(Path directory) {
+        return new Deployment(
+                directory,
+                startEtcd(directory),
+                List.of(
+                        "cluster.etcd.lease-ttl=30s", // outlasts a busy machine
+                        // An adoption that a slow-starting node interrupts may repeat jobs.
+                        "cluster.adoption.delay=2m",
+                        "cluster.replicas=3",
+                        "cluster.replication.slots=3"));
     }
 
-    private TestBroker launch(int i) {
-        List<String> all = new ArrayList<>(List.of("admin.enabled=true", "admin.port=0"));
-        all.addAll(List.of("storage.enabled=true", "storage.sync=os", "storage.reserve=0"));
-        all.add("node.data=" + directory.resolve("n" + i));
+    private void awaitReplicas() {
         if (etcd != null) {
-            all.addAll(
-                    List.of(
-                            "cluster.enabled=true",
-                            "cluster.etcd.lease-ttl=30s", // outlasts a busy machine
-                            // An adoption that a slow-starting node interrupts may repeat jobs.
-                            "cluster.adoption.delay=2m",
-                            "cluster.node=n" + i,
-                            "cluster.link.port=0",
-                            "cluster.replicas=3",
-                            "cluster.replication.slots=3",
-                            "cluster.etcd.endpoints=" + etcd.endpoint()));
-        }
-        return TestBroker.configured(file, all.toArray(String[]::new));
-    }
-
-    private void start(Executor starter) {
-        List<CompletableFuture<TestBroker>> starting =
-                IntStream.range(0, etcd == null ? 1 : 3)
-                        .mapToObj(i -> CompletableFuture.supplyAsync(() -> launch(i), starter))
-                        .toList();
-        for (CompletableFuture<TestBroker> each : starting) {
-            TestBroker node = each.orTimeout(2, TimeUnit.MINUTES).join();
-            nodes.add(node);
-            try (var admin = node.admin()) {
-                adminUrls.add(admin.url());
-            }
-        }
-        for (int i = 0; etcd != null && i < size(); i++) {
-            int node = i;
-            await().atMost(Duration.ofMinutes(2))
-                    .ignoreExceptions()
-                    .until(
-                            () ->
-                                    call(node, "GET", "/cluster", null)
-                                            .at("/replication/settled")
-                                            .asBoolean());
+            awaitSettled();
         }
     }
 
     /** Stops every node while its clients are connected, and starts it again on its data. */
     void restart() {
-        stop();
-        // Together, since each waits for a majority of its store.
-        start(Thread.ofPlatform().daemon()::start);
-    }
-
-    private void stop() {
-        nodes.reversed().forEach(TestBroker::stop);
-        nodes.forEach(TestBroker::close);
-        nodes.clear();
-        adminUrls.clear();
+        stop(names.reversed().toArray(String[]::new));
+        start(names.toArray(String[]::new)); // together, since each waits for a majority
+        awaitReplicas();
     }
 
     int size() {
-        return nodes.size();
+        return names.size();
     }
 
     /** A standalone broker stands for every node. */
-    TestBroker node(int index) {
-        return nodes.get(index % size());
+    ClusterNode node(int index) {
+        return node(names.get(index % size()));
     }
 
     /** Calls the admin API, which must succeed. */
@@ -130,7 +85,7 @@ final class Deployment implements AutoCloseable {
 
     HttpResponse<String> send(int node, String method, String path, @Nullable Map<String, ?> body) {
         HttpRequest request =
-                HttpRequest.newBuilder(URI.create(adminUrls.get(node % size()) + path))
+                HttpRequest.newBuilder(URI.create(node(node).admin().url() + path))
                         .timeout(Duration.ofSeconds(60))
                         .header("Content-Type", "application/json")
                         .method(
@@ -151,9 +106,8 @@ final class Deployment implements AutoCloseable {
 
     @Override
     public void close() {
-        try (etcd;
-                http) {
-            stop();
+        try (http) {
+            super.close();
         }
     }
 

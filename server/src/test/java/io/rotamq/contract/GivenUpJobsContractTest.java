@@ -42,7 +42,13 @@ class GivenUpJobsContractTest extends GroupContract {
 
                     group.assertStoredLetters("job rejected 1 no such customer");
                     // Another node has listed the letter; this one may learn of it later.
-                    await().untilAsserted(() -> assertThat(group.view().at("/dead-letters/stream").asString()).isEqualTo("rotamq-dead-letters"));
+                    await().untilAsserted(
+                                    () ->
+                                            assertThat(
+                                                            group.view()
+                                                                    .at("/dead-letters/stream")
+                                                                    .asString())
+                                                    .isEqualTo("rotamq-dead-letters"));
                     await().until(() -> group.view().at("/dead-letters/waiting").asLong(0) == 1);
                     group.brokers.call(
                             0,

@@ -50,6 +50,11 @@ abstract class GroupContract {
         return forEach(_ -> true, test);
     }
 
+    /** For a case that waits for timeouts. */
+    List<DynamicTest> forTimed(Consumer<TestGroup> test) {
+        return forEach(GroupType::isTimed, test);
+    }
+
     List<DynamicTest> forEach(Predicate<GroupType> types, Consumer<TestGroup> test) {
         List<DynamicTest> results = new ArrayList<>();
         for (Deployment brokers : deployments.keySet()) {

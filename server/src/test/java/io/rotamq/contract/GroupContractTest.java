@@ -41,7 +41,8 @@ class GroupContractTest extends GroupContract {
     private static final Semaphore TRACES = new Semaphore(8);
 
     @TestFactory
-    List<DynamicTest> timeBehindEarlierJobsDoesNotCountTowardsTheTimeout() { return forEach(GroupType::isTimed,
+    List<DynamicTest> timeBehindEarlierJobsDoesNotCountTowardsTheTimeout() {
+        return forTimed(
                 group -> {
                     group.create("ack-timeout", "3s", "max-attempts", 1);
                     group.watchDeadLetters();
@@ -66,7 +67,7 @@ class GroupContractTest extends GroupContract {
 
     @TestFactory
     List<DynamicTest> onlyTheJobThatHangsItsWorkerIsCharged() {
-        return forEach(GroupType::isTimed, group -> assertOnlyTheBadJobIsGivenUp(group, HANG, "bad ack_timeout 2"));
+        return forTimed(group -> assertOnlyTheBadJobIsGivenUp(group, HANG, "bad ack_timeout 2"));
     }
 
     @TestFactory
@@ -76,7 +77,7 @@ class GroupContractTest extends GroupContract {
 
     @TestFactory
     List<DynamicTest> onlyTheJobThatAConcurrentWorkerNeverFinishesIsCharged() {
-        return forEach(GroupType::isTimed, group -> assertOnlyTheBadJobIsGivenUp(group, IGNORE, "bad ack_timeout 2"));
+        return forTimed(group -> assertOnlyTheBadJobIsGivenUp(group, IGNORE, "bad ack_timeout 2"));
     }
 
     private static void assertOnlyTheBadJobIsGivenUp(

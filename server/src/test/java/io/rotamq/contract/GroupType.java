@@ -32,7 +32,8 @@ enum GroupType {
     }
 
     /**
-     * Whether rules that wait for a timeout are tried on it. The default check takes one plain and one durable type, since {@code AckTimeoutTest} has all on the simulated clock.
+     * Whether rules that wait for a timeout are tried on it. The default check takes one plain and
+     * one durable type, since {@code AckTimeoutTest} has all on the simulated clock.
      */
     boolean isTimed() {
         return FullCheck.IS_ON || this == PLAIN_ROUND_ROBIN_PER_GROUP || this == DURABLE_KEY_SHARED;

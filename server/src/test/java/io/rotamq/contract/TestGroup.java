@@ -122,13 +122,17 @@ final class TestGroup implements AutoCloseable {
 
     /** The group as an operator sees it once all nodes answer: a partial view lacks jobs. */
     JsonNode view() {
-        return await().until(() -> read(0, "/api/v1/group?share=" + name), view -> view.path("unreachable").isEmpty());
+        return await().until(
+                        () -> read(0, "/api/v1/group?share=" + name),
+                        view -> view.path("unreachable").isEmpty());
     }
 
     /** A node has no answer while a stream is being created, or a slot elects its leader. */
     private JsonNode read(int node, String path) {
         HttpResponse<String> answer =
-                await().until(() -> brokers.send(node, "GET", path, null), each -> each.statusCode() < 500);
+                await().until(
+                                () -> brokers.send(node, "GET", path, null),
+                                each -> each.statusCode() < 500);
         assertThat(answer.statusCode()).as("%s: %s", path, answer.body()).isEqualTo(200);
         return JsonMapper.shared().readTree(answer.body());
     }

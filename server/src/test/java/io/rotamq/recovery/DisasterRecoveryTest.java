@@ -1,6 +1,6 @@
 package io.rotamq.recovery;
 
-import static io.rotamq.recovery.RecoveryCluster.eventually;
+import static io.rotamq.testkit.TestCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.storage.integrity.DurableFiles;
@@ -147,7 +147,7 @@ class DisasterRecoveryTest {
         assertThat(cluster.ready("n1").status()).isEqualTo(503);
         assertThat(cluster.ready("n1").text())
                 .contains("waiting for the sessions of n2", "--old-disk");
-        assertThat(fleet.publish(cluster.running.get("n1"))).isFalse();
+        assertThat(fleet.publish(cluster.node("n1"))).isFalse();
 
         run("Give up a disk", "n2", cluster.url("n1"));
         fleet.assertSessionWhole("device-n3");
@@ -162,14 +162,14 @@ class DisasterRecoveryTest {
         cluster.wipeEtcd();
         // The stores of n1 and n4 have a majority on these two; those of n2 and n3 have none.
         cluster.launch("n1", "n2");
-        eventually().until(() -> cluster.running.containsKey("n1"));
+        eventually().until(() -> cluster.node("n1").isRunning());
 
         eventually()
                 .untilAsserted(
                         () ->
                                 assertThat(cluster.ready("n1").text())
                                         .contains("waiting for the sessions of n2, n3;"));
-        assertThat(fleet.publish(cluster.running.get("n1"))).isFalse();
+        assertThat(fleet.publish(cluster.node("n1"))).isFalse();
 
         run("Give up a node", "n3", cluster.url("n1"));
         eventually()
@@ -183,10 +183,12 @@ class DisasterRecoveryTest {
     @Tag("full")
     void aClusterOfAnEmptyNodeGivesWayToNodesThatWereCutOff() throws Exception {
         start("n1", "n2", "n3");
-        cluster.signal("STOP", "n2", "n3");
+        cluster.node("n2").suspend();
+        cluster.node("n3").suspend();
         replaceTheFirstNodeAndEtcd();
 
-        cluster.signal("CONT", "n2", "n3");
+        cluster.node("n2").unsuspend();
+        cluster.node("n3").unsuspend();
 
         // It has stored nothing, so it joins by itself.
         cluster.awaitReplicated();
@@ -199,11 +201,11 @@ class DisasterRecoveryTest {
         start("n1", "n2", "n3");
         cluster.kill("n2", "n3");
         replaceTheFirstNodeAndEtcd();
-        fleet.storeRetained(cluster.running.get("n1"));
+        fleet.storeRetained(cluster.node("n1"));
 
         cluster.start("n2", "n3");
 
-        assertThat(fleet.publish(cluster.running.get("n1"))).isFalse();
+        assertThat(fleet.publish(cluster.node("n1"))).isFalse();
         cluster.kill("n1");
         assertThat(BrokerProcess.refused(cluster.data("n1"), cluster.settingsOf("n1")).complaint())
                 .contains("belongs to another cluster", "the nodes with the older data are back")

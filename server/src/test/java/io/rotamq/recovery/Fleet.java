@@ -1,11 +1,11 @@
 package io.rotamq.recovery;
 
-import static io.rotamq.recovery.RecoveryCluster.PATIENCE;
-import static io.rotamq.recovery.RecoveryCluster.eventually;
+import static io.rotamq.testkit.TestCluster.PATIENCE;
+import static io.rotamq.testkit.TestCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.testkit.Await;
-import io.rotamq.testkit.BrokerProcess;
+import io.rotamq.testkit.ClusterNode;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.PublishPacket;
@@ -38,21 +38,22 @@ final class Fleet implements AutoCloseable {
 
     Fleet(RecoveryCluster cluster) throws Exception {
         this.cluster = cluster;
-        this.devices = cluster.running.keySet().stream().map(node -> "device-" + node).toList();
+        this.devices = cluster.running().stream().map(node -> "device-" + node.name).toList();
         Shell.run(
                 """
                 rotamq streams create orders --topic orders --partitions 2 --slots 2 --admin "$ADMIN"
                 rotamq streams subscribe orders billing --type key_shared --admin "$ADMIN"
                 """,
                 Map.of("ADMIN", cluster.url("n1")));
-        cluster.running.forEach(
-                (node, process) -> {
-                    try (RawClient device = RawClient.connect(process.port())) {
-                        device.connect(persistent("device-" + node));
-                        device.subscribe(TOPIC, 1);
-                        device.leave();
-                    }
-                });
+        cluster.running()
+                .forEach(
+                        node -> {
+                            try (RawClient device = RawClient.connect(node.port())) {
+                                device.connect(persistent("device-" + node.name));
+                                device.subscribe(TOPIC, 1);
+                                device.leave();
+                            }
+                        });
         publishAtEveryNode();
     }
 
@@ -61,7 +62,7 @@ final class Fleet implements AutoCloseable {
     }
 
     void publishAtEveryNode() {
-        cluster.running.values().forEach(node -> eventually().until(() -> publish(node)));
+        cluster.running().forEach(node -> eventually().until(() -> publish(node)));
     }
 
     void startTraffic() {
@@ -75,10 +76,10 @@ final class Fleet implements AutoCloseable {
                                                     && !Thread.currentThread().isInterrupted();
                                             round++) {
                                         String device = devices.get(round % devices.size());
-                                        for (BrokerProcess node : cluster.running.values()) {
+                                        for (ClusterNode node : cluster.running()) {
                                             publish(node);
                                         }
-                                        cluster.running.values().stream()
+                                        cluster.running().stream()
                                                 .skip(round / devices.size() % 2)
                                                 .findFirst()
                                                 .ifPresent(node -> resume(node, device));
@@ -87,7 +88,7 @@ final class Fleet implements AutoCloseable {
                                 });
     }
 
-    boolean publish(BrokerProcess node) {
+    boolean publish(ClusterNode node) {
         String text = Integer.toString(sequence.incrementAndGet());
         try (RawClient publisher = RawClient.connect(node.port())) {
             return publisher.tryConnect(ConnectPacket.v5(Fresh.id())).code() == 0
@@ -98,14 +99,14 @@ final class Fleet implements AutoCloseable {
         }
     }
 
-    void storeRetained(BrokerProcess node) {
+    void storeRetained(ClusterNode node) {
         try (RawClient publisher = RawClient.connect(node.port())) {
             publisher.connect(ConnectPacket.v5(Fresh.id()));
             publisher.publish(PublishPacket.of("state", "on").qos(1, 1).retain());
         }
     }
 
-    private void resume(BrokerProcess node, String device) {
+    private void resume(ClusterNode node, String device) {
         try (RawClient client = RawClient.connect(node.port())) {
             Received connack = client.tryConnect(persistent(device));
             if (connack.code() == 0 && !connack.sessionPresent()) {
@@ -150,8 +151,8 @@ final class Fleet implements AutoCloseable {
                         });
     }
 
-    private BrokerProcess anyNode() {
-        return cluster.running.values().iterator().next();
+    private ClusterNode anyNode() {
+        return cluster.running().getFirst();
     }
 
     private void receiveAll(RawClient client) {

@@ -1,6 +1,6 @@
 package io.rotamq.recovery;
 
-import static io.rotamq.recovery.RecoveryCluster.eventually;
+import static io.rotamq.testkit.TestCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.server.cli.Cli;
@@ -59,19 +59,18 @@ class FolderRecoveryTest {
                 Map.of(
                         "DATA", cluster.data(node).toString(),
                         "BACKUP", directory.resolve("backup").toString(),
-                        "ADMIN", cluster.running.containsKey(node) ? cluster.url(node) : ""));
+                        "ADMIN", cluster.node(node).isRunning() ? cluster.url(node) : ""));
     }
 
     private List<String> servingMembers(String node) {
-        try (Admin admin = cluster.running.get(node).admin()) {
-            return JsonMapper.shared()
-                    .readTree(admin.cluster())
-                    .at("/etcd/members")
-                    .valueStream()
-                    .filter(member -> member.path("state").asString().equals("serving"))
-                    .map(member -> member.path("node").asString())
-                    .toList();
-        }
+        Admin admin = cluster.node(node).admin();
+        return JsonMapper.shared()
+                .readTree(admin.cluster())
+                .at("/etcd/members")
+                .valueStream()
+                .filter(member -> member.path("state").asString().equals("serving"))
+                .map(member -> member.path("node").asString())
+                .toList();
     }
 
     @Test
@@ -243,7 +242,7 @@ class FolderRecoveryTest {
         cluster.launch("n1");
         cluster.awaitLaunched("n1");
         Await.elapsed(Duration.ofSeconds(15));
-        assertThat(cluster.running).isEmpty();
+        assertThat(cluster.running()).isEmpty();
         assertThat(cluster.data("n1").resolve("replication/records")).doesNotExist();
         cluster.start("n2", "n3");
 

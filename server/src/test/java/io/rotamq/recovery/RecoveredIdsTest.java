@@ -1,6 +1,6 @@
 package io.rotamq.recovery;
 
-import static io.rotamq.recovery.RecoveryCluster.eventually;
+import static io.rotamq.testkit.TestCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.server.cli.Cli;
@@ -82,11 +82,10 @@ class RecoveredIdsTest {
     }
 
     private void run(RecoveryCluster cluster, String job) {
-        try (RawClient device = RawClient.connect(cluster.running.get("n1").port());
+        try (RawClient device = RawClient.connect(cluster.node("n1").port());
                 Worker _ =
                         Worker.builder(
-                                        HiveMqConnector.to(
-                                                "127.0.0.1", cluster.running.get("n2").port()),
+                                        HiveMqConnector.to("127.0.0.1", cluster.node("n2").port()),
                                         "worker-" + applied.size())
                                 .subscribe("$share/pool/jobs/#")
                                 .start(gate)) {

@@ -1,70 +1,46 @@
 package io.rotamq.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.rotamq.cluster.supervisor.Peer;
-import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.launcher.FreePort;
 import io.rotamq.server.folder.ClusterFolder;
 import io.rotamq.storage.integrity.DurableFiles;
 import io.rotamq.testkit.Admin;
-import io.rotamq.testkit.BrokerProcess;
+import io.rotamq.testkit.ClusterNode;
+import io.rotamq.testkit.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.awaitility.core.ConditionFactory;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Broker processes with three replicas and an etcd, each of which can lose its data. */
-final class RecoveryCluster implements AutoCloseable {
-
-    static final Duration PATIENCE = Duration.ofMinutes(2);
-
-    final EtcdProcess etcd;
-    final Map<String, BrokerProcess> running = new ConcurrentSkipListMap<>();
-
-    /** For the nodes that start from now on. */
-    final List<String> settings = new ArrayList<>();
-
-    private final Path directory;
+final class RecoveryCluster extends TestCluster {
     private final Map<String, Integer> ports = new HashMap<>();
     private final Map<String, Integer> peers = new TreeMap<>();
-    private final List<Future<?>> starts = new ArrayList<>();
 
     /** The folder's configuration; null without a folder. */
     private Path file;
 
     RecoveryCluster(Path directory) {
-        this.directory = directory;
-        this.etcd = EtcdProcess.start(directory);
-        settings.addAll(
-                List.of(
-                        BrokerProcess.ADMINISTERED,
-                        "log.level=info",
-                        "cluster.enabled=true",
-                        "cluster.link.port=0",
-                        "cluster.replicas=3",
-                        "cluster.replication.slots=2",
-                        "cluster.bootstrap-wait=365d",
-                        "cluster.etcd.endpoints=" + etcd.endpoint()));
+        super(
+                directory,
+                "log.level=info",
+                "cluster.replicas=3",
+                "cluster.replication.slots=2",
+                "cluster.bootstrap-wait=365d");
     }
 
-    static ConditionFactory eventually() {
-        return await().atMost(PATIENCE).pollInterval(Duration.ofMillis(200));
+    @Override
+    public ClusterNode node(String name) {
+        return super.node(name).inOwnProcess();
     }
 
     /** From their next start on, the nodes use a new folder and run their own etcd. */
@@ -113,13 +89,9 @@ final class RecoveryCluster implements AutoCloseable {
                 .collect(Collectors.joining(","));
     }
 
-    Path data(String node) {
-        return directory.resolve(node);
-    }
-
-    String[] settingsOf(String node) {
-        List<String> all = new ArrayList<>(settings);
-        all.add("cluster.node=" + node);
+    @Override
+    public String[] settingsOf(String node) {
+        List<String> all = new ArrayList<>(List.of(super.settingsOf(node)));
         if (peers.containsKey(node)) {
             all.remove("cluster.link.port=0");
         }
@@ -136,52 +108,10 @@ final class RecoveryCluster implements AutoCloseable {
         return all.toArray(String[]::new);
     }
 
-    /** Does not wait; a node is in {@link #running} once it listens. */
-    void launch(String... nodes) {
-        for (String node : nodes) {
-            String[] own = settingsOf(node);
-            var start =
-                    new FutureTask<>(() -> running.put(node, BrokerProcess.start(data(node), own)));
-            starts.add(start);
-            Thread.ofPlatform().daemon().start(start);
-        }
-    }
-
-    /** Also waits for the nodes that were launched before. */
-    void start(String... nodes) throws Exception {
-        launch(nodes);
-        while (!starts.isEmpty()) {
-            starts.getFirst().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-            starts.removeFirst();
-        }
-    }
-
     /** Until a launched node has a peer id, and so has begun to look for its cluster. */
     void awaitLaunched(String node) {
         eventually()
                 .untilAsserted(() -> assertThat(data(node).resolve("replication/groups")).exists());
-    }
-
-    void kill(String... nodes) {
-        List<BrokerProcess> killed = new ArrayList<>();
-        for (String node : nodes) {
-            killed.add(running.remove(node));
-            killed.getLast().close();
-        }
-        killed.forEach(BrokerProcess::kill);
-    }
-
-    /** In order, one after the other. */
-    void stop(String... nodes) {
-        for (String node : nodes) {
-            assertThat(running.remove(node).stop()).isZero();
-        }
-    }
-
-    void signal(String name, String... nodes) {
-        for (String node : nodes) {
-            running.get(node).signal(name);
-        }
     }
 
     void wipe(String... nodes) throws IOException {
@@ -196,16 +126,12 @@ final class RecoveryCluster implements AutoCloseable {
         etcd.restart();
     }
 
-    String url(String node) {
-        try (Admin admin = running.get(node).admin()) {
-            return admin.url();
-        }
+    String url(String name) {
+        return node(name).admin().url();
     }
 
-    Admin.Ready ready(String node) {
-        try (Admin admin = running.get(node).admin()) {
-            return admin.ready();
-        }
+    Admin.Ready ready(String name) {
+        return node(name).admin().ready();
     }
 
     /** Until every replica has every entry. */
@@ -226,25 +152,12 @@ final class RecoveryCluster implements AutoCloseable {
                 .ignoreExceptions()
                 .untilAsserted(
                         () -> {
-                            for (BrokerProcess node : running.values()) {
-                                try (Admin admin = node.admin()) {
-                                    var replication =
-                                            JsonMapper.shared()
-                                                    .readTree(admin.cluster())
-                                                    .path("replication");
-                                    assertThat(admin.ready().text()).startsWith("ready");
-                                    assertThat(replication.path("settled").asBoolean()).isTrue();
-                                    assertion.accept(replication);
-                                }
+                            for (ClusterNode node : running()) {
+                                JsonNode replication = node.cluster().path("replication");
+                                assertThat(node.admin().ready().text()).startsWith("ready");
+                                assertThat(replication.path("settled").asBoolean()).isTrue();
+                                assertion.accept(replication);
                             }
                         });
-    }
-
-    @Override
-    public void close() {
-        // An interrupted start kills its process.
-        starts.forEach(start -> start.cancel(true));
-        running.values().forEach(BrokerProcess::kill);
-        etcd.close();
     }
 }

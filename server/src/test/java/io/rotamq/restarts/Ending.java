@@ -1,9 +1,9 @@
 package io.rotamq.restarts;
 
-import io.rotamq.testkit.FullCheck;
 import io.rotamq.testkit.BrokerProcess;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
+import io.rotamq.testkit.FullCheck;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.TestBroker;
 import java.io.IOException;

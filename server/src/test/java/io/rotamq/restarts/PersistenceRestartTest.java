@@ -1,11 +1,10 @@
 package io.rotamq.restarts;
 
-import static org.junit.jupiter.params.provider.Arguments.arguments;
-import io.rotamq.testkit.FullCheck;
-import org.junit.jupiter.params.provider.Arguments;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.rotamq.testkit.ConnectPacket;
+import io.rotamq.testkit.FullCheck;
 import io.rotamq.testkit.Property;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
@@ -15,8 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What users lost elsewhere when a broker was stopped or killed and started again. */
@@ -29,10 +27,12 @@ class PersistenceRestartTest extends Restarted {
 
     static List<Arguments> endingsAndStrategies() {
         return FullCheck.widen(
-                List.of(arguments(Ending.STOPPED, "round_robin_per_group"), arguments(Ending.STOPPED, "failover"), arguments(Ending.KILLED, "key_shared")),
+                List.of(
+                        arguments(Ending.STOPPED, "round_robin_per_group"),
+                        arguments(Ending.STOPPED, "failover"),
+                        arguments(Ending.KILLED, "key_shared")),
                 List.of(arguments(Ending.KILLED, "round_robin_per_group")));
     }
-
 
     /** The publisher is there as soon as the port is open, and its messages are not for nobody. */
     @ParameterizedTest

@@ -1,7 +1,5 @@
 package io.rotamq.sharing;
 
-import io.rotamq.testkit.FullCheck;
-import org.junit.jupiter.params.provider.MethodSource;
 import static io.rotamq.sharing.Payloads.nothingMoreAt;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +9,7 @@ import io.rotamq.clients.Kind;
 import io.rotamq.sharing.Pool.Taken;
 import io.rotamq.testkit.AckPacket;
 import io.rotamq.testkit.Fresh;
+import io.rotamq.testkit.FullCheck;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.TestBroker;
 import java.util.ArrayList;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Strategies that only balance: who gets the next message when all members keep up. */
@@ -160,8 +160,16 @@ class BalancingTest {
 
     /** StrategyPromisesTest tries every strategy, with one kind of client. */
     static List<String> strategies() {
-        return FullCheck.widen(List.of("round_robin_per_group", "hash_clientid", "key_shared"),
-          List.of("round_robin", "random", "local", "least_inflight", "sticky", "hash_topic", "failover"));
+        return FullCheck.widen(
+                List.of("round_robin_per_group", "hash_clientid", "key_shared"),
+                List.of(
+                        "round_robin",
+                        "random",
+                        "local",
+                        "least_inflight",
+                        "sticky",
+                        "hash_topic",
+                        "failover"));
     }
 
     @ParameterizedTest(name = "{0}: mixed clients get every message once")

@@ -1,7 +1,5 @@
 package io.rotamq.sharing;
 
-import io.rotamq.testkit.FullCheck;
-import org.junit.jupiter.params.provider.MethodSource;
 import static io.rotamq.sharing.Payloads.nothingMoreAt;
 import static io.rotamq.sharing.Payloads.range;
 import static io.rotamq.sharing.Payloads.texts;
@@ -12,6 +10,7 @@ import io.rotamq.clients.HiveMq5;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
+import io.rotamq.testkit.FullCheck;
 import io.rotamq.testkit.KeyLedger;
 import io.rotamq.testkit.KeyWorker;
 import io.rotamq.testkit.Property;
@@ -29,7 +28,7 @@ import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Settings of groups change while messages flow. */
 class SettingsChangeTest {
@@ -94,8 +93,7 @@ class SettingsChangeTest {
     /** A stretch of the load under one strategy: waits until some of it was published. */
     private static int takers(Load load, Group group, int messages) {
         int from = load.published().size();
-        await().atMost(RawClient.PATIENCE)
-                .until(() -> load.published().size() >= from + messages);
+        await().atMost(RawClient.PATIENCE).until(() -> load.published().size() >= from + messages);
         return group.takersOf(load.published().subList(from, from + messages));
     }
 

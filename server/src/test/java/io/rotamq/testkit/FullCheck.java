@@ -11,6 +11,8 @@ public final class FullCheck {
 
     /** The arguments of a test: its representative ones, and the others in the full check. */
     public static <T> List<T> widen(List<T> representative, List<T> others) {
-        return IS_ON ? Stream.concat(representative.stream(), others.stream()).toList() : representative;
+        return IS_ON
+                ? Stream.concat(representative.stream(), others.stream()).toList()
+                : representative;
     }
 }

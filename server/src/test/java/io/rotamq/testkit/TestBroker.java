@@ -41,6 +41,9 @@ import org.junit.jupiter.api.Assumptions;
 public final class TestBroker implements AutoCloseable {
     private static final Running UNAVAILABLE = new Running(0, 0, 0, 0, 0, () -> {}, null);
 
+    /** Among the settings it names a file, as for {@link BrokerProcess}. */
+    private static final String CONFIG = "--config=";
+
     /** Two shards, whatever the machine has, so that what goes between shards is tried. */
     private static final String[] HARMLESS = {
         "node.shards=2",
@@ -70,7 +73,7 @@ public final class TestBroker implements AutoCloseable {
             Authenticator authenticator, Authorizer authorizer, String... settings) {
         String external = System.getenv("TESTKIT_PORT");
         if (external == null) {
-            return new TestBroker(launch(authenticator, authorizer, null, settings));
+            return new TestBroker(launch(authenticator, authorizer, settings));
         }
         if (settings.length > 0) {
             return new TestBroker(UNAVAILABLE);
@@ -109,20 +112,21 @@ public final class TestBroker implements AutoCloseable {
 
     /** A broker with a configuration file, for what cannot be set otherwise. */
     public static TestBroker configured(Path file, String... settings) {
-        return new TestBroker(
-                launch(Authenticator.ACCEPT_ALL, Authorizer.ALLOW_ALL, file, settings));
+        String[] all =
+                Stream.concat(Stream.of(CONFIG + file), Stream.of(settings)).toArray(String[]::new);
+        return new TestBroker(launch(Authenticator.ACCEPT_ALL, Authorizer.ALLOW_ALL, all));
     }
 
     /** The only place that knows how the broker is started. */
     private static Running launch(
-            Authenticator authenticator,
-            Authorizer authorizer,
-            @Nullable Path file,
-            String[] settings) {
-        Stream<String> all = Stream.concat(Stream.of(HARMLESS), Stream.of(settings));
+            Authenticator authenticator, Authorizer authorizer, String[] settings) {
+        Stream<String> all =
+                Stream.concat(Stream.of(HARMLESS), Stream.of(settings))
+                        .filter(each -> !each.startsWith(CONFIG));
         try {
             LoadedConfiguration loaded =
-                    ConfigurationReader.read(file, Map.of(), all.map(Assignment::set).toList());
+                    ConfigurationReader.read(
+                            fileIn(settings), Map.of(), all.map(Assignment::set).toList());
             Broker broker = Broker.start(loaded.configuration(), authenticator, authorizer);
             return new Running(
                     port(broker, "mqtt"),
@@ -135,6 +139,14 @@ public final class TestBroker implements AutoCloseable {
         } catch (ConfigurationException | StartException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    private static @Nullable Path fileIn(String[] settings) {
+        return Stream.of(settings)
+                .filter(each -> each.startsWith(CONFIG))
+                .map(each -> Path.of(each.substring(CONFIG.length())))
+                .findFirst()
+                .orElse(null);
     }
 
     private static int port(Broker broker, String endpoint) {

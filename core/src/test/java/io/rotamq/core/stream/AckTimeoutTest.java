@@ -1,12 +1,9 @@
 package io.rotamq.core.stream;
 
-import io.rotamq.core.port.Counter;
-import io.rotamq.core.stream.model.UserProperties;
-import io.rotamq.core.stream.model.StreamRecord;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.rotamq.core.Node;
+import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
@@ -14,8 +11,9 @@ import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
+import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionType;
-import io.rotamq.core.stream.StreamClient.Answer;
+import io.rotamq.mqtt.UserProperties;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -25,7 +23,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The rules of {@code ack-timeout} on the simulated clock, for every strategy of a plain group and every type of a durable one. {@code GroupContractTest} tries one of each over sockets.
+ * The rules of {@code ack-timeout} on the simulated clock, for every strategy of a plain group and
+ * every type of a durable one. {@code GroupContractTest} tries one of each over sockets.
  */
 class AckTimeoutTest {
     private static final long TIMEOUT = 2_000;
@@ -56,7 +55,7 @@ class AckTimeoutTest {
         assertThat(worker.closed).isFalse();
         assertThat(worker.payloads()).hasSize(JOBS).doesNotHaveDuplicates();
         assertThat(world.node.total(Counter.ACK_TIMEOUTS)).isZero();
- assertThat(world.node.total(Counter.DEAD_LETTERS)).isZero();
+        assertThat(world.node.total(Counter.DEAD_LETTERS)).isZero();
     }
 
     @ParameterizedTest(name = "{0} {1}")
@@ -106,7 +105,8 @@ class AckTimeoutTest {
         world.node.deadLetterStore().enable(1 << 20);
         if (type instanceof StrategyName strategy) {
             GroupOptions plain =
-                    options.with(GroupOption.STRATEGY, strategy).with(GroupOption.KEY, RoutingKey.BY_TOPIC);
+                    options.with(GroupOption.STRATEGY, strategy)
+                            .with(GroupOption.KEY, RoutingKey.BY_TOPIC);
             world.node.regroup((_, _) -> GroupSettings.of("test", plain, Set.of()));
         } else {
             world.declare((SubscriptionType) type, 1, options);

@@ -1,6 +1,5 @@
 package io.rotamq.replication.raft;
 
-import org.junit.jupiter.params.provider.MethodSource;
 import static io.rotamq.replication.raft.TestGroup.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -32,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 @Timeout(180)
 class ReplicaFaultsTest {
@@ -128,7 +127,9 @@ class ReplicaFaultsTest {
     }
 
     static List<String> reasonsToClose() {
-        return Boolean.getBoolean("rotamq.full") ? List.of("fault", "removal", "shutdown") : List.of("fault");
+        return Boolean.getBoolean("rotamq.full")
+                ? List.of("fault", "removal", "shutdown")
+                : List.of("fault");
     }
 
     @ParameterizedTest

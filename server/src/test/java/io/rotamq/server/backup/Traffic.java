@@ -1,17 +1,19 @@
 package io.rotamq.server.backup;
 
-import static io.rotamq.server.backup.Brokers.PATIENCE;
-import static io.rotamq.server.backup.Brokers.eventually;
+import static io.rotamq.testkit.TestCluster.PATIENCE;
+import static io.rotamq.testkit.TestCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.AckPacket;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.Await;
+import io.rotamq.testkit.ClusterNode;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
-import io.rotamq.testkit.TestBroker;
+import io.rotamq.testkit.TestCluster;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,17 +33,17 @@ final class Traffic implements AutoCloseable {
     private static final String TOPIC = "out";
     private static final String WANDERER = "wanderer";
 
-    private final Brokers cluster;
+    private final TestCluster cluster;
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
     private final AtomicInteger sequence = new AtomicInteger();
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean stopped;
 
-    Traffic(Brokers cluster) {
+    Traffic(TestCluster cluster) {
         this.cluster = cluster;
     }
 
-    static void subscribe(TestBroker node, String clientId) {
+    static void subscribe(ClusterNode node, String clientId) {
         RawClient client = node.client(persistent(clientId));
         client.subscribe(TOPIC, 1);
         client.leave();
@@ -52,15 +54,16 @@ final class Traffic implements AutoCloseable {
     }
 
     void start() {
-        try (Admin admin = cluster.get("n1").admin()) {
-            admin.streams("POST", "", "{'name':'jobs','topics':['jobs'],'partitions':2,'slots':2}");
-            admin.streams(
-                    "POST",
-                    "/jobs/subscriptions",
-                    "{'share':'pool','filter':'jobs','on-reject':'dead_letter','dead-letter-topic':'out'}");
-        }
-        subscribe(cluster.get("n1"), WANDERER);
-        eventually().until(() -> publish(cluster.get("n1").v5(), "$delayed/1/" + TOPIC));
+        Admin admin = cluster.node("n1").admin();
+        admin.streams("POST", "", "{'name':'jobs','topics':['jobs'],'partitions':2,'slots':2}");
+        admin.streams(
+                "POST",
+                "/jobs/subscriptions",
+                "{'share':'pool','filter':'jobs','on-reject':'dead_letter','dead-letter-topic':'out'}");
+        subscribe(cluster.node("n1"), WANDERER);
+        eventually()
+                .pollInSameThread()
+                .until(() -> publish(cluster.node("n1").v5(), "$delayed/1/" + TOPIC));
         cluster.awaitSettled();
         repeat(() -> publishSome("n1", "$delayed/1/" + TOPIC));
         repeat(() -> publishSome("n3", "jobs"));
@@ -93,7 +96,7 @@ final class Traffic implements AutoCloseable {
     }
 
     private RawClient connect(String node, ConnectPacket connect) {
-        RawClient client = RawClient.connect(cluster.get(node).port());
+        RawClient client = RawClient.connect(cluster.node(node).port());
         client.connect(connect);
         return client;
     }
@@ -125,7 +128,12 @@ final class Traffic implements AutoCloseable {
     }
 
     private void spreadJobs(int slots) {
-        cluster.rotamq("n3", "streams", "update", "jobs", "--slots=" + slots);
+        Cli.run(
+                "streams",
+                "update",
+                "jobs",
+                "--slots=" + slots,
+                "--admin=" + cluster.node("n3").admin().url());
         Await.elapsed(Duration.ofMillis(500));
     }
 
@@ -135,15 +143,16 @@ final class Traffic implements AutoCloseable {
         Await.elapsed(Duration.ofMillis(200));
     }
 
-    static void assertWandererHas(TestBroker node, Collection<String> messages) {
-        assertSessionHas(node, WANDERER, messages);
+    static void assertWandererHas(int port, Collection<String> messages) {
+        assertSessionHas(port, WANDERER, messages);
     }
 
-    static void assertSessionHas(TestBroker node, String clientId, Collection<String> messages) {
+    static void assertSessionHas(int port, String clientId, Collection<String> messages) {
         eventually()
+                .pollInSameThread()
                 .until(
                         () -> {
-                            try (RawClient client = RawClient.connect(node.port())) {
+                            try (RawClient client = RawClient.connect(port)) {
                                 Received connack =
                                         client.level(5).send(persistent(clientId)).read(PATIENCE);
                                 if (connack.code() == 0) {
@@ -167,6 +176,6 @@ final class Traffic implements AutoCloseable {
     @Override
     public void close() {
         stopped = true;
-        eventually().until(() -> threads.stream().noneMatch(Thread::isAlive));
+        eventually().pollInSameThread().until(() -> threads.stream().noneMatch(Thread::isAlive));
     }
 }

@@ -1,7 +1,5 @@
 package io.rotamq.server.replication;
 
-import io.rotamq.testkit.FullCheck;
-import org.junit.jupiter.params.provider.MethodSource;
 import static io.rotamq.server.replication.ReplicationNodes.eventually;
 import static io.rotamq.server.replication.ReplicationNodes.keys;
 import static io.rotamq.server.replication.ReplicationNodes.put;
@@ -18,6 +16,7 @@ import io.rotamq.server.status.Durability.BackedUp;
 import io.rotamq.storage.Backup;
 import io.rotamq.storage.StoreView;
 import io.rotamq.storage.integrity.DurableFiles;
+import io.rotamq.testkit.FullCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Backups of real Raft groups and stores, without brokers. */
 class ConsistentBackupTest {
