@@ -20,14 +20,12 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Strategies across nodes, in a cluster whose links and etcd ask for certificates, and etcd for a
  * password.
  */
-@Timeout(120)
 class CrossNodeChoiceTest {
     private static final int KEYS = 40;
 

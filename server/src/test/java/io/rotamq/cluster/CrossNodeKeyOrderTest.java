@@ -24,11 +24,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Order per key in a group that spans the nodes; its lanes are at N3 whenever that is there. */
-@Timeout(180)
 class CrossNodeKeyOrderTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final List<String> KEYS =

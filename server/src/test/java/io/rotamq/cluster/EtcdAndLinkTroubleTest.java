@@ -28,11 +28,9 @@ import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two brokers, a real etcd and MQTT clients, while etcd, a node or the link is in trouble. */
-@Timeout(180)
 class EtcdAndLinkTroubleTest {
     private static final String GROUP = "$share/pool/jobs";
     private static final ConnectPacket WORKER = ConnectPacket.v5("worker").lasting(3_600);

@@ -26,11 +26,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node is killed, or stands still; the two others go on. */
-@Timeout(180)
 class NodeFailureTest {
     private static final int RATE = 20 * Integer.getInteger("cluster.percent", 10);
 

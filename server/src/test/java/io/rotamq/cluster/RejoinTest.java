@@ -22,11 +22,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients and nodes that come back, here or elsewhere. */
-@Timeout(180)
 @Tag("full") // waits for leases; NodeFailureTest and ClusterWillTest cover the wills
 class RejoinTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);

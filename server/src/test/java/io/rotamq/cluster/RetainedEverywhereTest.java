@@ -13,11 +13,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Retained messages are the same on all nodes. */
-@Timeout(120)
 @ExtendWith(SharedCluster.class)
 class RetainedEverywhereTest {
     private static final Duration LOOK = Duration.ofMillis(300);

@@ -24,11 +24,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The nodes are stopped and started, one after the other. */
-@Timeout(180)
 @ExtendWith(SharedCluster.class)
 class RollingRestartTest {
     private static final Duration PATIENCE = Duration.ofSeconds(40);

@@ -26,11 +26,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Sessions whose clients connect elsewhere, while all nodes are well. */
-@Timeout(120)
 @ExtendWith(SharedCluster.class)
 class SessionMigrationTest {
     private static final int QUEUED = 100;

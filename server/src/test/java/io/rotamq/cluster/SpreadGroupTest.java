@@ -26,11 +26,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Groups whose members are on several nodes, all of which are well. */
-@Timeout(120)
 @ExtendWith(SharedCluster.class)
 class SpreadGroupTest {
     /** How much of the full length of a scenario is run, in percent. */

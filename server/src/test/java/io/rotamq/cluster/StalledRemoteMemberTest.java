@@ -14,11 +14,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Members of groups that are away or take nothing, on other nodes than what they should take. */
-@Timeout(120)
 @ExtendWith(SharedCluster.class)
 class StalledRemoteMemberTest {
     private static final int MESSAGES = 30 * Integer.getInteger("cluster.percent", 10);

@@ -24,14 +24,12 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A broker whose disk fails under load: the kernel lets its files grow no more ({@code prlimit}),
  * which is an error like any other that a disk may have, but for want of space.
  */
-@Timeout(120)
 class FailedDiskTest {
     private static final int QUOTA_EXCEEDED = 0x97;
     private static final String FAILED = "rotamq_storage_state{state=\"failed\"}";

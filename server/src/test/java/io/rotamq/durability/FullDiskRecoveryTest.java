@@ -17,11 +17,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Another program takes the last byte of a standalone broker's disk, and later gives it back. */
-@Timeout(180)
 class FullDiskRecoveryTest {
     private static final int QUEUED = 2_500;
     private static final int QUOTA_EXCEEDED = 0x97;

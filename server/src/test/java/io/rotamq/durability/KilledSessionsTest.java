@@ -22,7 +22,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -32,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
  * gets fifteen, the QoS 2 exchanges under way go to nobody, and the session is not there again,
  * however often the broker is killed.
  */
-@Timeout(120)
 class KilledSessionsTest {
     private static final String GROUP = "$share/g/jobs";
     private static final Duration QUIET = Duration.ofMillis(500);

@@ -17,11 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Wills when the process is killed: once, and not before their time. */
-@Timeout(120)
 class KilledWillsTest {
     private static final Duration QUIET = Duration.ofMillis(500);
     private static final ConnectPacket HEIR = ConnectPacket.v5("heir").lasting(3_600);

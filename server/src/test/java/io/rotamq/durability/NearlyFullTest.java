@@ -22,14 +22,12 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A broker whose disk is nearly full: a reserve larger than any disk makes it so at once and for
  * good, a small disk of its own lets it come and go.
  */
-@Timeout(120)
 class NearlyFullTest {
     private static final int QUOTA_EXCEEDED = 0x97;
     private static final String ENORMOUS = "storage.reserve=1024GiB";

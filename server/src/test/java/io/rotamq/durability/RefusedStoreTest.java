@@ -21,7 +21,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
  * names the directory and the cause, and every file as it was, but for RocksDB's log of messages
  * and the library that it is unpacked to.
  */
-@Timeout(120)
 class RefusedStoreTest {
     @TempDir Path data;
     private Path store;

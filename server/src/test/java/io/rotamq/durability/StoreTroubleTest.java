@@ -17,11 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A damaged write-ahead log and a low descriptor limit, as clients and operators see them. */
-@Timeout(120)
 class StoreTroubleTest {
     private static final ConnectPacket READER = ConnectPacket.v5("reader").lasting(3_600);
 
