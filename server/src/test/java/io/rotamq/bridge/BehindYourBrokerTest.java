@@ -1,150 +1,100 @@
 package io.rotamq.bridge;
 
-import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.BrokerLauncher;
-import io.rotamq.launcher.Child;
-import io.rotamq.launcher.FreePort;
-import io.rotamq.launcher.Workspace;
-import io.rotamq.server.cli.Cli;
-import io.rotamq.server.cli.Main;
+import io.rotamq.launcher.Wait;
+import io.rotamq.manual.Page;
+import io.rotamq.manual.Sandbox;
+import io.rotamq.manual.Terminal;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Map;
-import java.util.Queue;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Types the guide's commands into one shell. Only the addresses are replaced. */
+/** Pastes the page's blocks into one terminal. Only the addresses and one path are replaced. */
+@Timeout(600)
 class BehindYourBrokerTest {
-    private static final Path GUIDE = Path.of("../docs/get-started/behind-your-broker.md");
-    private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");
     private static final int JOBS = 20;
 
-    private final int port = FreePort.take();
-    private final int admin = FreePort.take();
-    private final Queue<String> blocks = new ArrayDeque<>();
-    private Map<String, String> token = Map.of();
-    private Path tokenFile;
-    private Workspace workspace;
+    private Sandbox sandbox;
     private RemoteMosquitto old;
-    private Child shell;
+    private Page page;
+    private Terminal terminal;
 
     @BeforeEach
-    void openAShell(@TempDir Path directory) throws IOException {
-        workspace = new Workspace(directory);
+    void openATerminal(@TempDir Path directory) throws IOException {
+        sandbox = new Sandbox(directory);
         old = new RemoteMosquitto(directory.resolve("old"));
-        String guide =
-                Files.readString(GUIDE)
-                        .replaceAll("\\b188[34]\\b", "<$0>")
-                        .replace("<1883>", String.valueOf(old.port))
-                        .replace("<1884>", String.valueOf(port))
+        page =
+                Page.read("docs/get-started/behind-your-broker.md")
+                        .replace("\\b1883\\b", old.port)
+                        .replace("\\b1884\\b", sandbox.mqttPort())
                         .replace("/etc/mosquitto/mosquitto.conf", closedMosquitto(directory))
                         .replace("old.example", "127.0.0.1");
-        BLOCK.matcher(guide).results().forEach(block -> blocks.add(block.group(1)));
-
-        Path launcher = Files.createDirectory(directory.resolve("bin")).resolve("rotamq");
-        Files.writeString(
-                launcher,
-                """
-                #!/bin/sh
-                [ "$1" != start ] || set -- "$@" --set admin.port=%d --set websocket.port=0 \\
-                    --set node.shards=2 --set storage.reserve=0
-                ROTAMQ_ADMIN=%1$d exec %s "$@"
-                """
-                        .formatted(
-                                admin,
-                                BrokerLauncher.forTests(Main.class).command().stream()
-                                        .map(word -> "'" + word + "'")
-                                        .collect(joining(" "))));
-        Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
-        tokenFile = directory.resolve("token");
-        shell = workspace.spawn("shell", List.of("bash", "-e"));
-        // For a command that fails: the workspace finds only the children of a live shell.
-        shell.writeLine("trap 'kill -KILL $(jobs -p)' EXIT; PATH=$PWD/bin:$PATH");
+        terminal = sandbox.openTerminal();
     }
 
     /** The file of a Mosquitto on the old broker's port that has passwords and an ACL. */
-    private String closedMosquitto(Path directory) throws IOException {
+    private Path closedMosquitto(Path directory) throws IOException {
         Path etc = Files.createDirectory(directory.resolve("etc"));
-        workspace.run(
-                List.of("mosquitto_passwd", "-b", "-c", etc + "/passwords", "device", "secret"));
+        sandbox.run("mosquitto_passwd -b -c etc/passwords device secret");
         Files.writeString(etc.resolve("acl"), "user device\ntopic readwrite #\n");
         return Files.writeString(
-                        etc.resolve("mosquitto.conf"),
-                        "listener %d 127.0.0.1\npassword_file %2$s/passwords\nacl_file %2$s/acl\n"
-                                .formatted(old.port, etc))
-                .toString();
+                etc.resolve("mosquitto.conf"),
+                "listener %d 127.0.0.1\npassword_file %2$s/passwords\nacl_file %2$s/acl\n"
+                        .formatted(old.port, etc));
     }
 
     @AfterEach
     void closeIt() throws IOException {
-        workspace.close();
+        sandbox.close();
         old.close();
     }
 
     @Test
-    void leadsFromMosquittoToAPoolAndToAFullMove() throws IOException {
+    void leadsFromMosquittoToAGroupAndToAFullMove() throws IOException {
         RawClient device = old.client();
         device.publish(PublishPacket.of("status/door", "open").qos(1, 1).retain());
 
-        pasteWhileItStarts(blocks.remove());
-        shell.awaitOutput("working on");
-        awaitCommand("connected", "bridges", "show", "old");
-        shell.writeLine(blocks.remove());
-        shell.awaitOutput("jobs/a hello");
-
+        terminal.start(page.next()); // the broker
+        terminal.run(page.next()); // the group
+        terminal.run(page.next()); // the bridge and the runner
+        terminal.repeat(page.next()); // the bridge's state
+        terminal.start(page.next()); // a job
         eachJobIsDoneOnOneSide(device);
 
-        shell.writeLine(blocks.remove());
-        awaitCommand("status/door", "retained", "list");
-        shell.writeLine(blocks.remove());
-        shell.awaitOutput("status/door");
+        terminal.run(page.next()); // the other topics
+        terminal.repeat(page.next()); // the retained messages
+        terminal.run(page.next()); // the import
+        terminal.start(page.next()); // the broker, closed
+        terminal.run(page.next()); // the runner's login
+        Wait.until("the bridge", () -> bridges().matches("(?s).*\\bconnected\\b.*"));
 
-        shell.writeLine(blocks.remove());
-        pasteWhileItStarts(blocks.remove() + "echo $ROTAMQ_TOKEN > token\n" + blocks.remove());
-        shell.await("the second runner", () -> shell.output().split("working on", -1).length > 2);
-        token = Map.of("ROTAMQ_TOKEN", Files.readString(tokenFile).strip());
-        awaitCommand("connected", "bridges", "show", "old");
-
-        try (RawClient moved = RawClient.connect(port)) {
+        try (RawClient moved = RawClient.connect(sandbox.mqttPort())) {
             moved.connect(ConnectPacket.v5("moved").credentials("device", "secret"));
             device.subscribe("status/lamp", 1);
             moved.publish("status/lamp", "on", 1);
             assertThat(device.receive().text()).isEqualTo("on");
 
-            shell.writeLine(blocks.remove());
-            shell.await("the bridge to go", () -> !command("bridges", "list").contains("old"));
+            terminal.run(page.next());
+            Wait.until("the bridge to go", () -> !bridges().contains("old"));
             old.kill();
             moved.publish("jobs/a", "after", 1);
-            shell.awaitOutput("jobs/a after");
+            terminal.readThrough("jobs/a after");
             moved.subscribe("status/#", 1);
             assertThat(moved.receive().text()).isEqualTo("open");
         }
-        assertThat(blocks).as("commands that were not run").isEmpty();
-    }
-
-    /** A loaded machine may take longer to open the admin port than a command waits for that. */
-    private void pasteWhileItStarts(String block) throws IOException {
-        String[] parts = block.split("(?<=& broker=\\$!\n)", 2);
-        shell.writeLine(parts[0]);
-        shell.writeLine(
-                "until (: </dev/tcp/127.0.0.1/%d) 2>/dev/null; do kill -0 $broker; sleep 0.1; done"
-                        .formatted(admin));
-        shell.writeLine(parts[1]);
+        page.assertAllWereRun();
     }
 
     private void eachJobIsDoneOnOneSide(RawClient device) throws IOException {
@@ -156,31 +106,19 @@ class BehindYourBrokerTest {
                 worker.deliveriesUntilCanary(device).stream().map(job -> job.text()).toList();
         worker.leave();
         device.publish("jobs/b", "last", 1);
-        shell.awaitOutput("jobs/b last");
 
         assertThat(byOld).isNotEmpty().hasSizeLessThan(JOBS);
-        assertThat(shell.output().lines().filter(line -> line.startsWith("jobs/b job")))
+        assertThat(terminal.readThrough("jobs/b last"))
                 .isEqualTo(
-                        jobs.stream()
+                        Stream.concat(jobs.stream(), Stream.of("last"))
                                 .filter(job -> !byOld.contains(job))
                                 .map(job -> "jobs/b " + job)
                                 .toList());
     }
 
-    private void awaitCommand(String text, String... arguments) {
-        Pattern word = Pattern.compile("\\b" + text + "\\b");
-        shell.await(text, () -> word.matcher(command(arguments)).find());
-    }
-
-    private String command(String... arguments) {
-        Cli result =
-                Cli.run(
-                        token,
-                        Stream.concat(
-                                        Stream.of(arguments),
-                                        Stream.of("--admin", String.valueOf(admin)))
-                                .toArray(String[]::new));
-        assertThat(result.status()).as(result.err()).isZero();
-        return result.out();
+    private String bridges() throws IOException {
+        String output = terminal.run("rotamq bridges list");
+        assertThat(output).doesNotContain("exit status");
+        return output;
     }
 }

@@ -34,7 +34,9 @@ class GuideDeclarationsTest {
                 }
             }
 
-            assertThat(run(api, "streams subscribe orders billing").err())
+            assertThat(run(api, "streams create orders --topic orders/#").status()).isZero();
+            assertThat(run(api, "streams subscribe orders billing").status()).isZero();
+            assertThat(run(api, "streams subscribe orders billing --type failover").err())
                     .contains("exists already", "rotamq groups set '$share/billing/orders/#'");
             assertThat(run(api, "streams create orders --topic x").err())
                     .contains("rotamq streams update orders");

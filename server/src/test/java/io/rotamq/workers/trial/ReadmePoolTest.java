@@ -1,6 +1,5 @@
 package io.rotamq.workers.trial;
 
-import static io.rotamq.workers.trial.ReadmeShell.readme;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
@@ -8,6 +7,8 @@ import io.rotamq.launcher.Child;
 import io.rotamq.launcher.Commands;
 import io.rotamq.launcher.FreePort;
 import io.rotamq.launcher.Wait;
+import io.rotamq.manual.Page;
+import io.rotamq.manual.Sandbox;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -47,7 +48,7 @@ class ReadmePoolTest {
 
     private final List<Part> parts = new ArrayList<>();
     private final List<Fault> faults = new ArrayList<>();
-    private ReadmeShell shell;
+    private Sandbox sandbox;
     private BiPredicate<String, Integer> isBad = (_, _) -> false;
     private int publishedPerTopic;
 
@@ -70,7 +71,7 @@ class ReadmePoolTest {
 
         void start() throws IOException {
             if (process == null) {
-                process = shell.start(name, command);
+                process = sandbox.start(name, command);
             }
         }
 
@@ -101,18 +102,18 @@ class ReadmePoolTest {
 
     @BeforeEach
     void createThePool() throws IOException {
-        shell = new ReadmeShell(directory);
+        sandbox = new Sandbox(directory);
         Files.createFile(directory.resolve("done"));
         Part broker = new Part("broker", readme("^\\./rotamq start.*"), " ready: ");
         addFaults(broker, broker);
         startAll(new Random(0));
-        String created = shell.run(readme("^\\./rotamq groups create .*"));
+        String created = sandbox.run(readme("^\\./rotamq groups create .*"));
         assertThat(broker.process.output() + created).doesNotContainIgnoringCase("warn");
     }
 
     @AfterEach
     void killAll() {
-        shell.close();
+        sandbox.close();
     }
 
     @ParameterizedTest
@@ -131,7 +132,7 @@ class ReadmePoolTest {
             throws IOException {
         String port = String.valueOf(FreePort.take());
         String service =
-                ReadmeShell.quote(
+                Sandbox.quote(
                         Commands.java(
                                 "-XX:TieredStopAtLevel=1",
                                 "-XX:+UseSerialGC",
@@ -143,11 +144,15 @@ class ReadmePoolTest {
         addFaults(endpoint, endpoint);
         isBad = PoolEndpoint::isBad;
         String option = readme("--http [^`]+").replaceFirst("(?<=:)\\d+", port);
-        addRunners(readme("^\\./rotamq work \\S+ ") + option, 2);
+        addRunners(readme("^\\./rotamq work --group \\S+ ") + option, 2);
 
         workThroughFaults(seed);
 
         assertEveryJobHasEnded();
+    }
+
+    private static String readme(String regex) throws IOException {
+        return Page.read("README.md").find(regex);
     }
 
     private void addRunners(String command, int count) {
@@ -217,7 +222,7 @@ class ReadmePoolTest {
         try {
             String line = readme("^for .*seq " + BATCH + " .*mosquitto_pub .*");
             String next = "seq " + (publishedPerTopic + 1) + " " + (publishedPerTopic + BATCH);
-            shell.run(publishedPerTopic == 0 ? line : line.replace("seq " + BATCH, next));
+            sandbox.run(publishedPerTopic == 0 ? line : line.replace("seq " + BATCH, next));
         } catch (IOException e) {
             throw new AssertionError("not every job was acknowledged", e);
         }
@@ -235,7 +240,7 @@ class ReadmePoolTest {
         JsonNode letters =
                 JsonMapper.shared()
                         .readTree(
-                                shell.run(
+                                sandbox.run(
                                         readme("\\./rotamq groups dead-letters \\w+") + " --json"));
         assertThat(letters.required("items").valueStream().map(ReadmePoolTest::job).toList())
                 .as("%s", letters)
@@ -257,7 +262,7 @@ class ReadmePoolTest {
     }
 
     private long lag() throws IOException {
-        URI group = URI.create(shell.admin() + "/api/v1/streams/pool/subscriptions/pool");
+        URI group = URI.create(sandbox.admin() + "/api/v1/streams/pool/subscriptions/pool");
         try (InputStream in = group.toURL().openStream()) {
             return JsonMapper.shared().readTree(in).required("lag").asLong();
         }
