@@ -121,6 +121,16 @@ class KafkaOutputTest {
     }
 
     @Test
+    void aBufferSmallerThanTheDefaultBatchWorks() throws Exception {
+        create("failover", Map.of());
+        pool.publishInTurn(3, Pool.jobs(0, 20));
+
+        assertThat(pool.drain(to(kafka), config("buffer.memory=32768"))).contains("20 done");
+
+        assertInOrder(kafka, 20);
+    }
+
+    @Test
     void aRecordWhoseTimeTheTopicRefusesIsADeadLetter() throws Exception {
         create("failover", Map.of("message.timestamp.before.max.ms", "0"));
         pool.publishInTurn(1, Pool.jobs(0, 3));

@@ -31,13 +31,19 @@ record ProducerSettings(String servers, @Nullable Path file) {
             Map.of(
                     "client.id", "rotamq-work",
                     "max.block.ms", "5000",
-                    "buffer.memory", "16777216",
                     "metric.reporters", "",
                     "enable.metrics.push", "false");
 
     /** They depend on each other, so they are ours only if the file has none of them. */
     private static final Map<String, String> TIMEOUTS =
             Map.of("request.timeout.ms", "10000", "delivery.timeout.ms", "20000", "linger.ms", "5");
+
+    /**
+     * With Kafka's 16 KiB, a batch of jobs takes several requests, and each costs both sides more
+     * than its records. The buffer must hold a batch, so these too are ours only together.
+     */
+    private static final Map<String, String> SIZES =
+            Map.of("buffer.memory", "16777216", "batch.size", "131072");
 
     /** Reads the file again; throws IllegalArgumentException with a message for the user. */
     Map<String, Object> read() {
@@ -49,8 +55,10 @@ record ProducerSettings(String servers, @Nullable Path file) {
                 !given.containsKey("transactional.id"),
                 "--kafka-config: the runner uses no transactions; remove transactional.id");
         Map<String, Object> all = new HashMap<>(DEFAULTS);
-        if (TIMEOUTS.keySet().stream().noneMatch(given::containsKey)) {
-            all.putAll(TIMEOUTS);
+        for (Map<String, String> related : List.of(TIMEOUTS, SIZES)) {
+            if (related.keySet().stream().noneMatch(given::containsKey)) {
+                all.putAll(related);
+            }
         }
         all.putAll(given);
         all.putAll(Map.of("bootstrap.servers", servers, "acks", "all", "enable.idempotence", true));
