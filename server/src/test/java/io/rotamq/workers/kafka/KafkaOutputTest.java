@@ -110,12 +110,13 @@ class KafkaOutputTest {
         pool.awaitDeadLetter("Kafka refuses the record");
     }
 
-    @Test
-    void aTopicThatTakesLessThanABatchGetsEveryJob() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "batch.size=1500"})
+    void aTopicThatTakesLessThanABatchGetsEveryJobInOrder(String size) throws Exception {
         create("failover", Map.of("max.message.bytes", "1000"));
         pool.publishInTurn(3, Pool.jobs(0, 200));
 
-        assertThat(pool.drain(to(kafka))).contains("200 done");
+        assertThat(pool.drain(to(kafka), config(size))).contains("200 done");
 
         assertInOrder(kafka, 200);
     }

@@ -26,6 +26,12 @@ import org.jspecify.annotations.Nullable;
 record ProducerSettings(String servers, @Nullable Path file) {
     private static final int MAX_FILE_BYTES = 1 << 20;
 
+    /**
+     * Idempotence alone does not keep order: Kafka takes any sequence number from a producer that
+     * it does not know yet, so a second request overtakes a first one that it refuses.
+     */
+    private static final String IN_FLIGHT = "max.in.flight.requests.per.connection";
+
     /** Kafka's own timeouts would hide an outage for minutes. */
     private static final Map<String, String> DEFAULTS =
             Map.of(
@@ -50,6 +56,7 @@ record ProducerSettings(String servers, @Nullable Path file) {
         Map<String, String> given = file == null ? Map.of() : load(file);
         allowOnly(given, "acks", "a job is done only when all replicas have it", "all", "-1");
         allowOnly(given, "enable.idempotence", "retries would reorder records", "true");
+        allowOnly(given, IN_FLIGHT, "a later request could overtake a refused one", "1");
         allowOnly(given, "partitioner.ignore.keys", "a key's records would lose order", "false");
         OptionValues.require(
                 !given.containsKey("transactional.id"),
@@ -62,6 +69,7 @@ record ProducerSettings(String servers, @Nullable Path file) {
         }
         all.putAll(given);
         all.putAll(Map.of("bootstrap.servers", servers, "acks", "all", "enable.idempotence", true));
+        all.put(IN_FLIGHT, 1);
         return all;
     }
 
