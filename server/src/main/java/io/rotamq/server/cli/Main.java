@@ -99,6 +99,8 @@ public final class Main implements Callable<Integer> {
     /** Runs the command and ends the process with its exit status. */
     public void runAndExit(String... arguments) {
         TlsRuntime.configure();
+        // Picocli would search every jar for Groovy.
+        System.setProperty("picocli.disable.closures", "true");
         PrintWriter out = utf8(System.out);
         PrintWriter err = utf8(System.err);
         CommandContext context =
@@ -113,10 +115,11 @@ public final class Main implements Callable<Integer> {
 
     int run(CommandContext context, String... arguments) {
         String name = arguments.length == 0 ? "" : arguments[0];
+        String second = arguments.length < 2 ? "" : arguments[1];
         CommandLine commandLine =
-                name.equals("help") && arguments.length > 1
-                        ? withCommands(context, name, arguments[1])
-                        : withCommands(context, name);
+                name.equals("help")
+                        ? withCommands(context, "", name, second)
+                        : withCommands(context, second, name);
         commandLine.setExecutionStrategy(parsed -> execute(parsed, context));
         commandLine.getCommandSpec().version(Version.line());
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
@@ -140,13 +143,13 @@ public final class Main implements Callable<Integer> {
     }
 
     /** Commands are built by reflection, which is slow, so it has only the named ones. */
-    CommandLine withCommands(CommandContext context, String... names) {
+    CommandLine withCommands(CommandContext context, String subcommand, String... names) {
         CommandLine commandLine = new CommandLine(new Main(starter, stopSignal));
         Map<String, IHelpSectionRenderer> sections = new HashMap<>(commandLine.getHelpSectionMap());
         sections.put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING, _ -> "");
         sections.put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, _ -> Overview.TEXT);
         commandLine.setHelpSectionMap(sections);
-        Map<String, Supplier<Object>> commands = commands(context);
+        Map<String, Supplier<Object>> commands = commands(context, subcommand);
         commands.keySet().retainAll(List.of(names));
         commands.values().forEach(command -> commandLine.addSubcommand(command.get()));
         return commandLine;
@@ -169,10 +172,10 @@ public final class Main implements Callable<Integer> {
 
     /** The names of all commands. */
     Set<String> names(CommandContext context) {
-        return commands(context).keySet();
+        return commands(context, "").keySet();
     }
 
-    private Map<String, Supplier<Object>> commands(CommandContext context) {
+    private Map<String, Supplier<Object>> commands(CommandContext context, String subcommand) {
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
         commands.put("start", () -> new StartCommand(starter, stopSignal, context));
         commands.put("config", () -> ConfigCommand.commandLine(context));
@@ -180,7 +183,7 @@ public final class Main implements Callable<Integer> {
         commands.put("acl", () -> AclCommand.commandLine(context));
         commands.put("cert", () -> CertCommand.commandLine(context));
         commands.put("passwd", () -> new PasswdCommand(context));
-        commands.putAll(RemoteCommands.byName(context));
+        commands.putAll(RemoteCommands.byName(context, subcommand));
         commands.computeIfPresent(
                 "cluster",
                 (_, remote) ->
@@ -204,7 +207,9 @@ public final class Main implements Callable<Integer> {
                 "completion",
                 () ->
                         new CompletionCommand(
-                                context, Overview.names(), name -> withCommands(context, name)));
+                                context,
+                                Overview.names(),
+                                name -> withCommands(context, "", name)));
         commands.put("bench", BenchCommand::new);
         commands.put("version", ShowVersion::new);
         commands.put("help", Help::new);

@@ -96,7 +96,7 @@ class ClusterCommandTest {
                         new PrintWriter(new StringWriter(), true),
                         prompt -> null);
         CommandLine root = new CommandLine(CommandLine.Model.CommandSpec.create());
-        RemoteCommands.byName(context).values().forEach(each -> root.addSubcommand(each.get()));
+        RemoteCommands.byName(context, "").values().forEach(each -> root.addSubcommand(each.get()));
         return root.execute("cluster", "status", "--admin", "http://127.0.0.1:" + port);
     }
 

@@ -86,7 +86,7 @@ final class CommandReference {
 
     private CommandLine command(String name) {
         CommandLine root =
-                new Main(Broker::start, new Cli.StopAtOnce()).withCommands(context, name);
+                new Main(Broker::start, new Cli.StopAtOnce()).withCommands(context, "", name);
         root.setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF)).setUsageHelpWidth(WIDTH);
         return root.getSubcommands().get(name);
     }

@@ -11,7 +11,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,7 +21,7 @@ import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
-import javax.net.ssl.TrustManager;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
@@ -78,7 +77,7 @@ public final class AdminConnection implements AutoCloseable {
         if (tls != null) {
             builder.sslContext(tls);
         } else if (addresses.stream().noneMatch(AdminAddress::isSecure)) {
-            builder.sslContext(trustingNobody());
+            builder.sslContext(new NoTls()).sslParameters(new SSLParameters());
         }
         this.http = builder.build();
         this.addresses = new ArrayList<>(addresses);
@@ -86,14 +85,10 @@ public final class AdminConnection implements AutoCloseable {
         this.progress = progress;
     }
 
-    /** The default context would read all of the JVM's CA certificates first. */
-    private static SSLContext trustingNobody() {
-        try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, new TrustManager[0], null);
-            return context;
-        } catch (GeneralSecurityException impossible) { // every Java platform has it
-            throw new IllegalStateException(impossible);
+    /** The client insists on a context even for http, and a real one would load all of TLS. */
+    private static final class NoTls extends SSLContext {
+        NoTls() {
+            super(null, null, "none");
         }
     }
 

@@ -6,9 +6,11 @@ import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.GroupTables;
 import io.rotamq.server.cli.terminal.OptionSections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -31,54 +33,71 @@ final class GroupsCommand extends RemoteCommand.WithUsage {
         super(context);
     }
 
-    static CommandLine commandLine(CommandContext context) {
+    static CommandLine commandLine(CommandContext context, String asked) {
         GroupsCommand command = new GroupsCommand(context);
-        return command.withSubcommands(
-                PoolCommands.Create.command(context),
-                new Listing(context),
-                new OptionSections()
-                        .section("Options", "--all-options", "--json", "--search", "--limit")
-                        .applyTo(CommandSpec.forAnnotatedObject(new Show(context))),
-                new OptionSections()
-                        .section("Order", "--type", "--key")
-                        .section(
-                                "Failing jobs",
-                                "--retry-for",
-                                "--max-attempts",
-                                "--ack-timeout",
-                                "--on-reject",
-                                "--dead-letter-topic")
-                        .section("Pace", "--max-rate", "--max-running", "--max-inflight")
-                        .section("Sharing rules, for several groups", "--share", "--filter")
-                        .applyTo(
-                                OptionFlags.add(
-                                        new SetGroupCommand(context), GroupOption.ALL, null)),
-                "pause",
-                "resume",
-                "seek",
-                new OptionSections()
-                        .section(
-                                "Options", "--state", "--key", "--limit", "--retry", "--skip",
-                                "--json")
-                        .applyTo(CommandSpec.forAnnotatedObject(new JobCommands.Jobs(context))),
-                new JobCommands.Job(context),
-                new OptionSections()
-                        .section(
-                                "Looking",
-                                "--errors",
-                                "--error",
-                                "--search",
-                                "--newest-first",
-                                "--limit",
-                                "--show",
-                                "--json")
-                        .section("Deciding", "--redrive", "--discard")
-                        .applyTo(CommandSpec.forAnnotatedObject(new DeadLettersCommand(context))),
-                new PoolCommands.MakeDurable(context),
-                "purge",
-                "delete",
-                "rules",
-                "reset");
+        Map<String, Supplier<Object>> all = new LinkedHashMap<>();
+        all.put("create", () -> PoolCommands.Create.command(context));
+        all.put("list", () -> new Listing(context));
+        all.put(
+                "show",
+                () ->
+                        new OptionSections()
+                                .section(
+                                        "Options", "--all-options", "--json", "--search", "--limit")
+                                .applyTo(CommandSpec.forAnnotatedObject(new Show(context))));
+        all.put("set", () -> set(context));
+        all.put("pause", () -> "pause");
+        all.put("resume", () -> "resume");
+        all.put("seek", () -> "seek");
+        all.put(
+                "jobs",
+                () ->
+                        new OptionSections()
+                                .section(
+                                        "Options", "--state", "--key", "--limit", "--retry",
+                                        "--skip", "--json")
+                                .applyTo(
+                                        CommandSpec.forAnnotatedObject(
+                                                new JobCommands.Jobs(context))));
+        all.put("job", () -> new JobCommands.Job(context));
+        all.put(
+                "dead-letters",
+                () ->
+                        new OptionSections()
+                                .section(
+                                        "Looking",
+                                        "--errors",
+                                        "--error",
+                                        "--search",
+                                        "--newest-first",
+                                        "--limit",
+                                        "--show",
+                                        "--json")
+                                .section("Deciding", "--redrive", "--discard")
+                                .applyTo(
+                                        CommandSpec.forAnnotatedObject(
+                                                new DeadLettersCommand(context))));
+        all.put("make-durable", () -> new PoolCommands.MakeDurable(context));
+        all.put("purge", () -> "purge");
+        all.put("delete", () -> "delete");
+        all.put("rules", () -> "rules");
+        all.put("reset", () -> "reset");
+        return command.withNeeded(all, asked);
+    }
+
+    private static CommandSpec set(CommandContext context) {
+        return new OptionSections()
+                .section("Order", "--type", "--key")
+                .section(
+                        "Failing jobs",
+                        "--retry-for",
+                        "--max-attempts",
+                        "--ack-timeout",
+                        "--on-reject",
+                        "--dead-letter-topic")
+                .section("Pace", "--max-rate", "--max-running", "--max-inflight")
+                .section("Sharing rules, for several groups", "--share", "--filter")
+                .applyTo(OptionFlags.add(new SetGroupCommand(context), GroupOption.ALL, null));
     }
 
     /** A command with so many options, or so much output, that it is a class and not a method. */
@@ -332,7 +351,7 @@ final class GroupsCommand extends RemoteCommand.WithUsage {
             name = "reset",
             description = {
                 "Removes the sharing rule that was set at run time for the named plain group, or"
-                    + " for exactly these patterns.",
+                        + " for exactly these patterns.",
                 "The groups then use the configuration file, or another matching rule."
             })
     int reset(

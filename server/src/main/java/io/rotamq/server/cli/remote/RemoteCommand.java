@@ -9,6 +9,7 @@ import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -82,6 +83,18 @@ public abstract class RemoteCommand {
             command.addSubcommand(each instanceof String name ? method(name) : each);
         }
         return command;
+    }
+
+    /**
+     * Building a subcommand takes long, so this builds only the one that is asked for. If there is
+     * none of that name, the help or the error needs them all.
+     */
+    CommandLine withNeeded(Map<String, Supplier<Object>> subcommands, String asked) {
+        Supplier<Object> one = subcommands.get(asked);
+        return withSubcommands(
+                one == null
+                        ? subcommands.values().stream().map(Supplier::get).toArray()
+                        : new Object[] {one.get()});
     }
 
     Method method(String name) {

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -29,7 +30,7 @@ import tools.jackson.databind.JsonNode;
         name = "streams",
         description =
                 "Manages the streams of a running broker. For their durable groups, see also rotamq"
-                    + " groups.",
+                        + " groups.",
         addMethodSubcommands = false)
 final class StreamsCommand extends RemoteCommand.WithUsage {
 
@@ -39,31 +40,49 @@ final class StreamsCommand extends RemoteCommand.WithUsage {
         super(context);
     }
 
-    static CommandLine commandLine(CommandContext context) {
+    static CommandLine commandLine(CommandContext context, String asked) {
         StreamsCommand command = new StreamsCommand(context);
-        return command.withSubcommands(
-                OptionFlags.addOfStream(
-                        CommandSpec.forAnnotatedObject(command.method("create")), StreamOption.ALL),
-                "list",
-                "show",
-                OptionFlags.addOfStream(
-                        CommandSpec.forAnnotatedObject(command.method("update")),
-                        StreamOption.ALL.stream().filter(each -> !each.isFixed()).toList()),
-                "delete",
-                new Read(context),
-                new StreamFindCommand(context),
-                new GapsCommand(context),
-                OptionFlags.add(
-                        command.method("subscribe"),
-                        GroupOption.OF_SUBSCRIPTIONS,
-                        GroupOptions.DEFAULTS),
-                OptionFlags.add(
-                        command.method("updateSubscription"), GroupOption.OF_SUBSCRIPTIONS, null),
-                "unsubscribe",
-                "seek",
-                "pause",
-                "resume",
-                new SendBack(context));
+        Map<String, Supplier<Object>> all = new LinkedHashMap<>();
+        all.put(
+                "create",
+                () ->
+                        OptionFlags.addOfStream(
+                                CommandSpec.forAnnotatedObject(command.method("create")),
+                                StreamOption.ALL));
+        all.put("list", () -> "list");
+        all.put("show", () -> "show");
+        all.put(
+                "update",
+                () ->
+                        OptionFlags.addOfStream(
+                                CommandSpec.forAnnotatedObject(command.method("update")),
+                                StreamOption.ALL.stream()
+                                        .filter(each -> !each.isFixed())
+                                        .toList()));
+        all.put("delete", () -> "delete");
+        all.put("read", () -> new Read(context));
+        all.put("find", () -> new StreamFindCommand(context));
+        all.put("gaps", () -> new GapsCommand(context));
+        all.put(
+                "subscribe",
+                () ->
+                        OptionFlags.add(
+                                command.method("subscribe"),
+                                GroupOption.OF_SUBSCRIPTIONS,
+                                GroupOptions.DEFAULTS));
+        all.put(
+                "update-subscription",
+                () ->
+                        OptionFlags.add(
+                                command.method("updateSubscription"),
+                                GroupOption.OF_SUBSCRIPTIONS,
+                                null));
+        all.put("unsubscribe", () -> "unsubscribe");
+        all.put("seek", () -> "seek");
+        all.put("pause", () -> "pause");
+        all.put("resume", () -> "resume");
+        all.put("redrive", () -> new SendBack(context));
+        return command.withNeeded(all, asked);
     }
 
     /** Names the zone in which a time is understood, unless it is given in UTC. */
@@ -265,7 +284,7 @@ final class StreamsCommand extends RemoteCommand.WithUsage {
             name = "subscribe",
             description =
                     "Adds a durable group to an existing stream. Unlike one from groups create, it"
-                        + " gives no job up until you set a limit.")
+                            + " gives no job up until you set a limit.")
     int subscribe(
             @Mixin JsonOptions api,
             @Mixin StreamArguments.OfSubscription subscription,
@@ -303,7 +322,7 @@ final class StreamsCommand extends RemoteCommand.WithUsage {
             name = "unsubscribe",
             description =
                     "Removes a durable group from a stream, even with a backlog, and keeps the"
-                        + " stream. Its workers become a plain group.")
+                            + " stream. Its workers become a plain group.")
     int unsubscribe(@Mixin JsonOptions api, @Mixin StreamArguments.OfSubscription subscription) {
         return run(
                 api,
@@ -368,7 +387,7 @@ final class StreamsCommand extends RemoteCommand.WithUsage {
             hidden = true,
             description =
                     "Redrives a durable group's dead letters, as groups dead-letters --redrive all"
-                        + " does.")
+                            + " does.")
     static final class SendBack extends GroupsCommand.JsonApiCommand {
         private static final int MAX_LIMIT = 10_000;
 
