@@ -34,6 +34,8 @@ test("shows why a bridge is down, and what it has queued", async (t) => {
 });
 
 test("does not show the queue of a bridge that is down as a connected client", async () => {
+  await open("overview");
+  await eventually(() => stat("Connections"), "0");
   await open("clients", { search: "backup" });
   assert.deepEqual([await column("State"), await column("Address")], [["Queue of a bridge"], ["–"]]);
   for (const [view, query] of [["client", { id: "$bridge/backup" }], ["subscriptions"]]) {

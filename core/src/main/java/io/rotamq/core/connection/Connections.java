@@ -47,7 +47,7 @@ public final class Connections {
         ClientConnection client =
                 new ClientConnection(transport, loop, this, sessions, connects, heldPackets);
         open.add(client);
-        loop.meter().count(Counter.CONNECTIONS_OPENED);
+        count(client, Counter.CONNECTIONS_OPENED);
         client.startConnectTimeout(() -> connects.refusals.timedOut(client));
         return client;
     }
@@ -70,7 +70,13 @@ public final class Connections {
 
     void remove(ClientConnection client) {
         open.remove(client);
-        loop.meter().count(Counter.CONNECTIONS_CLOSED);
+        count(client, Counter.CONNECTIONS_CLOSED);
+    }
+
+    private void count(ClientConnection client, Counter counter) {
+        if (!client.transport().isInternal()) {
+            loop.meter().count(counter);
+        }
     }
 
     /** At shutdown, handles what waits for a rate limit while it can still be delivered. */

@@ -126,6 +126,11 @@ public interface Connection {
         return false;
     }
 
+    /** Whether it is the broker's own end of a bridge, which is not counted as a connection. */
+    default boolean isInternal() {
+        return false;
+    }
+
     /** The messages so far. */
     default Traffic traffic() {
         return Traffic.NONE;

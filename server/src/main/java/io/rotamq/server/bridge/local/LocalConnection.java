@@ -281,6 +281,11 @@ final class LocalConnection implements Connection {
     }
 
     @Override
+    public boolean isInternal() {
+        return true;
+    }
+
+    @Override
     public Traffic traffic() {
         return new Traffic(messagesReceived, bytesReceived, messagesSent, bytesSent);
     }
