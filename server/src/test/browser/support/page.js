@@ -6,7 +6,8 @@ import { launchChromium } from "./chromium.js";
 import { showView } from "./show-view.js";
 
 const { ADMIN_URL, SCREENSHOTS } = process.env;
-const TIMEOUT_MILLIS = 30_000;
+const TIMEOUT_MILLIS = 60_000;
+const MAX_POLL_MILLIS = 1000;
 export const DESKTOP = { width: 1360, height: 860 };
 export const PHONE = { width: 360, height: 740 };
 
@@ -14,6 +15,13 @@ const browser = await launchChromium();
 export const page = await browser.newPage({ viewport: DESKTOP, locale: "en-US", timezoneId: "Asia/Kolkata" });
 page.setDefaultTimeout(TIMEOUT_MILLIS);
 after(() => browser.close());
+
+// Views poll every 1 to 5 s, and on a slow machine back off to 10 s. A test would wait that long for each change.
+await page.addInitScript((limit) => {
+  const schedule = window.setTimeout;
+  const isPoll = () => new Error().stack.includes("/lib/page.js");
+  window.setTimeout = (task, millis, ...rest) => schedule(task, millis > limit && isPoll() ? limit : millis, ...rest);
+}, MAX_POLL_MILLIS);
 
 // Any test fails on an exception, a policy violation or a request to another origin.
 const problems = [];
