@@ -78,7 +78,7 @@ export const MENU = [
     sections: [
       { label: "Cluster", icon: "M4 4h16v6H4zM4 14h16v6H4zM8 7h.1M8 17h.1", views: { cluster: clusterView } },
       {
-        label: "Users and rules",
+        label: "Access",
         icon: "M8 8a4 4 0 1 0 8 0 4 4 0 1 0-8 0M4 21c0-8 16-8 16 0",
         views: { users: usersView, rules: rulesView, certificates: certificatesView },
       },

@@ -37,7 +37,7 @@ test("the first user needs consent while clients are connected, and its secret i
 });
 
 test("adds, moves and tests rules", async () => {
-  await link("Rules").click();
+  await link("Access rules").click();
   await see("everything is allowed");
   await button("Add rule").click();
   await field("Topic").fill("#");

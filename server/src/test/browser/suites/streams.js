@@ -126,7 +126,7 @@ test("marks a standby, discards a selection of dead letters and then all, and de
   assert.equal((await api("GET", "/streams/orders/subscriptions?search=archive")).total, 0);
 });
 
-test("creates a pool and its stream in one form, keeps the input after a refusal, and deletes both", async () => {
+test("creates a durable group and its stream in one form, keeps the input after a refusal, and deletes both", async () => {
   await open("groups");
   await button("Create durable group").click();
   const dialog = page.getByRole("dialog");

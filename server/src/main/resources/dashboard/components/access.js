@@ -6,7 +6,7 @@ import { currentRoute, viewUrl } from "../lib/url.js";
 import { openDialog } from "./dialogs.js";
 import { badge, notice, tabs } from "./widgets.js";
 
-const TABS = { users: "Users", rules: "Rules", certificates: "Certificates" };
+const TABS = { users: "Users", rules: "Access rules", certificates: "Certificates" };
 
 export function accessTabs() {
   const { view } = currentRoute();

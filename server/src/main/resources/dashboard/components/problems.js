@@ -29,7 +29,7 @@ const KINDS = {
   rejections_discarded: ["Rejections discarded", "warn"],
   messages_rejected: ["Messages rejected", "warn"],
   ids_missing: ["No ids", "warn"],
-  unmatched_rule: ["Unused rule", "warn"],
+  unmatched_rule: ["Unused sharing rule", "warn"],
 };
 
 /**

@@ -31,7 +31,7 @@ export function clusterView(page) {
           "section.card",
           empty(
             "This broker is standalone",
-            "To share groups and sessions between nodes, enable the cluster settings on each; see docs/operations/cluster.md.",
+            "To spread groups and sessions over several nodes, enable the cluster settings on each; see docs/operations/cluster.md.",
           ),
         ),
     );

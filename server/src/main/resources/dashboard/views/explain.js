@@ -51,8 +51,12 @@ export function explainView(page) {
       h("summary", "Publisher and message details"),
       h(
         "div.row",
-        field("Publisher", input("publisher", { value: publisher }), "For No Local, the ACL and affinity."),
-        field("User property", input("property", { value: property, placeholder: "name=value" }), "For routing keys."),
+        field("Publisher", input("publisher", { value: publisher }), "For No Local, access rules and affinity."),
+        field(
+          "User property",
+          input("property", { value: property, placeholder: "name=value" }),
+          "If a group takes its key from one.",
+        ),
         field("Payload bytes", input("size", { type: "number", min: 0, value: size })),
       ),
       checkbox("Retain", "retain", retain === "true"),

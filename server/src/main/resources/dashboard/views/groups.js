@@ -58,6 +58,6 @@ export function noGroups() {
   return empty(
     "No groups yet",
     "A plain group appears when its first worker subscribes. A durable one also collects jobs without workers:",
-    "rotamq groups create pool 'jobs/#'",
+    "rotamq groups create jobs 'jobs/#'",
   );
 }

@@ -22,10 +22,10 @@ export function rulesView(page) {
   });
   const add = addButton(page, () => acl?.otherwise === "allow");
   return [
-    heading("Rules", "Who may publish and subscribe where. The first rule that applies decides.", add),
+    heading("Access rules", "Who may publish and subscribe where. The first rule that applies decides.", add),
     accessTabs(),
     notices,
-    card("Rules", rules),
+    card("Access rules", rules),
     card("Test a request", testForm()),
   ];
 }
@@ -34,7 +34,9 @@ export function rulesView(page) {
 function rulesTable({ items, otherwise }, page) {
   if (!items.length)
     return empty(
-      otherwise === "allow" ? "No rules: everything is allowed" : "No rules are left: everything is denied",
+      otherwise === "allow"
+        ? "No access rules: everything is allowed"
+        : "No access rules are left: everything is denied",
       "This gives each user its own topics:",
       "rotamq acl add 'devices/%u/#'",
     );

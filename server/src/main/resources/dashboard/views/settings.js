@@ -10,17 +10,17 @@ import { navigate, viewUrl } from "../lib/url.js";
 
 /** @type {Record<string, string>} */
 const STRATEGIES = {
-  round_robin_per_group: "Members in turn, whoever publishes.",
-  round_robin: "Members in turn, separately for each publisher.",
-  random: "Any member, uniformly.",
-  local: "A random member, preferring the publisher's node.",
-  least_inflight: "The member with the largest free window.",
-  sticky: "A publisher keeps its member until either disconnects.",
-  hash_clientid: "One member per publisher; keeps each publisher's order.",
-  hash_topic: "One member per topic; keeps each topic's order.",
-  key_shared: "One member per routing key, one message at a time.",
-  failover: "One active member; the others stand by.",
-  exclusive: "One member; further ones are refused.",
+  round_robin_per_group: "Workers in turn, whoever publishes.",
+  round_robin: "Workers in turn, separately for each publisher.",
+  random: "Any worker, uniformly.",
+  local: "A random worker, preferring the publisher's node.",
+  least_inflight: "The worker with the largest free window.",
+  sticky: "A publisher keeps its worker until either disconnects.",
+  hash_clientid: "One worker per publisher; keeps each publisher's order.",
+  hash_topic: "One worker per topic; keeps each topic's order.",
+  key_shared: "One worker per key, one message at a time.",
+  failover: "One active worker; the others stand by.",
+  exclusive: "One worker; further ones are refused.",
 };
 
 /** @param {Page} page */
@@ -111,7 +111,7 @@ function sharingForm(loaded, query, page) {
     h(
       "div",
       checkbox("Allow shared subscriptions", "enabled", saved.enabled),
-      h("small", "When off, new members are refused and present ones stay."),
+      h("small", "When off, new workers are refused and present ones stay."),
     ),
     h(
       "fieldset.choices",
@@ -129,12 +129,12 @@ function sharingForm(loaded, query, page) {
       field(
         "Initial sticky pick",
         select("initial-pick", picks, saved["initial-pick"]),
-        "How sticky chooses a publisher's first member.",
+        "How sticky chooses a publisher's first worker.",
       ),
       field(
-        "Routing key",
+        "Key",
         input("key", { required: true, value: saved.key }),
-        "For key_shared: client-id, topic, topic-level:N or user-property:NAME.",
+        "For key_shared: client-id, topic, topic-level:N, user-property:NAME or json:FIELD.",
       ),
     ),
   );
