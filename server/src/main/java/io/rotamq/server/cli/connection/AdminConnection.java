@@ -35,9 +35,6 @@ public final class AdminConnection implements AutoCloseable {
     /** Includes the TLS handshake, which takes many seconds in a JVM that is short of CPU. */
     private static final Duration CONNECT = Duration.ofSeconds(20);
 
-    /** With several addresses, a machine that is down must not hold up the next for long. */
-    private static final Duration CONNECT_TO_ONE_OF_SEVERAL = Duration.ofSeconds(5);
-
     private static final Duration PAUSE = Duration.ofMillis(200);
 
     /** A process that has just been started takes a moment to listen. */
@@ -78,8 +75,7 @@ public final class AdminConnection implements AutoCloseable {
                 HttpClient.newBuilder()
                         .version(HttpClient.Version.HTTP_1_1)
                         .proxy(HttpClient.Builder.NO_PROXY)
-                        .connectTimeout(
-                                addresses.size() == 1 ? CONNECT : CONNECT_TO_ONE_OF_SEVERAL);
+                        .connectTimeout(CONNECT);
         if (tls != null) {
             builder.sslContext(tls);
         } else if (addresses.stream().noneMatch(AdminAddress::isSecure)) {
