@@ -33,7 +33,7 @@ public final class GrpcLink implements Link, AutoCloseable {
     private static final long FLUSH_MILLIS = 2000;
 
     private final LinkSettings settings;
-    private final Transport transport;
+    private final LinkTransport transport;
     private final Server server;
     private final int port;
     private final Map<String, PeerConnection> peers = new ConcurrentHashMap<>();
@@ -49,7 +49,7 @@ public final class GrpcLink implements Link, AutoCloseable {
 
     private GrpcLink(LinkSettings settings) throws IOException {
         this.settings = settings;
-        this.transport = new Transport(settings);
+        this.transport = new LinkTransport(settings);
         StreamAcceptor acceptor = new StreamAcceptor();
         try {
             this.server = transport.listen(acceptor::begin);

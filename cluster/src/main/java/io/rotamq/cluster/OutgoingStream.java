@@ -94,7 +94,7 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
      */
     Sent send(Frame frame) {
         long size = FrameSize.of(frame);
-        if (size > Transport.LARGEST_BATCH) {
+        if (size > LinkTransport.LARGEST_BATCH) {
             throw new IllegalArgumentException("a frame of " + size + " bytes");
         }
         long before = queued.getAndAdd(size);

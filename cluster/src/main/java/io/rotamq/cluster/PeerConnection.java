@@ -36,7 +36,7 @@ final class PeerConnection {
     private final long incarnation;
     private final String address;
     private final LinkSettings settings;
-    private final Transport transport;
+    private final LinkTransport transport;
     private final Link.Listener listener;
     private final EventLoop loop;
     private final Hello hello;
@@ -70,7 +70,7 @@ final class PeerConnection {
             Hello hello,
             String address,
             LinkSettings settings,
-            Transport transport,
+            LinkTransport transport,
             Link.Listener listener) {
         this.node = hello.to();
         this.incarnation = hello.toIncarnation();

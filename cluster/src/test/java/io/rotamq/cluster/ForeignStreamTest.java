@@ -44,7 +44,7 @@ class ForeignStreamTest {
         node.listen(ear);
         // Nobody is there: this node's own stream does not matter here.
         node.connect("a", 1, "127.0.0.1:1");
-        Transport transport = new Transport(nodes.settings("test", "a", 1, null));
+        LinkTransport transport = new LinkTransport(nodes.settings("test", "a", 1, null));
         channel = transport.connect("127.0.0.1", node.port(), group.next());
         transport.stop();
     }

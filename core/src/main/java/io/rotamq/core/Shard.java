@@ -30,12 +30,12 @@ import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.port.Ports;
 import io.rotamq.core.port.Store;
-import io.rotamq.core.publish.Admission;
 import io.rotamq.core.publish.DelayedPublisher;
 import io.rotamq.core.publish.FanOut;
 import io.rotamq.core.publish.MatchCache;
 import io.rotamq.core.publish.MessageSequence;
 import io.rotamq.core.publish.Persistence;
+import io.rotamq.core.publish.PublishAdmission;
 import io.rotamq.core.publish.PublishPipeline;
 import io.rotamq.core.publish.SessionlessPublish;
 import io.rotamq.core.publish.ThrottledPublishers;
@@ -148,7 +148,7 @@ public final class Shard {
                 sequence,
                 new MatchCache(shared.routes()),
                 new StreamMatcher(node.streams()),
-                new Admission(dispatcher, shared.memory(), storage, publishPort),
+                new PublishAdmission(dispatcher, shared.memory(), storage, publishPort),
                 new Persistence(storage.messageStore(), publishPort, retained),
                 new FanOut(loop, publishPort, plain, dispatcher, clusterShard));
     }

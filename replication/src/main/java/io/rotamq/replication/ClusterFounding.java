@@ -1,8 +1,8 @@
 package io.rotamq.replication;
 
-import io.rotamq.replication.placement.Candidate;
 import io.rotamq.replication.placement.ClusterIdentity;
 import io.rotamq.replication.placement.ClusterRecords;
+import io.rotamq.replication.placement.FoundingNode;
 import io.rotamq.replication.placement.GroupName;
 import io.rotamq.replication.placement.GroupRecord;
 import io.rotamq.replication.placement.Inventory;
@@ -38,7 +38,7 @@ final class ClusterFounding {
     private final ClusterRecords records;
     private final ReplicaBackup backup;
     private final DataDirectory files;
-    private final Candidate self;
+    private final FoundingNode self;
     private final Set<String> founders;
     private final Interval wait;
     private @Nullable RecordSet proposal;
@@ -49,7 +49,7 @@ final class ClusterFounding {
         records = local.records();
         files = local.files();
         backup = files.backup();
-        self = new Candidate(backup.time(), files.inventory());
+        self = new FoundingNode(backup.time(), files.inventory());
         if (backup.exists()) {
             wait = new Interval(Collections.min(List.of(RESTORE_WAIT, settings.bootstrapWait())));
         } else {
@@ -78,7 +78,7 @@ final class ClusterFounding {
             return "another node has begun to write the cluster's records to etcd: start the nodes"
                     + " that have data";
         }
-        Map<String, Candidate> candidates = records.candidates(settings.node(), self);
+        Map<String, FoundingNode> candidates = records.candidates(settings.node(), self);
         List<String> absent =
                 founders.stream().filter(node -> !candidates.containsKey(node)).sorted().toList();
         if (!absent.isEmpty()) {
@@ -108,7 +108,7 @@ final class ClusterFounding {
                 .toList();
     }
 
-    private RecordSet propose(Map<String, Candidate> candidates) {
+    private RecordSet propose(Map<String, FoundingNode> candidates) {
         ClusterIdentity identity = ClusterIdentity.create(settings.node(), backup.cluster());
         Optional<RecoveryPlan> plan = RecoveryPlan.of(candidates);
         if (plan.isPresent()) {

@@ -12,7 +12,7 @@ import io.rotamq.server.admin.AdminServer;
 import io.rotamq.server.adoption.Adoptions;
 import io.rotamq.server.api.ApiModule;
 import io.rotamq.server.api.Nodes;
-import io.rotamq.server.api.publish.Publisher;
+import io.rotamq.server.api.publish.HttpPublisher;
 import io.rotamq.server.api.resource.ClientRoutes;
 import io.rotamq.server.api.resource.OverviewRoutes;
 import io.rotamq.server.api.resource.RetainedRoutes;
@@ -263,15 +263,15 @@ final class AdminWiring {
         return nodes;
     }
 
-    private Publisher publisher() {
+    private HttpPublisher publisher() {
         CoreSettings.Protocol protocol =
                 CoreConfiguration.of(configuration, node.shards()).protocol();
-        Publisher.Limits bounds =
-                new Publisher.Limits(
+        HttpPublisher.Limits bounds =
+                new HttpPublisher.Limits(
                         configuration.limits().maxPacketSize(),
                         protocol.maximumQos(),
                         protocol.retainAvailable());
-        return new Publisher() {
+        return new HttpPublisher() {
             @Override
             public Limits limits() {
                 return bounds;

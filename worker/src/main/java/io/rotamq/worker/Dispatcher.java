@@ -57,11 +57,11 @@ final class Dispatcher<T extends Transaction> {
     }
 
     /** Accepts a record from the broker. */
-    void submit(Event event, Delivery delivery) {
+    void submit(Event event, Acknowledger delivery) {
         enqueue(new PendingRecord<>(event, false, delivery));
     }
 
-    void undecodable(Message message, Exception cause, Delivery delivery) {
+    void undecodable(Message message, Exception cause, Acknowledger delivery) {
         String reason = "cannot decode " + message + ": " + Printable.of(cause);
         if (settings.onUndecodable() == FailurePolicy.STOP_WORKER) {
             fatal.accept(new WorkerException(reason, cause));
@@ -238,7 +238,7 @@ final class Dispatcher<T extends Transaction> {
         store(() -> gate.quarantine(record.event, reason), onStored, 1);
     }
 
-    private static boolean handBack(Delivery delivery, FailurePolicy policy, String reason) {
+    private static boolean handBack(Acknowledger delivery, FailurePolicy policy, String reason) {
         boolean taken = delivery.handBack(policy, reason);
         if (taken) {
             LOG.log(Level.WARNING, "Left to the broker (" + policy + "): " + reason);

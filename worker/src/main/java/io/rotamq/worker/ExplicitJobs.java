@@ -83,7 +83,7 @@ final class ExplicitJobs {
      *
      * @param acknowledge sends the PUBACK; may run more than once
      */
-    Delivery hold(Message message, String settleTopic, Runnable acknowledge, Runnable onSettled) {
+    Acknowledger hold(Message message, String settleTopic, Runnable acknowledge, Runnable onSettled) {
         Job job = new Job(message, settleTopic, acknowledge, onSettled);
         held.add(job);
         job.acknowledgeReceipt();
@@ -133,7 +133,7 @@ final class ExplicitJobs {
         return text.toString();
     }
 
-    private final class Job implements Delivery {
+    private final class Job implements Acknowledger {
         private final String topic;
         private final String settleTopic;
         private final Runnable acknowledge;

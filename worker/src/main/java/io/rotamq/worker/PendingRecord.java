@@ -11,7 +11,7 @@ final class PendingRecord<T> {
     /** Whether it comes from the gap buffer instead of the broker. */
     final boolean released;
 
-    final Delivery delivery;
+    final Acknowledger delivery;
     @Nullable Prepared<T> prepared;
     long arrival;
     int retries;
@@ -23,7 +23,7 @@ final class PendingRecord<T> {
     /** It has failed, and keeps its place so that later records of its device wait. */
     boolean held;
 
-    PendingRecord(Event event, boolean released, Delivery delivery) {
+    PendingRecord(Event event, boolean released, Acknowledger delivery) {
         this.event = event;
         this.released = released;
         this.delivery = delivery;

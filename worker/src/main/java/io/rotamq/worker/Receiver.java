@@ -78,7 +78,7 @@ final class Receiver implements Connector.Listener {
         }
     }
 
-    private Delivery delivery(Message message, @Nullable String settleTopic, Runnable acknowledge) {
+    private Acknowledger delivery(Message message, @Nullable String settleTopic, Runnable acknowledge) {
         if (settleTopic != null) {
             return jobs.hold(message, settleTopic, acks.add(acknowledge), window.jobs::release);
         }
@@ -109,7 +109,7 @@ final class Receiver implements Connector.Listener {
         return false;
     }
 
-    private void dispatch(Message message, PacketInfo packet, Delivery delivery) {
+    private void dispatch(Message message, PacketInfo packet, Acknowledger delivery) {
         Event event;
         try {
             event =

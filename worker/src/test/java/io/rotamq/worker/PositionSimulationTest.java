@@ -109,7 +109,7 @@ class PositionSimulationTest {
             int sentOn = connection;
             dispatcher.submit(
                     event,
-                    new Delivery() {
+                    new Acknowledger() {
                         @Override
                         public void done() {
                             if (!isRevoked()) {

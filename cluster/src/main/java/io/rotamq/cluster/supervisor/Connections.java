@@ -88,7 +88,7 @@ final class Connections implements AutoCloseable {
         return listening.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : listening;
     }
 
-    void serve(Peer self, Supplier<Report> report) throws IOException {
+    void serve(Peer self, Supplier<MemberReport> report) throws IOException {
         SupervisorSettings.Tls files = settings.tls();
         ServerServiceDefinition service =
                 ServerServiceDefinition.builder(SERVICE)
@@ -136,7 +136,7 @@ final class Connections implements AutoCloseable {
     }
 
     /** The report of whichever node runs at that peer's address. */
-    Report reportAt(Peer peer) throws IOException {
+    MemberReport reportAt(Peer peer) throws IOException {
         return parse(call(peer, Peer.Port.SUPERVISOR, REPORT, "", TIMEOUT));
     }
 
@@ -145,7 +145,7 @@ final class Connections implements AutoCloseable {
      *
      * @throws IOException if either does not answer
      */
-    Optional<Report> reportThrough(Peer witness, Peer peer) throws IOException {
+    Optional<MemberReport> reportThrough(Peer witness, Peer peer) throws IOException {
         Duration timeout = TIMEOUT.multipliedBy(2);
         try {
             return Optional.of(
@@ -158,7 +158,7 @@ final class Connections implements AutoCloseable {
         }
     }
 
-    private static Report parse(String report) throws IOException {
+    private static MemberReport parse(String report) throws IOException {
         try {
             return StateFormat.report(report);
         } catch (IllegalArgumentException e) {

@@ -94,7 +94,7 @@ public record EtcdProgram(Path path, String version, int minor) {
 
     /** {@code address} is the IP address to listen on, as in a URL. */
     List<String> command(
-            SupervisorSettings settings, Membership membership, String address, Path data) {
+            SupervisorSettings settings, EtcdMembership membership, String address, Path data) {
         Peer self = membership.self();
         List<String> command =
                 new ArrayList<>(
@@ -115,7 +115,7 @@ public record EtcdProgram(Path path, String version, int minor) {
                                 "--initial-cluster=" + membership.initialCluster(),
                                 "--initial-cluster-token=" + membership.founding().token(),
                                 "--initial-cluster-state="
-                                        + (membership.role() == Membership.Role.FOUNDING
+                                        + (membership.role() == EtcdMembership.Role.FOUNDING
                                                 ? "new"
                                                 : "existing"),
                                 "--pre-vote=true",

@@ -40,12 +40,12 @@ public final class EtcdSupervisor implements AutoCloseable {
     private final @Nullable MemberFiles files;
     private final @Nullable LocalMember local;
     private final Thread thread;
-    private final Admission admission = new Admission();
+    private final DuplicateNameGuard admission = new DuplicateNameGuard();
     private final CountDownLatch served = new CountDownLatch(1);
     private final CountDownLatch closing = new CountDownLatch(1);
     private volatile SupervisorStatus status =
             new SupervisorStatus("etcd is starting", List.of(), 0, 0);
-    private volatile List<Report> reports = List.of();
+    private volatile List<MemberReport> reports = List.of();
 
     // Confined to the thread.
     private final Map<String, String> failures = new ConcurrentSkipListMap<>();
@@ -58,7 +58,7 @@ public final class EtcdSupervisor implements AutoCloseable {
         this.settings = settings;
         this.connections = connections;
         this.files = files;
-        Membership stored = files == null ? null : files.read();
+        EtcdMembership stored = files == null ? null : files.read();
         if (stored != null && !stored.self().name().equals(settings.node())) {
             throw new IOException(
                     "%s belongs to the node \"%s\", but cluster.node is \"%s\""
@@ -151,7 +151,7 @@ public final class EtcdSupervisor implements AutoCloseable {
     private String pass() throws IOException, InterruptedException {
         if (local != null && !admission.isGranted()) {
             reports = askPeers();
-            Report own = local.report();
+            MemberReport own = local.report();
             String obstacle =
                     admission.decide(
                             NameCheck.through(connections, reports).judge(own, latestVoters()),
@@ -171,15 +171,15 @@ public final class EtcdSupervisor implements AutoCloseable {
             return local.act(reports);
         }
         leave();
-        return reports.stream().anyMatch(Report::isServing) ? "" : "no peer has a quorum";
+        return reports.stream().anyMatch(MemberReport::isServing) ? "" : "no peer has a quorum";
     }
 
     /** Also the voters that are not listed, which may be part of a quorum. */
-    private List<Report> askPeers() {
+    private List<MemberReport> askPeers() {
         Set<Peer> peers = new LinkedHashSet<>(settings.peers());
         peers.addAll(latestVoters());
         peers.removeIf(peer -> peer.name().equals(settings.node()));
-        Map<String, Report> answers = new ConcurrentSkipListMap<>();
+        Map<String, MemberReport> answers = new ConcurrentSkipListMap<>();
         failures.clear();
         try (ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor()) {
             peers.forEach(peer -> calls.execute(() -> ask(peer, answers)));
@@ -188,9 +188,9 @@ public final class EtcdSupervisor implements AutoCloseable {
         return List.copyOf(answers.values());
     }
 
-    private void ask(Peer peer, Map<String, Report> answers) {
+    private void ask(Peer peer, Map<String, MemberReport> answers) {
         try {
-            Report report = connections.reportAt(peer);
+            MemberReport report = connections.reportAt(peer);
             if (report.self().name().equals(peer.name())) {
                 answers.put(peer.name(), report);
             } else {
@@ -201,16 +201,16 @@ public final class EtcdSupervisor implements AutoCloseable {
         }
     }
 
-    private Stream<Report> allReports() {
+    private Stream<MemberReport> allReports() {
         return Stream.concat(reports.stream(), Stream.ofNullable(local).map(LocalMember::report));
     }
 
     private List<Peer> latestVoters() {
         allReports()
-                .map(Report::membership)
+                .map(MemberReport::membership)
                 .filter(Objects::nonNull)
                 .max(
-                        Comparator.<Membership>comparingLong(each -> each.founding().generation())
+                        Comparator.<EtcdMembership>comparingLong(each -> each.founding().generation())
                                 .thenComparingLong(each -> each.voters().index()))
                 .ifPresent(latest -> voters = latest.voters().peers());
         return voters;
@@ -218,8 +218,8 @@ public final class EtcdSupervisor implements AutoCloseable {
 
     /** A node that is no longer listed gives up its member, unless another runs under its name. */
     private void leave() throws IOException {
-        Membership stored = files == null ? null : files.read();
-        if (files == null || stored == null || reports.stream().noneMatch(Report::isServing)) {
+        EtcdMembership stored = files == null ? null : files.read();
+        if (files == null || stored == null || reports.stream().noneMatch(MemberReport::isServing)) {
             return;
         }
         NameCheck names = NameCheck.through(connections, reports);
@@ -249,7 +249,7 @@ public final class EtcdSupervisor implements AutoCloseable {
         List<Peer> serving =
                 allReports()
                         .filter(report -> report.isServing() && !report.self().name().equals(node))
-                        .map(Report::self)
+                        .map(MemberReport::self)
                         .toList();
         if (serving.isEmpty()) {
             throw new IOException("no other peer's etcd has a quorum");
@@ -316,7 +316,7 @@ public final class EtcdSupervisor implements AutoCloseable {
     }
 
     private List<SupervisorStatus.Member> members() {
-        Map<String, Report> byName =
+        Map<String, MemberReport> byName =
                 allReports()
                         .collect(
                                 Collectors.toMap(report -> report.self().name(), report -> report));
@@ -328,7 +328,7 @@ public final class EtcdSupervisor implements AutoCloseable {
                                         peer.name(),
                                         new SupervisorStatus.Member(peer, State.ABSENT)));
         for (Peer voter : latestVoters()) {
-            Report report = byName.get(voter.name());
+            MemberReport report = byName.get(voter.name());
             State state =
                     report == null
                             ? State.DOWN
@@ -342,7 +342,7 @@ public final class EtcdSupervisor implements AutoCloseable {
     @Override
     public void close() {
         closing.countDown();
-        admission.refuse(Admission.STOPPED);
+        admission.refuse(DuplicateNameGuard.STOPPED);
         thread.interrupt();
         try (connections;
                 MemberFiles _ = files) {

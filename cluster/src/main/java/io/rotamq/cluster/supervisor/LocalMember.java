@@ -2,7 +2,7 @@ package io.rotamq.cluster.supervisor;
 
 import io.etcd.jetcd.api.StatusResponse;
 import io.rotamq.cluster.supervisor.EtcdAdmin.Member;
-import io.rotamq.cluster.supervisor.Membership.Role;
+import io.rotamq.cluster.supervisor.EtcdMembership.Role;
 import io.rotamq.cluster.supervisor.NameCheck.Verdict;
 import io.rotamq.cluster.supervisor.Plan.Step;
 import java.io.IOException;
@@ -34,7 +34,7 @@ final class LocalMember {
     private final RestartingEtcd etcd;
     private final EtcdAdmin own;
     private final Chores chores;
-    private volatile Report report;
+    private volatile MemberReport report;
     private long databaseBytes;
 
     LocalMember(Peer self, SupervisorSettings settings, Connections connections, MemberFiles files)
@@ -48,11 +48,11 @@ final class LocalMember {
         own = new EtcdAdmin(connections, self);
         chores = new Chores(own, settings.quota());
         report =
-                new Report(
-                        self, settings.peers(), newTicket(), files.read(), Report.Health.WAITING);
+                new MemberReport(
+                        self, settings.peers(), newTicket(), files.read(), MemberReport.Health.WAITING);
     }
 
-    Report report() {
+    MemberReport report() {
         return report;
     }
 
@@ -65,8 +65,8 @@ final class LocalMember {
     }
 
     /** Runs and probes etcd. {@code others} are the latest reports. */
-    void observe(Collection<Report> others) throws IOException, InterruptedException {
-        Membership stored = report.membership();
+    void observe(Collection<MemberReport> others) throws IOException, InterruptedException {
+        EtcdMembership stored = report.membership();
         if (stored == null || stored.role() == Role.RETIRED || !stored.self().equals(self)) {
             return;
         }
@@ -86,7 +86,7 @@ final class LocalMember {
         } catch (IOException e) {
             LOG.debug("The local etcd does not serve: {}", e.getMessage());
             setHealth(false);
-            etcd.didNotServe(self, others.stream().anyMatch(Report::isServing));
+            etcd.didNotServe(self, others.stream().anyMatch(MemberReport::isServing));
             return;
         }
         etcd.served();
@@ -97,16 +97,16 @@ final class LocalMember {
             store(
                     stored.voting(
                             status.getHeader().getMemberId(),
-                            new Membership.Voters(voters, status.getRaftIndex())));
+                            new EtcdMembership.Voters(voters, status.getRaftIndex())));
         }
         chores.run(
                 status,
-                others.stream().filter(Report::isServing).count() + 1 >= voters.size()
+                others.stream().filter(MemberReport::isServing).count() + 1 >= voters.size()
                         && System.currentTimeMillis() / TURN_MILLIS % voters.size()
                                 == voters.indexOf(self));
     }
 
-    private static List<Peer> voters(List<Member> members, Membership stored) {
+    private static List<Peer> voters(List<Member> members, EtcdMembership stored) {
         return members.stream()
                 .filter(member -> !member.learner())
                 .map(member -> member.name().isEmpty() ? known(member, stored) : member.peer())
@@ -114,7 +114,7 @@ final class LocalMember {
                 .toList();
     }
 
-    private static Peer known(Member member, Membership stored) {
+    private static Peer known(Member member, EtcdMembership stored) {
         return stored.voters().peers().stream()
                 .filter(member::isAt)
                 .findFirst()
@@ -122,12 +122,12 @@ final class LocalMember {
     }
 
     private void setHealth(boolean serving) {
-        Report.Health health =
+        MemberReport.Health health =
                 serving
-                        ? Report.Health.SERVING
-                        : etcd.isDamaged() ? Report.Health.DAMAGED : Report.Health.WAITING;
+                        ? MemberReport.Health.SERVING
+                        : etcd.isDamaged() ? MemberReport.Health.DAMAGED : MemberReport.Health.WAITING;
         report =
-                new Report(
+                new MemberReport(
                         self,
                         report.listed(),
                         report.ticket(),
@@ -137,14 +137,14 @@ final class LocalMember {
     }
 
     /** Takes the next step; returns why the member does not serve, or nothing. */
-    String act(Collection<Report> others) throws IOException, InterruptedException {
+    String act(Collection<MemberReport> others) throws IOException, InterruptedException {
         NameCheck names = NameCheck.through(connections, others);
         String waiting =
                 switch (Plan.next(report, others)) {
                     case Step.Stay(String reason) -> reason;
-                    case Step.Found(Membership founding) -> found(founding);
+                    case Step.Found(EtcdMembership founding) -> found(founding);
                     case Step.Check(Peer via) -> check(new EtcdAdmin(connections, via), names);
-                    case Step.Join(Peer via, Membership.Founding founding) ->
+                    case Step.Join(Peer via, EtcdMembership.Founding founding) ->
                             join(new EtcdAdmin(connections, via), founding, names);
                 };
         if (waiting.isEmpty() || etcd.fault().isEmpty()) {
@@ -153,7 +153,7 @@ final class LocalMember {
         return waiting.equals(CATCHING_UP) ? etcd.fault() : waiting + "; " + etcd.fault();
     }
 
-    private String found(Membership founding) throws IOException, InterruptedException {
+    private String found(EtcdMembership founding) throws IOException, InterruptedException {
         if (founding.founding().generation() > 1) {
             LOG.warn(
                     "The peers' etcd data cannot form a quorum: starting an empty etcd, which the"
@@ -165,7 +165,7 @@ final class LocalMember {
     }
 
     private String check(EtcdAdmin via, NameCheck names) throws IOException, InterruptedException {
-        Membership stored = Objects.requireNonNull(report.membership());
+        EtcdMembership stored = Objects.requireNonNull(report.membership());
         List<Member> members = via.members();
         Optional<Member> listed =
                 members.stream()
@@ -199,7 +199,7 @@ final class LocalMember {
         }
     }
 
-    private String join(EtcdAdmin via, Membership.Founding founding, NameCheck names)
+    private String join(EtcdAdmin via, EtcdMembership.Founding founding, NameCheck names)
             throws IOException, InterruptedException {
         List<Member> members = via.members();
         String obstacle = obstacleToJoining(members, names);
@@ -221,7 +221,7 @@ final class LocalMember {
         long id = all.stream().filter(member -> member.isAt(self)).findFirst().orElseThrow().id();
         LOG.info("Joining the peers' etcd through {}", via.member().name());
         begin(
-                new Membership(
+                new EtcdMembership(
                         founding,
                         self,
                         id,
@@ -233,7 +233,7 @@ final class LocalMember {
                                                         + "="
                                                         + member.url())
                                 .collect(Collectors.joining(",")),
-                        new Membership.Voters(
+                        new EtcdMembership.Voters(
                                 all.stream()
                                         .filter(member -> !member.learner())
                                         .map(Member::peer)
@@ -277,19 +277,19 @@ final class LocalMember {
         files.clear();
     }
 
-    private void begin(Membership membership) throws IOException, InterruptedException {
+    private void begin(EtcdMembership membership) throws IOException, InterruptedException {
         files.write(membership);
         replace(membership);
         etcd.keepRunning(membership);
     }
 
-    private void replace(@Nullable Membership membership) {
-        report = new Report(self, report.listed(), newTicket(), membership, Report.Health.WAITING);
+    private void replace(@Nullable EtcdMembership membership) {
+        report = new MemberReport(self, report.listed(), newTicket(), membership, MemberReport.Health.WAITING);
     }
 
-    private void store(Membership membership) throws IOException {
+    private void store(EtcdMembership membership) throws IOException {
         files.write(membership);
-        report = new Report(self, report.listed(), report.ticket(), membership, report.health());
+        report = new MemberReport(self, report.listed(), report.ticket(), membership, report.health());
     }
 
     private static String newTicket() {

@@ -83,15 +83,15 @@ final class MemberFiles implements AutoCloseable {
     }
 
     /** Null if there is none, or if a voter's data is gone: it would vote without its log. */
-    @Nullable Membership read() throws IOException {
+    @Nullable EtcdMembership read() throws IOException {
         if (!Files.exists(file)) {
             return null;
         }
         try {
-            Membership stored =
+            EtcdMembership stored =
                     StateFormat.membership(
                             new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
-            return stored.role() == Membership.Role.VOTER
+            return stored.role() == EtcdMembership.Role.VOTER
                             && Files.notExists(data().resolve("member/wal"))
                     ? null
                     : stored;
@@ -104,7 +104,7 @@ final class MemberFiles implements AutoCloseable {
         }
     }
 
-    void write(Membership membership) throws IOException {
+    void write(EtcdMembership membership) throws IOException {
         replace(file, StateFormat.write(membership));
     }
 

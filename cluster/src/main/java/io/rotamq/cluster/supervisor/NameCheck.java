@@ -27,12 +27,12 @@ record NameCheck(Connections connections, List<Peer> witnesses) {
         record Unknown() implements Verdict {}
     }
 
-    static NameCheck through(Connections connections, Collection<Report> others) {
-        return new NameCheck(connections, others.stream().map(Report::self).toList());
+    static NameCheck through(Connections connections, Collection<MemberReport> others) {
+        return new NameCheck(connections, others.stream().map(MemberReport::self).toList());
     }
 
     /** {@code members} are etcd's, one of which may have this name at another address. */
-    Verdict judge(Report own, Collection<Peer> members) {
+    Verdict judge(MemberReport own, Collection<Peer> members) {
         Peer self = own.self();
         for (Peer member : members) {
             if (member.name().equals(self.name())
@@ -44,7 +44,7 @@ record NameCheck(Connections connections, List<Peer> witnesses) {
         String obstacle = "";
         for (Peer witness : witnesses) {
             try {
-                Optional<Report> seen = connections.reportThrough(witness, self);
+                Optional<MemberReport> seen = connections.reportThrough(witness, self);
                 if (seen.isPresent()) {
                     return compare(seen.get(), own);
                 }
@@ -60,7 +60,7 @@ record NameCheck(Connections connections, List<Peer> witnesses) {
         return directly(self).map(there -> compare(there, own)).orElseGet(Verdict.Unknown::new);
     }
 
-    private static Verdict compare(Report there, Report own) {
+    private static Verdict compare(MemberReport there, MemberReport own) {
         if (there.ticket().equals(own.ticket())) {
             return new Verdict.Own();
         }
@@ -71,7 +71,7 @@ record NameCheck(Connections connections, List<Peer> witnesses) {
                                 .formatted(own.self(), there.self().name()));
     }
 
-    private static boolean isRival(Report there, Report own) {
+    private static boolean isRival(MemberReport there, MemberReport own) {
         return there.self().name().equals(own.self().name())
                 && !there.ticket().equals(own.ticket());
     }
@@ -83,8 +83,8 @@ record NameCheck(Connections connections, List<Peer> witnesses) {
     }
 
     /** The report of the node at that address, if this node or any witness reaches it. */
-    Optional<Report> reportAt(Peer peer) {
-        Optional<Report> found = directly(peer);
+    Optional<MemberReport> reportAt(Peer peer) {
+        Optional<MemberReport> found = directly(peer);
         for (int i = 0; i < witnesses.size() && found.isEmpty(); i++) {
             try {
                 found = connections.reportThrough(witnesses.get(i), peer);
@@ -95,7 +95,7 @@ record NameCheck(Connections connections, List<Peer> witnesses) {
         return found;
     }
 
-    private Optional<Report> directly(Peer peer) {
+    private Optional<MemberReport> directly(Peer peer) {
         try {
             return Optional.of(connections.reportAt(peer));
         } catch (IOException e) {

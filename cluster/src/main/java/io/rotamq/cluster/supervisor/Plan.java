@@ -1,6 +1,6 @@
 package io.rotamq.cluster.supervisor;
 
-import io.rotamq.cluster.supervisor.Membership.Founding;
+import io.rotamq.cluster.supervisor.EtcdMembership.Founding;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -29,7 +29,7 @@ final class Plan {
         record Stay(String reason) implements Step {}
 
         /** Becomes a founding member. */
-        record Found(Membership membership) implements Step {}
+        record Found(EtcdMembership membership) implements Step {}
 
         /** Compares its membership with the list of a member that has a quorum. */
         record Check(Peer via) implements Step {}
@@ -38,48 +38,48 @@ final class Plan {
         record Join(Peer via, Founding founding) implements Step {}
     }
 
-    private final Report own;
-    private final Map<String, Report> reports = new TreeMap<>();
+    private final MemberReport own;
+    private final Map<String, MemberReport> reports = new TreeMap<>();
 
-    private Plan(Report own, Collection<Report> others) {
+    private Plan(MemberReport own, Collection<MemberReport> others) {
         this.own = own;
         others.forEach(report -> reports.put(report.self().name(), report));
         reports.put(own.self().name(), own);
     }
 
     /** {@code others} are the reports of the peers that answer. */
-    static Step next(Report own, Collection<Report> others) {
+    static Step next(MemberReport own, Collection<MemberReport> others) {
         Plan plan = new Plan(own, others);
         return plan.acceptInvitation().or(plan::followQuorum).orElseGet(plan::found);
     }
 
     private Optional<Step> acceptInvitation() {
         return reports.values().stream()
-                .map(Report::membership)
+                .map(MemberReport::membership)
                 .filter(Objects::nonNull)
                 .filter(other -> !own.isServing() && other.founding().invites(own))
                 .max(Comparator.comparingLong(other -> other.founding().generation()))
                 .map(
                         other ->
                                 new Step.Found(
-                                        Membership.founding(
+                                        EtcdMembership.founding(
                                                 other.founding(), own.self(), own.listed())));
     }
 
     private Optional<Step> followQuorum() {
         return reports.values().stream()
-                .filter(Report::isServing)
-                .max(Comparator.comparingLong(Report::generation).thenComparing(own::equals))
+                .filter(MemberReport::isServing)
+                .max(Comparator.comparingLong(MemberReport::generation).thenComparing(own::equals))
                 .map(this::follow);
     }
 
-    private Step follow(Report serving) {
+    private Step follow(MemberReport serving) {
         Founding theirs = Objects.requireNonNull(serving.membership()).founding();
-        Membership stored = own.membership();
-        if (serving.equals(own) || (stored != null && stored.role() == Membership.Role.RETIRED)) {
+        EtcdMembership stored = own.membership();
+        if (serving.equals(own) || (stored != null && stored.role() == EtcdMembership.Role.RETIRED)) {
             return new Step.Stay("");
         }
-        Membership mine = own.usable();
+        EtcdMembership mine = own.usable();
         if (mine != null && mine.isIn(theirs)) {
             return new Step.Check(serving.self());
         }
@@ -97,7 +97,7 @@ final class Plan {
             return new Step.Stay("waiting for " + String.join(", ", silent));
         }
         if (reports.values().stream()
-                .map(Report::usable)
+                .map(MemberReport::usable)
                 .anyMatch(each -> each != null && canHaveQuorum(each.founding()))) {
             return new Step.Stay("waiting for its members to elect a leader");
         }
@@ -119,7 +119,7 @@ final class Plan {
                 new Founding(
                         1
                                 + reports.values().stream()
-                                        .mapToLong(Report::generation)
+                                        .mapToLong(MemberReport::generation)
                                         .max()
                                         .orElseThrow(),
                         UUID.randomUUID().toString(),
@@ -127,41 +127,41 @@ final class Plan {
                                 .collect(
                                         Collectors.toMap(
                                                 Peer::name, peer -> reportOf(peer).ticket())));
-        return new Step.Found(Membership.founding(founding, own.self(), own.listed()));
+        return new Step.Found(EtcdMembership.founding(founding, own.self(), own.listed()));
     }
 
     /** Whether a majority of the voters, as last seen by any member, answer and have their vote. */
     private boolean canHaveQuorum(Founding founding) {
         List<Peer> voters =
                 membersOf(founding)
-                        .map(Membership::voters)
-                        .max(Comparator.comparingLong(Membership.Voters::index))
+                        .map(EtcdMembership::voters)
+                        .max(Comparator.comparingLong(EtcdMembership.Voters::index))
                         .orElseThrow()
                         .peers();
         long present = voters.stream().filter(voter -> canVote(voter, founding)).count();
         return 2 * present > voters.size();
     }
 
-    private Stream<Membership> membersOf(Founding founding) {
+    private Stream<EtcdMembership> membersOf(Founding founding) {
         return reports.values().stream()
-                .map(Report::membership)
+                .map(MemberReport::membership)
                 .filter(Objects::nonNull)
                 .filter(each -> each.isIn(founding));
     }
 
     private boolean canVote(Peer voter, Founding founding) {
-        Report report = reports.get(voter.name());
+        MemberReport report = reports.get(voter.name());
         if (report == null || !report.self().equals(voter)) {
             return false;
         }
-        Membership usable = report.usable();
+        EtcdMembership usable = report.usable();
         return founding.invites(report)
                 || (usable != null
                         && usable.isIn(founding)
-                        && usable.role() != Membership.Role.LEARNER);
+                        && usable.role() != EtcdMembership.Role.LEARNER);
     }
 
-    private Report reportOf(Peer peer) {
+    private MemberReport reportOf(Peer peer) {
         return Objects.requireNonNull(reports.get(peer.name()));
     }
 

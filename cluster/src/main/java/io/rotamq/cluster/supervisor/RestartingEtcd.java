@@ -108,7 +108,7 @@ final class RestartingEtcd {
         }
     }
 
-    void keepRunning(Membership membership) throws IOException, InterruptedException {
+    void keepRunning(EtcdMembership membership) throws IOException, InterruptedException {
         EtcdChild last = child;
         if (last != null && !last.isAlive()) {
             child = null;
@@ -137,7 +137,7 @@ final class RestartingEtcd {
         notBefore = System.nanoTime() + Math.min(LONGEST_PAUSE.toNanos(), wanted.toNanos());
     }
 
-    private void start(Membership membership) throws IOException {
+    private void start(EtcdMembership membership) throws IOException {
         EtcdProgram installed = findProgram();
         passedTrial &= installed.equals(program);
         program = installed;
@@ -164,7 +164,7 @@ final class RestartingEtcd {
      * The data is blamed only if the same version has worked with it, runs without it, and then
      * fails on it once more.
      */
-    private void diagnose(String ending, Membership membership)
+    private void diagnose(String ending, EtcdMembership membership)
             throws IOException, InterruptedException {
         failures++;
         damaged = false;
@@ -174,7 +174,7 @@ final class RestartingEtcd {
         if (needed.find()) {
             fault = tooOld(program, needed.group(1));
         } else if (!worked.equals(program.version())
-                && membership.role() != Membership.Role.LEARNER) {
+                && membership.role() != EtcdMembership.Role.LEARNER) {
             fault =
                     "etcd %s fails on data from %s: install that again, or delete %s to rebuild the member. It ended with %s"
                             .formatted(

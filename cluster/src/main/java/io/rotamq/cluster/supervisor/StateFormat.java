@@ -14,8 +14,8 @@ final class StateFormat {
 
     private StateFormat() {}
 
-    static String write(Membership membership) {
-        Membership.Founding founding = membership.founding();
+    static String write(EtcdMembership membership) {
+        EtcdMembership.Founding founding = membership.founding();
         Map<String, Object> fields = new TreeMap<>();
         fields.put("generation", founding.generation());
         fields.put("token", founding.token());
@@ -29,8 +29,8 @@ final class StateFormat {
         return lines(fields);
     }
 
-    static String write(Report report) {
-        Membership membership = report.membership();
+    static String write(MemberReport report) {
+        EtcdMembership membership = report.membership();
         return lines(
                         Map.of(
                                 "self", report.self(),
@@ -41,7 +41,7 @@ final class StateFormat {
                 + (membership == null ? "" : write(membership));
     }
 
-    static Membership membership(String text) {
+    static EtcdMembership membership(String text) {
         Map<String, String> fields = fields(text);
         Map<String, String> tickets = new TreeMap<>();
         fields.forEach(
@@ -50,26 +50,26 @@ final class StateFormat {
                         tickets.put(key.substring(TICKET.length()), value);
                     }
                 });
-        return new Membership(
-                new Membership.Founding(
+        return new EtcdMembership(
+                new EtcdMembership.Founding(
                         Long.parseLong(get(fields, "generation")), get(fields, "token"), tickets),
                 Peer.parse(get(fields, "member")),
                 Long.parseLong(get(fields, "id")),
-                Membership.Role.valueOf(get(fields, "role")),
+                EtcdMembership.Role.valueOf(get(fields, "role")),
                 get(fields, "initial-cluster"),
-                new Membership.Voters(
+                new EtcdMembership.Voters(
                         Peer.parseAll(get(fields, "voters")),
                         Long.parseLong(get(fields, "index"))));
     }
 
-    static Report report(String text) {
+    static MemberReport report(String text) {
         Map<String, String> fields = fields(text);
-        return new Report(
+        return new MemberReport(
                 Peer.parse(get(fields, "self")),
                 Peer.parseAll(get(fields, "listed")),
                 get(fields, "ticket"),
                 fields.containsKey("member") ? membership(text) : null,
-                Report.Health.valueOf(get(fields, "health")),
+                MemberReport.Health.valueOf(get(fields, "health")),
                 fields.getOrDefault("fault", ""));
     }
 

@@ -29,9 +29,9 @@ final class TrialRun {
             throws IOException, InterruptedException {
         InetAddress loopback = InetAddress.ofLiteral(HOST);
         Peer alone = new Peer("trial", HOST, freePorts(loopback));
-        Membership membership =
-                Membership.founding(
-                        new Membership.Founding(1, UUID.randomUUID().toString(), Map.of()),
+        EtcdMembership membership =
+                EtcdMembership.founding(
+                        new EtcdMembership.Founding(1, UUID.randomUUID().toString(), Map.of()),
                         alone,
                         List.of(alone));
         PeerPort port =

@@ -2,10 +2,10 @@ package io.rotamq.cluster.supervisor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.cluster.supervisor.Membership.Founding;
-import io.rotamq.cluster.supervisor.Membership.Role;
+import io.rotamq.cluster.supervisor.EtcdMembership.Founding;
+import io.rotamq.cluster.supervisor.EtcdMembership.Role;
+import io.rotamq.cluster.supervisor.MemberReport.Health;
 import io.rotamq.cluster.supervisor.Plan.Step;
-import io.rotamq.cluster.supervisor.Report.Health;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,22 +23,22 @@ class PlanTest {
     private static final List<Peer> PEERS = Peer.parseAll("a=h1,b=h2,c=h3");
     private static final Founding FIRST = new Founding(1, "first", Map.of());
 
-    private static Report empty(Peer self, List<Peer> listed) {
-        return new Report(self, listed, UUID.randomUUID().toString(), null, Health.WAITING);
+    private static MemberReport empty(Peer self, List<Peer> listed) {
+        return new MemberReport(self, listed, UUID.randomUUID().toString(), null, Health.WAITING);
     }
 
-    private static Report empty(int index) {
+    private static MemberReport empty(int index) {
         return empty(PEERS.get(index), PEERS);
     }
 
-    private static Report voter(int index, List<Peer> listed, Health health) {
-        Membership membership =
-                Membership.founding(FIRST, PEERS.get(index), PEERS)
-                        .voting(index + 1, new Membership.Voters(PEERS, 1));
-        return new Report(listed.get(index), listed, "used", membership, health);
+    private static MemberReport voter(int index, List<Peer> listed, Health health) {
+        EtcdMembership membership =
+                EtcdMembership.founding(FIRST, PEERS.get(index), PEERS)
+                        .voting(index + 1, new EtcdMembership.Voters(PEERS, 1));
+        return new MemberReport(listed.get(index), listed, "used", membership, health);
     }
 
-    private static Report voter(int index, Health health) {
+    private static MemberReport voter(int index, Health health) {
         return voter(index, PEERS, health);
     }
 
@@ -50,7 +50,7 @@ class PlanTest {
 
     @Test
     void peersWithDifferentListsFoundNothing() {
-        Report other = empty(PEERS.get(2), Peer.parseAll("a=h1,c=h3"));
+        MemberReport other = empty(PEERS.get(2), Peer.parseAll("a=h1,c=h3"));
 
         assertThat(Plan.next(empty(0), List.of(empty(1), other)).toString())
                 .contains("cluster.peers differs at c=h3");
@@ -81,7 +81,7 @@ class PlanTest {
 
     @Test
     void votersThatAreNoLongerListedStillPreventAFounding() {
-        Report alone = voter(0, PEERS.subList(0, 1), Health.WAITING);
+        MemberReport alone = voter(0, PEERS.subList(0, 1), Health.WAITING);
 
         assertThat(Plan.next(alone, List.of(voter(1, Health.WAITING))))
                 .isInstanceOf(Step.Stay.class);
@@ -92,12 +92,12 @@ class PlanTest {
     void aQuorumThatWasGivenUpYieldsToItsSuccessor() {
         Founding next = new Founding(2, "second", Map.of());
         List<Peer> alone = PEERS.subList(0, 1);
-        Report successor =
-                new Report(
+        MemberReport successor =
+                new MemberReport(
                         PEERS.get(0),
                         alone,
                         "used",
-                        Membership.founding(next, PEERS.get(0), alone),
+                        EtcdMembership.founding(next, PEERS.get(0), alone),
                         Health.SERVING);
 
         assertThat(
@@ -111,19 +111,19 @@ class PlanTest {
 
     @Test
     void aReportSurvivesTheWire() {
-        Report founded =
-                new Report(
+        MemberReport founded =
+                new MemberReport(
                         PEERS.get(0),
                         Peer.parseAll("a=h1,b=[fd00::2]:9000"),
                         "ticket",
-                        Membership.founding(
+                        EtcdMembership.founding(
                                 new Founding(3, "token", Map.of("a", "1", "b", "2")),
                                 PEERS.get(0),
                                 PEERS),
                         Health.DAMAGED,
                         "it ended with exit status 2");
 
-        for (Report report : List.of(founded, empty(1))) {
+        for (MemberReport report : List.of(founded, empty(1))) {
             assertThat(StateFormat.report(StateFormat.write(report) + "later-key value\n"))
                     .isEqualTo(report);
         }
@@ -147,9 +147,9 @@ class PlanTest {
     /** Peers act one at a time, on reports that they fetched one at a time before. */
     private static final class Model {
         private final Random random;
-        private final Map<String, Report> peers = new TreeMap<>();
+        private final Map<String, MemberReport> peers = new TreeMap<>();
         private final Set<String> running = new TreeSet<>();
-        private final Map<String, Map<String, Report>> heard = new TreeMap<>();
+        private final Map<String, Map<String, MemberReport>> heard = new TreeMap<>();
 
         Model(Random random) {
             this.random = random;
@@ -172,7 +172,7 @@ class PlanTest {
         }
 
         private void actOrAsk(Peer peer) {
-            Map<String, Report> known = heard.get(peer.name());
+            Map<String, MemberReport> known = heard.get(peer.name());
             List<String> unasked = new ArrayList<>(peers.keySet());
             unasked.removeAll(known.keySet());
             if (!unasked.isEmpty()) {
@@ -187,18 +187,18 @@ class PlanTest {
             switch (Plan.next(
                     report(peer.name()),
                     known.values().stream().filter(Objects::nonNull).toList())) {
-                case Step.Found(Membership membership) -> become(peer, membership);
+                case Step.Found(EtcdMembership membership) -> become(peer, membership);
                 case Step.Join(Peer via, Founding founding) -> {
                     if (running.contains(via.name()) && withQuorum().contains(founding.token())) {
                         become(
                                 peer,
-                                new Membership(
+                                new EtcdMembership(
                                         founding,
                                         peer,
                                         1,
                                         Role.VOTER,
                                         "",
-                                        new Membership.Voters(PEERS, 0)));
+                                        new EtcdMembership.Voters(PEERS, 0)));
                     }
                 }
                 case Step.Stay _, Step.Check _ -> {}
@@ -206,19 +206,19 @@ class PlanTest {
             known.clear();
         }
 
-        private void become(Peer peer, Membership membership) {
+        private void become(Peer peer, EtcdMembership membership) {
             peers.put(
                     peer.name(),
-                    new Report(
+                    new MemberReport(
                             peer, PEERS, UUID.randomUUID().toString(), membership, Health.WAITING));
         }
 
-        private Report report(String name) {
-            Report stored = peers.get(name);
+        private MemberReport report(String name) {
+            MemberReport stored = peers.get(name);
             boolean serves =
                     stored.membership() != null
                             && withQuorum().contains(stored.membership().founding().token());
-            return new Report(
+            return new MemberReport(
                     stored.self(),
                     PEERS,
                     stored.ticket(),

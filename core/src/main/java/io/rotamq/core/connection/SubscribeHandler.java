@@ -259,7 +259,7 @@ public final class SubscribeHandler {
     private void replay(List<Subscription> subscriptions, Session session) {
         for (Subscription subscription : subscriptions) {
             TopicFilter filter = subscription.filter().filter();
-            session.subscriptionEditor().replay(subscription, retained.matching(filter));
+            session.subscriptionEditor().sendRetained(subscription, retained.matching(filter));
         }
     }
 

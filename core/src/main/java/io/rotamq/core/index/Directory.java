@@ -29,14 +29,14 @@ final class Directory<V> extends Fork<V> {
     }
 
     @Override
-    @Nullable Node<V> find(TopicName topic, int position, long hashKey) {
+    @Nullable TrieNode<V> find(TopicName topic, int position, long hashKey) {
         int end = Levels.end(topic, position);
         int hash = Levels.hash(topic, position, end, hashKey);
         return table(hash).find(topic, position, end, hash);
     }
 
     @Override
-    @Nullable Node<V> findLiteral(byte[] key, int position, int end, int hash) {
+    @Nullable TrieNode<V> findLiteral(byte[] key, int position, int end, int hash) {
         return table(hash).findLiteral(key, position, end, hash);
     }
 
@@ -46,7 +46,7 @@ final class Directory<V> extends Fork<V> {
     }
 
     @Override
-    Fork<V> withLiteral(Node<V> node) {
+    Fork<V> withLiteral(TrieNode<V> node) {
         while (table(node.hash).literals() >= Table.MOST && table(node.hash).depth < DEEPEST) {
             split(table(node.hash), node.hash);
         }
@@ -55,12 +55,12 @@ final class Directory<V> extends Fork<V> {
     }
 
     @Override
-    void replaceLiteral(Node<V> node, Node<V> replacement) {
+    void replaceLiteral(TrieNode<V> node, TrieNode<V> replacement) {
         table(node.hash).replaceLiteral(node, replacement);
     }
 
     @Override
-    Fork<V> withoutLiteral(Node<V> node) {
+    Fork<V> withoutLiteral(TrieNode<V> node) {
         table(node.hash).remove(node);
         while (mergeAround(node.hash)) {
             if (tables.length == 1) {
@@ -86,9 +86,9 @@ final class Directory<V> extends Fork<V> {
         int depth = table.depth + 1;
         Table<V> lower = new Table<>(table.literals() / 2, depth);
         Table<V> upper = new Table<>(table.literals() / 2, depth);
-        Node<V>[] slots = table.slots();
+        TrieNode<V>[] slots = table.slots();
         for (int i = 0; i < slots.length; i++) {
-            Node<V> node = Table.slot(slots, i);
+            TrieNode<V> node = Table.slot(slots, i);
             if (node != null) {
                 (node.hash << table.depth >= 0 ? lower : upper).add(node);
             }

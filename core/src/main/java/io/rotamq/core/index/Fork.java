@@ -9,26 +9,26 @@ import org.jspecify.annotations.Nullable;
  * by hash. Read without a lock, written only under the lock of {@link LevelTree}.
  */
 abstract sealed class Fork<V> implements Children<V> permits Table, Directory {
-    private volatile @Nullable Node<V> plus;
-    private volatile @Nullable Node<V> many;
+    private volatile @Nullable TrieNode<V> plus;
+    private volatile @Nullable TrieNode<V> many;
 
-    static <V> Fork<V> of(Node<V> one, Node<V> other) {
+    static <V> Fork<V> of(TrieNode<V> one, TrieNode<V> other) {
         return new Table<V>(1, 0).with(one).with(other);
     }
 
-    final @Nullable Node<V> plus() {
+    final @Nullable TrieNode<V> plus() {
         return plus;
     }
 
-    final @Nullable Node<V> many() {
+    final @Nullable TrieNode<V> many() {
         return many;
     }
 
     /** The node that begins with exactly the topic's level at {@code position}. */
-    abstract @Nullable Node<V> find(TopicName topic, int position, long hashKey);
+    abstract @Nullable TrieNode<V> find(TopicName topic, int position, long hashKey);
 
     /** The node that begins with the key's level at {@code position}, wildcards taken literally. */
-    final @Nullable Node<V> find(byte[] key, int position, long hashKey) {
+    final @Nullable TrieNode<V> find(byte[] key, int position, long hashKey) {
         if (Levels.is(Levels.PLUS, key, position)) {
             return plus;
         }
@@ -45,7 +45,7 @@ abstract sealed class Fork<V> implements Children<V> permits Table, Directory {
     /**
      * Adds a node; gives the fork that has to be put into the place of this one, most often itself.
      */
-    final Fork<V> with(Node<V> node) {
+    final Fork<V> with(TrieNode<V> node) {
         if (node.startsWith(Levels.PLUS)) {
             plus = node;
         } else if (node.startsWith(Levels.MANY)) {
@@ -58,7 +58,7 @@ abstract sealed class Fork<V> implements Children<V> permits Table, Directory {
 
     /** Puts a node in the place of one that begins with the same level. */
     @SuppressWarnings("ReferenceEquality") // nodes have no other
-    final void replace(Node<V> node, Node<V> replacement) {
+    final void replace(TrieNode<V> node, TrieNode<V> replacement) {
         if (node == plus) {
             plus = replacement;
         } else if (node == many) {
@@ -73,7 +73,7 @@ abstract sealed class Fork<V> implements Children<V> permits Table, Directory {
      * node.
      */
     @SuppressWarnings("ReferenceEquality") // nodes have no other
-    final Children<V> without(Node<V> node) {
+    final Children<V> without(TrieNode<V> node) {
         Fork<V> rest = this;
         if (node == plus) {
             plus = null;
@@ -91,11 +91,11 @@ abstract sealed class Fork<V> implements Children<V> permits Table, Directory {
         many = fork.many;
     }
 
-    abstract @Nullable Node<V> findLiteral(byte[] key, int position, int end, int hash);
+    abstract @Nullable TrieNode<V> findLiteral(byte[] key, int position, int end, int hash);
 
-    abstract Fork<V> withLiteral(Node<V> node);
+    abstract Fork<V> withLiteral(TrieNode<V> node);
 
-    abstract void replaceLiteral(Node<V> node, Node<V> replacement);
+    abstract void replaceLiteral(TrieNode<V> node, TrieNode<V> replacement);
 
-    abstract Fork<V> withoutLiteral(Node<V> node);
+    abstract Fork<V> withoutLiteral(TrieNode<V> node);
 }

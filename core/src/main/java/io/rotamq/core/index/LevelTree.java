@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A tree of keys that are made of levels: topics, or filters, whose wildcards are here levels like
- * all others. A stretch of levels that nothing branches off from is one {@link Node}, so that a key
+ * all others. A stretch of levels that nothing branches off from is one {@link TrieNode}, so that a key
  * costs one or two nodes however many levels it has.
  *
  * <p>Every node but the root has a value or lies at a fork, and a fork has at least two nodes below
@@ -24,7 +24,7 @@ final class LevelTree<V> {
     private final long hashKey;
 
     private final Object lock = new Object();
-    private final Node<V> root = new Node<>(NO_LEVEL, 0, null, null);
+    private final TrieNode<V> root = new TrieNode<>(NO_LEVEL, 0, null, null);
     private volatile int size;
     private volatile long changes;
 
@@ -40,7 +40,7 @@ final class LevelTree<V> {
     }
 
     /** Stands before the first level of all keys, and has neither levels nor a value. */
-    Node<V> root() {
+    TrieNode<V> root() {
         return root;
     }
 
@@ -54,7 +54,7 @@ final class LevelTree<V> {
     }
 
     @Nullable V get(byte[] key) {
-        Node<V> node = root;
+        TrieNode<V> node = root;
         int position = 0;
         while (position <= key.length) {
             node = node.child(key, position, hashKey);
@@ -73,11 +73,11 @@ final class LevelTree<V> {
     /** Replaces the value of a key by what the function makes of it; null stands for no value. */
     @Nullable V update(byte[] key, TopicTrie.Update<V> change) {
         synchronized (lock) {
-            Node<V> grandparent = root;
-            Node<V> parent = root;
+            TrieNode<V> grandparent = root;
+            TrieNode<V> parent = root;
             int position = 0;
             while (true) {
-                Node<V> child = parent.child(key, position, hashKey);
+                TrieNode<V> child = parent.child(key, position, hashKey);
                 int shared = child == null ? 0 : Levels.shared(child.label, key, position);
                 if (child == null || shared <= child.label.length) {
                     return insert(parent, child, shared, key, position, change);
@@ -94,7 +94,7 @@ final class LevelTree<V> {
 
     @SuppressWarnings("ReferenceEquality") // the same object says: no change
     private @Nullable V change(
-            Node<V> grandparent, Node<V> parent, Node<V> node, TopicTrie.Update<V> change) {
+            TrieNode<V> grandparent, TrieNode<V> parent, TrieNode<V> node, TopicTrie.Update<V> change) {
         V old = node.value();
         V value = change.apply(old);
         if (value == old) {
@@ -109,8 +109,8 @@ final class LevelTree<V> {
     }
 
     private @Nullable V insert(
-            Node<V> parent,
-            @Nullable Node<V> sibling,
+            TrieNode<V> parent,
+            @Nullable TrieNode<V> sibling,
             int shared,
             byte[] key,
             int position,
@@ -120,7 +120,7 @@ final class LevelTree<V> {
             return null;
         }
         if (sibling == null) {
-            attach(parent, Node.leaf(key, position, hashKey, value));
+            attach(parent, TrieNode.leaf(key, position, hashKey, value));
         } else {
             replace(parent, sibling, split(sibling, shared, key, position, value));
         }
@@ -136,48 +136,48 @@ final class LevelTree<V> {
     }
 
     /** Two nodes for one: the levels that it shares with a new key, and below them the rest. */
-    private Node<V> split(Node<V> node, int shared, byte[] key, int position, V value) {
+    private TrieNode<V> split(TrieNode<V> node, int shared, byte[] key, int position, V value) {
         byte[] upper = Arrays.copyOf(node.label, shared - 1);
         byte[] lower = Arrays.copyOfRange(node.label, shared, node.label.length);
-        Node<V> rest = new Node<>(lower, hashOfFirstLevel(lower), node.value(), node.children());
+        TrieNode<V> rest = new TrieNode<>(lower, hashOfFirstLevel(lower), node.value(), node.children());
         if (position + shared > key.length) {
-            return new Node<>(upper, node.hash, value, rest);
+            return new TrieNode<>(upper, node.hash, value, rest);
         }
-        Node<V> leaf = Node.leaf(key, position + shared, hashKey, value);
-        return new Node<>(upper, node.hash, null, Fork.of(rest, leaf));
+        TrieNode<V> leaf = TrieNode.leaf(key, position + shared, hashKey, value);
+        return new TrieNode<>(upper, node.hash, null, Fork.of(rest, leaf));
     }
 
     /** Takes away what has no more reason to be there once the node lost its value. */
-    private void prune(Node<V> grandparent, Node<V> parent, Node<V> node) {
+    private void prune(TrieNode<V> grandparent, TrieNode<V> parent, TrieNode<V> node) {
         Children<V> children = node.children();
-        if (children instanceof Node<V> only) {
+        if (children instanceof TrieNode<V> only) {
             replace(parent, node, join(node, only));
         } else if (children == null) {
             detach(parent, node);
             if (parent != root
                     && parent.value() == null
-                    && parent.children() instanceof Node<V> only) {
+                    && parent.children() instanceof TrieNode<V> only) {
                 replace(grandparent, parent, join(parent, only));
             }
         }
     }
 
-    private Node<V> join(Node<V> upper, Node<V> lower) {
+    private TrieNode<V> join(TrieNode<V> upper, TrieNode<V> lower) {
         byte[] label = Arrays.copyOf(upper.label, upper.label.length + 1 + lower.label.length);
         label[upper.label.length] = Levels.SLASH;
         System.arraycopy(lower.label, 0, label, upper.label.length + 1, lower.label.length);
-        return new Node<>(label, upper.hash, lower.value(), lower.children());
+        return new TrieNode<>(label, upper.hash, lower.value(), lower.children());
     }
 
-    private void attach(Node<V> parent, Node<V> node) {
+    private void attach(TrieNode<V> parent, TrieNode<V> node) {
         switch (parent.children()) {
             case null -> parent.children(node);
-            case Node<V> only -> parent.children(Fork.of(only, node));
+            case TrieNode<V> only -> parent.children(Fork.of(only, node));
             case Fork<V> fork -> parent.children(fork.with(node));
         }
     }
 
-    private void replace(Node<V> parent, Node<V> node, Node<V> replacement) {
+    private void replace(TrieNode<V> parent, TrieNode<V> node, TrieNode<V> replacement) {
         if (parent.children() instanceof Fork<V> fork) {
             fork.replace(node, replacement);
         } else {
@@ -185,7 +185,7 @@ final class LevelTree<V> {
         }
     }
 
-    private void detach(Node<V> parent, Node<V> node) {
+    private void detach(TrieNode<V> parent, TrieNode<V> node) {
         if (parent.children() instanceof Fork<V> fork) {
             parent.children(fork.without(node));
         } else {

@@ -22,16 +22,16 @@ final class Table<V> extends Fork<V> {
      */
     static final int MOST = 1024;
 
-    private static final VarHandle SLOT = MethodHandles.arrayElementVarHandle(Node[].class);
+    private static final VarHandle SLOT = MethodHandles.arrayElementVarHandle(TrieNode[].class);
     private static final int FEWEST_SLOTS = 4;
 
     /** Stands where a node was; its label is no level of a topic, so that no search stops at it. */
-    private static final Node<?> REMOVED = new Node<>(new byte[] {Levels.MANY}, 0, null, null);
+    private static final TrieNode<?> REMOVED = new TrieNode<>(new byte[] {Levels.MANY}, 0, null, null);
 
     /** How many leading bits of the hash all literals have in common; for {@link Directory}. */
     final int depth;
 
-    private volatile Node<V>[] slots;
+    private volatile TrieNode<V>[] slots;
 
     /** No less than the longest first level, so that a longer one of a topic is not even hashed. */
     private volatile int longest;
@@ -46,26 +46,26 @@ final class Table<V> extends Fork<V> {
     }
 
     /** The present array, to go over with {@link #slot}. */
-    Node<V>[] slots() {
+    TrieNode<V>[] slots() {
         return slots;
     }
 
     /** An array with nothing but this node. */
-    static <V> Node<V>[] slotsOf(Node<V> node) {
-        Node<V>[] array = newSlots(1);
+    static <V> TrieNode<V>[] slotsOf(TrieNode<V> node) {
+        TrieNode<V>[] array = newSlots(1);
         array[0] = node;
         return array;
     }
 
     /** The node in a slot of an array, or null where there is none. */
     @SuppressWarnings("unchecked")
-    static <V> @Nullable Node<V> slot(Node<V>[] slots, int index) {
-        Node<V> node = (Node<V>) SLOT.getAcquire(slots, index);
+    static <V> @Nullable TrieNode<V> slot(TrieNode<V>[] slots, int index) {
+        TrieNode<V> node = (TrieNode<V>) SLOT.getAcquire(slots, index);
         return node == REMOVED ? null : node;
     }
 
     @Override
-    @Nullable Node<V> find(TopicName topic, int position, long hashKey) {
+    @Nullable TrieNode<V> find(TopicName topic, int position, long hashKey) {
         int end = Levels.end(topic, position);
         if (end - position > longest) {
             return null;
@@ -74,10 +74,10 @@ final class Table<V> extends Fork<V> {
     }
 
     @SuppressWarnings("unchecked")
-    @Nullable Node<V> find(TopicName topic, int position, int end, int hash) {
-        Node<V>[] array = slots;
+    @Nullable TrieNode<V> find(TopicName topic, int position, int end, int hash) {
+        TrieNode<V>[] array = slots;
         for (int i = hash & array.length - 1; ; i = i + 1 & array.length - 1) {
-            Node<V> node = (Node<V>) SLOT.getAcquire(array, i);
+            TrieNode<V> node = (TrieNode<V>) SLOT.getAcquire(array, i);
             if (node == null || (node.hash == hash && node.startsWithLevel(topic, position, end))) {
                 return node;
             }
@@ -85,8 +85,8 @@ final class Table<V> extends Fork<V> {
     }
 
     @Override
-    @Nullable Node<V> findLiteral(byte[] key, int position, int end, int hash) {
-        Node<V>[] array = slots;
+    @Nullable TrieNode<V> findLiteral(byte[] key, int position, int end, int hash) {
+        TrieNode<V>[] array = slots;
         int index = indexOf(array, key, position, end, hash);
         return index < 0 ? null : slot(array, index);
     }
@@ -108,7 +108,7 @@ final class Table<V> extends Fork<V> {
     }
 
     @Override
-    Fork<V> withLiteral(Node<V> node) {
+    Fork<V> withLiteral(TrieNode<V> node) {
         if (live == MOST) {
             return new Directory<>(this).withLiteral(node);
         }
@@ -116,7 +116,7 @@ final class Table<V> extends Fork<V> {
         return this;
     }
 
-    void add(Node<V> node) {
+    void add(TrieNode<V> node) {
         int free = freeFor(node.hash, slots);
         if (slots[free] == null) {
             if (2 * (used + 1) > slots.length) {
@@ -131,9 +131,9 @@ final class Table<V> extends Fork<V> {
     }
 
     void addAll(Table<V> other) {
-        Node<V>[] array = other.slots;
+        TrieNode<V>[] array = other.slots;
         for (int i = 0; i < array.length; i++) {
-            Node<V> node = slot(array, i);
+            TrieNode<V> node = slot(array, i);
             if (node != null) {
                 add(node);
             }
@@ -141,17 +141,17 @@ final class Table<V> extends Fork<V> {
     }
 
     @Override
-    void replaceLiteral(Node<V> node, Node<V> replacement) {
+    void replaceLiteral(TrieNode<V> node, TrieNode<V> replacement) {
         SLOT.setRelease(slots, indexOf(node), replacement);
     }
 
     @Override
-    Fork<V> withoutLiteral(Node<V> node) {
+    Fork<V> withoutLiteral(TrieNode<V> node) {
         remove(node);
         return this;
     }
 
-    void remove(Node<V> node) {
+    void remove(TrieNode<V> node) {
         SLOT.setRelease(slots, indexOf(node), REMOVED);
         live--;
         if (slots.length > FEWEST_SLOTS && 8 * live < slots.length) {
@@ -161,30 +161,30 @@ final class Table<V> extends Fork<V> {
 
     /** What a fork is not needed for, if only one node is left, else the fork itself. */
     Children<V> orItsOnlyNode() {
-        Node<V> wildcard = plus() == null ? many() : plus();
+        TrieNode<V> wildcard = plus() == null ? many() : plus();
         if (live > 1 || (live == 1 && wildcard != null) || (plus() != null && many() != null)) {
             return this;
         }
         return wildcard == null ? firstLiteral() : wildcard;
     }
 
-    private Node<V> firstLiteral() {
-        Node<V>[] array = slots;
+    private TrieNode<V> firstLiteral() {
+        TrieNode<V>[] array = slots;
         for (int i = 0; ; i++) {
-            Node<V> node = slot(array, i);
+            TrieNode<V> node = slot(array, i);
             if (node != null) {
                 return node;
             }
         }
     }
 
-    private int indexOf(Node<V> node) {
+    private int indexOf(TrieNode<V> node) {
         return indexOf(slots, node.label, 0, Levels.end(node.label, 0), node.hash);
     }
 
-    private static int indexOf(Node<?>[] array, byte[] key, int position, int end, int hash) {
+    private static int indexOf(TrieNode<?>[] array, byte[] key, int position, int end, int hash) {
         for (int i = hash & array.length - 1; ; i = i + 1 & array.length - 1) {
-            Node<?> node = (Node<?>) SLOT.getAcquire(array, i);
+            TrieNode<?> node = (TrieNode<?>) SLOT.getAcquire(array, i);
             if (node == null) {
                 return -1;
             }
@@ -196,10 +196,10 @@ final class Table<V> extends Fork<V> {
 
     /** Leaves the removed behind. */
     private void rebuild() {
-        Node<V>[] old = slots;
-        Node<V>[] array = newSlots(capacityFor(live + 1));
+        TrieNode<V>[] old = slots;
+        TrieNode<V>[] array = newSlots(capacityFor(live + 1));
         for (int i = 0; i < old.length; i++) {
-            Node<V> node = slot(old, i);
+            TrieNode<V> node = slot(old, i);
             if (node != null) {
                 SLOT.setRelease(array, freeFor(node.hash, array), node);
             }
@@ -221,7 +221,7 @@ final class Table<V> extends Fork<V> {
     }
 
     /** The first slot for a node with that hash that has none. */
-    private static <V> int freeFor(int hash, Node<V>[] array) {
+    private static <V> int freeFor(int hash, TrieNode<V>[] array) {
         int i = hash & array.length - 1;
         while (slot(array, i) != null) {
             i = i + 1 & array.length - 1;
@@ -230,7 +230,7 @@ final class Table<V> extends Fork<V> {
     }
 
     @SuppressWarnings("unchecked")
-    private static <V> Node<V>[] newSlots(int capacity) {
-        return (Node<V>[]) new Node<?>[capacity];
+    private static <V> TrieNode<V>[] newSlots(int capacity) {
+        return (TrieNode<V>[]) new TrieNode<?>[capacity];
     }
 }

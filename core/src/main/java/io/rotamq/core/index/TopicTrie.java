@@ -114,24 +114,24 @@ public final class TopicTrie<V> {
         boolean wildcards = !topic.startsWithDollar();
         Children<V> children = tree.root().children();
         if (children instanceof Fork<V> fork) {
-            Node<V> literal = fork.find(topic, 0, tree.hashKey());
+            TrieNode<V> literal = fork.find(topic, 0, tree.hashKey());
             if (literal != null) {
                 walk(literal, 0, topic, sink, 0);
             }
             if (wildcards) {
                 deliver(fork.many(), sink);
-                Node<V> plus = fork.plus();
+                TrieNode<V> plus = fork.plus();
                 if (plus != null) {
                     walk(plus, 0, topic, sink, 0);
                 }
             }
-        } else if (children instanceof Node<V> only && (wildcards || !only.startsWithWildcard())) {
+        } else if (children instanceof TrieNode<V> only && (wildcards || !only.startsWithWildcard())) {
             walk(only, 0, topic, sink, 0);
         }
     }
 
     /** Where a walk goes on later: that node, with the topic from that position. */
-    private record Pending<V>(Node<V> node, int position, @Nullable Pending<V> next) {}
+    private record Pending<V>(TrieNode<V> node, int position, @Nullable Pending<V> next) {}
 
     /**
      * Goes down from a node along the literal levels of the topic. Where {@code +} is an
@@ -139,15 +139,15 @@ public final class TopicTrie<V> {
      * until this path ends.
      */
     private void walk(
-            Node<V> from, int start, TopicName topic, Consumer<? super V> sink, int stacked) {
-        Node<V> node = from;
+            TrieNode<V> from, int start, TopicName topic, Consumer<? super V> sink, int stacked) {
+        TrieNode<V> node = from;
         int position = start;
         Pending<V> pending = null;
         while (true) {
             int after = node.consume(topic, position);
-            Node<V> following = null;
-            Node<V> plus = null;
-            if (after == Node.ALL || after > topic.length()) {
+            TrieNode<V> following = null;
+            TrieNode<V> plus = null;
+            if (after == TrieNode.ALL || after > topic.length()) {
                 deliver(node, sink);
             }
             if (after >= 0) {
@@ -158,7 +158,7 @@ public final class TopicTrie<V> {
                             after > topic.length() ? null : fork.find(topic, after, tree.hashKey());
                     plus = after > topic.length() ? null : fork.plus();
                 } else {
-                    following = (Node<V>) children;
+                    following = (TrieNode<V>) children;
                 }
             }
             if (following == null) {
@@ -181,7 +181,7 @@ public final class TopicTrie<V> {
         }
     }
 
-    private static <V> void deliver(@Nullable Node<V> node, Consumer<? super V> sink) {
+    private static <V> void deliver(@Nullable TrieNode<V> node, Consumer<? super V> sink) {
         V value = node == null ? null : node.value();
         if (value != null) {
             sink.accept(value);

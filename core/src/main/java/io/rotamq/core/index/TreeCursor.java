@@ -37,7 +37,7 @@ final class TreeCursor<V> {
         final @Nullable Frame<V> next;
         private final Table<V>[] tables;
         private int table;
-        private Node<V>[] slots;
+        private TrieNode<V>[] slots;
         private int slot;
 
         /** All literals of a fork. */
@@ -48,7 +48,7 @@ final class TreeCursor<V> {
         /** What is in an array, then in all tables but the first. */
         Frame(
                 Table<V>[] tables,
-                Node<V>[] slots,
+                TrieNode<V>[] slots,
                 int filterPosition,
                 int pathPosition,
                 @Nullable Frame<V> next) {
@@ -60,8 +60,8 @@ final class TreeCursor<V> {
         }
 
         /** The node in the next place, if one is there. */
-        @Nullable Node<V> take() {
-            Node<V> node = Table.slot(slots, slot++);
+        @Nullable TrieNode<V> take() {
+            TrieNode<V> node = Table.slot(slots, slot++);
             if (slot == slots.length) {
                 beginNextTable();
             }
@@ -114,7 +114,7 @@ final class TreeCursor<V> {
         if (frame == null) {
             return null;
         }
-        Node<V> node = frame.take();
+        TrieNode<V> node = frame.take();
         if (frame.done()) {
             top = frame.next;
         }
@@ -134,13 +134,13 @@ final class TreeCursor<V> {
     }
 
     /** A wildcard at the beginning does not match a level with {@code $} [MQTT-4.7.2-1]. */
-    private boolean isHidden(Node<V> node, int pathPosition) {
+    private boolean isHidden(TrieNode<V> node, int pathPosition) {
         return beginsWithWildcard && pathPosition == 0 && node.startsWith(Levels.DOLLAR);
     }
 
-    private void descend(Node<V> node, int filterPosition, int pathPosition) {
+    private void descend(TrieNode<V> node, int filterPosition, int pathPosition) {
         Children<V> children = node.children();
-        if (children instanceof Node<V> only) {
+        if (children instanceof TrieNode<V> only) {
             push(only, filterPosition, pathPosition);
         } else if (children instanceof Fork<V> fork && wantsAll(filterPosition)) {
             push(fork.plus(), filterPosition, pathPosition);
@@ -157,7 +157,7 @@ final class TreeCursor<V> {
                 || Levels.is(Levels.MANY, filter, filterPosition);
     }
 
-    private void push(@Nullable Node<V> node, int filterPosition, int pathPosition) {
+    private void push(@Nullable TrieNode<V> node, int filterPosition, int pathPosition) {
         if (node != null) {
             top =
                     new Frame<>(

@@ -97,7 +97,7 @@ public final class SessionAuthorization {
             }
         }
         session.subscriptionEditor()
-                .revoke(
+                .removeUnauthorized(
                         filter ->
                                 revoked.contains(filter)
                                         || !BridgeSessions.isState(client.clientId(), filter)
@@ -119,7 +119,7 @@ public final class SessionAuthorization {
                 !authorizer.isSameLogin(previous, client)
                         || !Objects.equals(previous.grant().rules(), client.grant().rules());
         session.subscriptionEditor()
-                .revokePaged(
+                .reauthorizePaged(
                         loginChanged,
                         (topic, inherited) ->
                                 !mayReceive(session, client, topic, inherited ? null : client));

@@ -31,7 +31,7 @@ public final class PublishPipeline {
     private final MessageSequence sequence;
     private final MatchCache matches;
     private final StreamMatcher streams;
-    private final Admission admission;
+    private final PublishAdmission admission;
     private final Persistence persistence;
     private final FanOut fanOut;
     private final DelayedWriter delayed;
@@ -49,7 +49,7 @@ public final class PublishPipeline {
             MessageSequence sequence,
             MatchCache matches,
             StreamMatcher streams,
-            Admission admission,
+            PublishAdmission admission,
             Persistence persistence,
             FanOut fanOut) {
         this.loop = loop;

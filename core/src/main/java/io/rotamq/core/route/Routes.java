@@ -41,14 +41,14 @@ public final class Routes {
     /** Held from the check of a group's member limit until the new member has joined. */
     private final Object admission = new Object();
 
-    private final TopicTrie<Route> trie;
+    private final TopicTrie<FilterRoute> trie;
     private final AtomicLong generations = new AtomicLong();
 
     /**
      * Keyed by share name and filter. Written under the trie's lock, so that a group and its route
      * agree.
      */
-    private final ConcurrentMap<String, Route.Entry> groups = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, FilterRoute.Entry> groups = new ConcurrentHashMap<>();
 
     private final int shards;
     private final GroupSources sources = new GroupSources();
@@ -122,7 +122,7 @@ public final class Routes {
 
     /** The group with that share name and filter; null if it has no member. */
     public @Nullable Group group(String shareName, TopicFilter filter) {
-        Route.Entry entry = groups.get(identity(shareName, filter));
+        FilterRoute.Entry entry = groups.get(identity(shareName, filter));
         return entry == null ? null : entry.group();
     }
 
@@ -162,7 +162,7 @@ public final class Routes {
     }
 
     public void addShard(TopicFilter filter, int shard) {
-        trie.update(filter, route -> (route == null ? Route.NONE : route).withShard(shard));
+        trie.update(filter, route -> (route == null ? FilterRoute.NONE : route).withShard(shard));
         announcer.plain(filter, shard, true);
     }
 
@@ -180,7 +180,7 @@ public final class Routes {
 
     /** Adds the node in that peer slot to those with plain subscribers for the filter. */
     public void addPeer(TopicFilter filter, int slot) {
-        trie.update(filter, route -> (route == null ? Route.NONE : route).withPeer(slot));
+        trie.update(filter, route -> (route == null ? FilterRoute.NONE : route).withPeer(slot));
     }
 
     public void removePeer(TopicFilter filter, int slot) {
@@ -291,10 +291,10 @@ public final class Routes {
         trie.update(
                 filter.filter(),
                 before -> {
-                    Route route = before == null ? Route.NONE : before;
-                    Route.Entry entry = groups.get(identity(filter));
+                    FilterRoute route = before == null ? FilterRoute.NONE : before;
+                    FilterRoute.Entry entry = groups.get(identity(filter));
                     boolean isNew = entry == null;
-                    Route.Entry of = entry == null ? createGroup(filter) : entry;
+                    FilterRoute.Entry of = entry == null ? createGroup(filter) : entry;
                     created[0] = member.apply(of.group());
                     joins.accept(created[0]);
                     // An existing group leaves the route, and so the epoch, unchanged.
@@ -303,13 +303,13 @@ public final class Routes {
         return created[0];
     }
 
-    private Route.Entry createGroup(SubscriptionFilter filter) {
+    private FilterRoute.Entry createGroup(SubscriptionFilter filter) {
         int owner = ownerOf(filter);
         String shareName = String.valueOf(filter.shareName());
         Group group =
                 Group.create(
                         shareName, filter.filter(), owner, settingsOf(filter), keyOwnerResolver);
-        Route.Entry entry = new Route.Entry(nextGeneration(), group);
+        FilterRoute.Entry entry = new FilterRoute.Entry(nextGeneration(), group);
         groups.put(identity(filter), entry);
         // The rules may have changed before the group became visible to other threads.
         group.members().follow(() -> rulesOf(filter));
@@ -328,7 +328,7 @@ public final class Routes {
                     if (!last[0]) {
                         return route;
                     }
-                    Route.Entry entry = groups.remove(identity(group.shareName(), group.filter()));
+                    FilterRoute.Entry entry = groups.remove(identity(group.shareName(), group.filter()));
                     return route == null || entry == null ? route : route.without(entry);
                 });
         if (member.recipient().isLocal()) {
@@ -360,14 +360,14 @@ public final class Routes {
         }
     }
 
-    private static final class Collector implements Consumer<Route> {
+    private static final class Collector implements Consumer<FilterRoute> {
         private static final Group[] NONE = {};
         private long shards;
         private long peers;
         private Group[] groups = NONE;
 
         @Override
-        public void accept(Route route) {
+        public void accept(FilterRoute route) {
             shards |= route.shards();
             peers |= route.peers();
             if (groups.length == 0) {

@@ -99,7 +99,7 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
                 && ref.sequence() > paged.boundary();
     }
 
-    /** See {@link SubscriptionEditor#revokePaged}. */
+    /** See {@link SubscriptionEditor#reauthorizePaged}. */
     void revoke(boolean loginChanged, BiPredicate<TopicName, Boolean> topics) {
         denied = topics;
         dueAt = 0;

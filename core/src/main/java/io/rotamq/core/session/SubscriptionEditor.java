@@ -19,9 +19,10 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
- * Adds and removes a session's subscriptions, and deals with the messages that this affects: it
- * starts and stops retained replays, and returns a leaving member's messages to its group. A
- * short-lived view, used on the session's shard.
+ * Applies SUBSCRIBE, UNSUBSCRIBE and revoked access to one session. Besides changing its
+ * subscriptions, it starts and stops the delivery of retained messages, and returns the unfinished
+ * messages of a removed shared subscription to its group. Created for each operation, on the
+ * session's shard.
  */
 public final class SubscriptionEditor {
     private final SessionState state;
@@ -37,7 +38,7 @@ public final class SubscriptionEditor {
         this.routes = routes;
     }
 
-    /** Whether the next subscription asks for the id, time and publisher of its jobs. */
+    /** Whether {@link #subscribe} asks for each job's id, time and publisher as user properties. */
     @Internal
     public SubscriptionEditor withJobDetails(boolean wanted) {
         jobDetails = wanted;
@@ -45,9 +46,13 @@ public final class SubscriptionEditor {
     }
 
     /**
-     * Adds or replaces a subscription; a shared one under {@link Routes#withAdmissionLock}.
+     * Adds a subscription, or replaces the one with the same filter [MQTT-3.8.4-3]. For a shared
+     * subscription, call it within {@link Routes#withAdmissionLock}.
      *
-     * @param keys the routing keys that the session accepts as a member of a group
+     * @param qos the granted QoS
+     * @param identifier the Subscription Identifier, or 0 for none
+     * @param keys the keys that the session accepts from its group
+     * @param explicitSettlement whether SUBSCRIBE asked for it; CONNECT can ask for all groups
      */
     public SubscribeResult subscribe(
             SubscriptionFilter filter,
@@ -57,6 +62,7 @@ public final class SubscriptionEditor {
             KeyFilter keys,
             boolean explicitSettlement,
             Enrollment enrollment) {
+        boolean explicitByConnect = filter.isShared() && outbox.sender.explicit != null;
         Grant grant =
                 Grant.of(
                                 qos,
@@ -66,7 +72,7 @@ public final class SubscriptionEditor {
                                 routes.nextGeneration())
                         .withExplicitSettlement(
                                 explicitSettlement
-                                        || filter.isShared() && outbox.sender.explicit != null)
+                                        || explicitByConnect)
                         .withJobDetails(jobDetails)
                         .withEnrollment(enrollment);
         if (!filter.isShared() && state.subscriptions.get(filter) == null) {
@@ -75,8 +81,11 @@ public final class SubscriptionEditor {
         return state.execute(SessionCommands.subscribe(state, filter, grant, keys));
     }
 
-    /** Changes the terms of its membership in a group, and nothing else of the subscription. */
-    public void enroll(SubscriptionFilter filter, Enrollment enrollment) {
+    /**
+     * Stores the group type and key that a shared subscription chose, and whether it is still
+     * tentative. Its subscription options and its join time stay as they are.
+     */
+    public void updateEnrollment(SubscriptionFilter filter, Enrollment enrollment) {
         Subscription old = Objects.requireNonNull(state.subscriptions.get(filter));
         if (!old.grant().enrollment().equals(enrollment)) {
             Grant grant = old.grant().withEnrollment(enrollment);
@@ -108,18 +117,19 @@ public final class SubscriptionEditor {
         return true;
     }
 
-    /** Sends retained messages to a new subscription, as fast as the client takes them. */
-    public void replay(Subscription subscription, Replay<Message> retained) {
+    /** Sends the retained messages that match a new subscription, subject to flow control. */
+    public void sendRetained(Subscription subscription, Replay<Message> retained) {
         outbox.replay(subscription.filter(), retained, subscription.grant());
     }
 
     /**
-     * Removes the subscriptions and deliveries that the client may no longer have. Messages of
-     * groups go to other members. Deliveries sent on the current connection stay in flight.
+     * Removes the subscriptions and queued messages that the client is no longer authorized for.
+     * Messages of shared subscriptions return to their groups. Those already sent on the current
+     * connection stay in flight.
      *
-     * @param deniedTopic asked about plain deliveries, after the subscriptions were removed
+     * @param deniedTopic tests the messages of non-shared subscriptions, once the denied subscriptions are gone
      */
-    public void revoke(
+    public void removeUnauthorized(
             Predicate<SubscriptionFilter> deniedFilter, Predicate<TopicName> deniedTopic) {
         List<SubscriptionFilter> denied =
                 state.subscriptions.values().stream()
@@ -136,19 +146,19 @@ public final class SubscriptionEditor {
     }
 
     /**
-     * The same for paged messages, which are checked as they are read. A change of login is stored
-     * with the pages, since they can outlast this process and node.
+     * Has the session's messages on disk authorized again as they are read. A change of login is
+     * stored with the pages, because they survive a restart and a migration.
      *
-     * @param denied given a topic, and whether the message may be from an earlier login
+     * @param denied tests a topic, given whether the message may be from an earlier login
      */
-    public void revokePaged(boolean loginChanged, BiPredicate<TopicName, Boolean> denied) {
+    public void reauthorizePaged(boolean loginChanged, BiPredicate<TopicName, Boolean> denied) {
         SessionPages pages = state.queue.pages();
         if (pages != null) {
             pages.revoke(loginChanged, denied);
         }
     }
 
-    /** Removes every subscription of a session whose deliveries were already disposed of. */
+    /** Removes every subscription of a session whose messages were already returned or dropped. */
     void removeAll() {
         for (Subscription each : List.copyOf(state.subscriptions.values())) {
             state.execute(new SessionChange.SubscriptionRemoved(each.filter()));

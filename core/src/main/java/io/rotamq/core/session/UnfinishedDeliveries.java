@@ -171,7 +171,7 @@ final class UnfinishedDeliveries {
 
     /**
      * Removes the deliveries that the client may no longer receive; see {@link
-     * SubscriptionEditor#revoke}.
+     * SubscriptionEditor#removeUnauthorized}.
      */
     void revoke(Predicate<SubscriptionFilter> deniedFilter, Predicate<TopicName> deniedTopic) {
         Predicate<Member> deniedMember =

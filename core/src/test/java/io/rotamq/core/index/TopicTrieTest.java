@@ -238,10 +238,10 @@ class TopicTrieTest {
         assertThat(fork.tables()[0].slots()).filteredOn(slot -> slot != null).hasSize(901);
     }
 
-    private static <V> Fork<V> forkOf(Node<V> node) {
+    private static <V> Fork<V> forkOf(TrieNode<V> node) {
         return switch (node.children()) {
             case Fork<V> fork -> fork;
-            case Node<V> only -> forkOf(only);
+            case TrieNode<V> only -> forkOf(only);
             case null -> throw new AssertionError("no fork");
         };
     }

@@ -16,12 +16,12 @@ record TreeShape(int nodes, int values, int slots) {
      * Counts a tree, and fails if it has a node, a table or a slot without a reason to be there.
      */
     static <V> TreeShape of(LevelTree<V> tree) {
-        Deque<Node<V>> waiting = new ArrayDeque<>(children(tree.root()));
+        Deque<TrieNode<V>> waiting = new ArrayDeque<>(children(tree.root()));
         int nodes = 0;
         int values = 0;
         int slots = slots(tree.root());
         while (!waiting.isEmpty()) {
-            Node<V> node = waiting.pop();
+            TrieNode<V> node = waiting.pop();
             nodes++;
             slots += slots(node);
             if (node.value() != null) {
@@ -37,7 +37,7 @@ record TreeShape(int nodes, int values, int slots) {
         return new TreeShape(nodes, values, slots);
     }
 
-    private static <V> int slots(Node<V> node) {
+    private static <V> int slots(TrieNode<V> node) {
         int slots = 0;
         if (node.children() instanceof Fork<V> fork) {
             for (Table<V> table : new LinkedHashSet<>(List.of(fork.tables()))) {
@@ -47,16 +47,16 @@ record TreeShape(int nodes, int values, int slots) {
         return slots;
     }
 
-    private static <V> List<Node<V>> children(Node<V> node) {
+    private static <V> List<TrieNode<V>> children(TrieNode<V> node) {
         return switch (node.children()) {
             case null -> List.of();
-            case Node<V> only -> List.of(only);
+            case TrieNode<V> only -> List.of(only);
             case Fork<V> fork -> children(fork);
         };
     }
 
-    private static <V> List<Node<V>> children(Fork<V> fork) {
-        List<Node<V>> nodes = new ArrayList<>();
+    private static <V> List<TrieNode<V>> children(Fork<V> fork) {
+        List<TrieNode<V>> nodes = new ArrayList<>();
         Set<Table<V>> tables = new LinkedHashSet<>(List.of(fork.tables()));
         tables.forEach(table -> nodes.addAll(literals(table)));
         assertThat(tables.size())
@@ -69,11 +69,11 @@ record TreeShape(int nodes, int values, int slots) {
         return nodes;
     }
 
-    private static <V> List<Node<V>> literals(Table<V> table) {
-        List<Node<V>> literals = new ArrayList<>();
-        Node<V>[] slots = table.slots();
+    private static <V> List<TrieNode<V>> literals(Table<V> table) {
+        List<TrieNode<V>> literals = new ArrayList<>();
+        TrieNode<V>[] slots = table.slots();
         for (int i = 0; i < slots.length; i++) {
-            Node<V> node = Table.slot(slots, i);
+            TrieNode<V> node = Table.slot(slots, i);
             if (node != null) {
                 literals.add(node);
             }

@@ -41,7 +41,7 @@ final class AcknowledgementDecoder {
         if (length == 2) {
             return of(type, packetId, ReasonCode.SUCCESS, Details.NONE);
         }
-        Frame frame = Frame.of(in, start + 2, length - 2);
+        PacketCursor frame = PacketCursor.of(in, start + 2, length - 2);
         boolean ofPublish = type == PacketType.PUBACK || type == PacketType.PUBREC;
         ReasonCode reasonCode = frame.reasonCode(ofPublish ? OF_PUBLISH : OF_RELEASE);
         Details details = frame.hasMore() ? DetailsDecoder.decode(frame) : Details.NONE;

@@ -22,7 +22,7 @@ final class AuthDecoder {
 
     private AuthDecoder() {}
 
-    static Auth decode(Frame frame) throws MqttException {
+    static Auth decode(PacketCursor frame) throws MqttException {
         ReasonCode reasonCode = frame.hasMore() ? frame.reasonCode(DEFINED) : ReasonCode.SUCCESS;
         if (reasonCode == ReasonCode.SUCCESS) {
             throw MqttException.protocolError("AUTH with success is for servers to send");

@@ -31,7 +31,7 @@ final class ConnectDecoder {
     private ConnectDecoder() {}
 
     /** Reads protocol name and level, which come first so that everything behind may differ. */
-    static Protocol protocol(Frame frame) throws MqttException {
+    static Protocol protocol(PacketCursor frame) throws MqttException {
         byte[] name = frame.binary();
         boolean old = Arrays.equals(name, NAME_OF_3_1);
         if (!old && !Arrays.equals(name, NAME)) {
@@ -49,7 +49,7 @@ final class ConnectDecoder {
     }
 
     /** Reads all that follows the protocol level [MQTT-3.1.3-1]. */
-    static Connect decode(ProtocolVersion version, Frame frame) throws MqttException {
+    static Connect decode(ProtocolVersion version, PacketCursor frame) throws MqttException {
         int flags = frame.unsignedByte();
         checkFlags(version, flags);
         boolean cleanStart = (flags & CLEAN_START) != 0;
@@ -83,7 +83,7 @@ final class ConnectDecoder {
         }
     }
 
-    private static Will will(ProtocolVersion version, int flags, Frame frame) throws MqttException {
+    private static Will will(ProtocolVersion version, int flags, PacketCursor frame) throws MqttException {
         MessageProperties properties = new MessageProperties();
         if (version.isV5()) {
             properties.readWill(frame);
@@ -98,7 +98,7 @@ final class ConnectDecoder {
                 properties.forwarded());
     }
 
-    private static byte @Nullable [] password(int flags, Frame frame) throws MqttException {
+    private static byte @Nullable [] password(int flags, PacketCursor frame) throws MqttException {
         return (flags & PASSWORD) == 0 ? null : frame.binary();
     }
 }

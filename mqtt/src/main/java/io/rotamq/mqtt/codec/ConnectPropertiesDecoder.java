@@ -17,7 +17,7 @@ final class ConnectPropertiesDecoder {
                     Property.TOPIC_ALIAS_MAXIMUM,
                     Property.MAXIMUM_PACKET_SIZE);
 
-    private final Frame frame;
+    private final PacketCursor frame;
     private long sessionExpiry;
     private int receiveMaximum = 65_535;
     private long maximumPacketSize = Long.MAX_VALUE;
@@ -27,11 +27,11 @@ final class ConnectPropertiesDecoder {
     private @Nullable String authenticationMethod;
     private byte @Nullable [] authenticationData;
 
-    private ConnectPropertiesDecoder(Frame frame) {
+    private ConnectPropertiesDecoder(PacketCursor frame) {
         this.frame = frame;
     }
 
-    static ConnectProperties decode(Frame frame) throws MqttException {
+    static ConnectProperties decode(PacketCursor frame) throws MqttException {
         return new ConnectPropertiesDecoder(frame).decode();
     }
 

@@ -12,7 +12,7 @@ final class DetailsDecoder {
 
     private DetailsDecoder() {}
 
-    static Details decode(Frame frame) throws MqttException {
+    static Details decode(PacketCursor frame) throws MqttException {
         PropertyReader properties = new PropertyReader(frame, ALLOWED);
         String reason = null;
         while (properties.next()) {

@@ -33,7 +33,7 @@ final class DisconnectDecoder {
 
     private DisconnectDecoder() {}
 
-    static Disconnect decode(Frame frame) throws MqttException {
+    static Disconnect decode(PacketCursor frame) throws MqttException {
         ReasonCode reasonCode =
                 frame.hasMore() ? frame.reasonCode(FROM_CLIENTS) : ReasonCode.SUCCESS;
         if (!frame.hasMore()) {

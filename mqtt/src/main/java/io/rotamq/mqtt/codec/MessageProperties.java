@@ -27,7 +27,7 @@ final class MessageProperties {
             FORWARDED | Property.set(Property.MESSAGE_EXPIRY, Property.WILL_DELAY);
     private static final int NO_ALIAS = -1;
 
-    private final Frame frame = new Frame(Publish.NO_PROPERTIES, 0, 0);
+    private final PacketCursor frame = new PacketCursor(Publish.NO_PROPERTIES, 0, 0);
     private byte[] forwarded = Publish.NO_PROPERTIES;
     private long messageExpiry = -1;
     private long willDelay;
@@ -53,7 +53,7 @@ final class MessageProperties {
     }
 
     /** Reads the properties of a Will. */
-    void readWill(Frame connect) throws MqttException {
+    void readWill(PacketCursor connect) throws MqttException {
         byte[] copy = connect.bytes(connect.variableByteInteger());
         if (copy.length > 0) {
             check(copy, IN_WILL);

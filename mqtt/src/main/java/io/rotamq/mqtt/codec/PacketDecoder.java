@@ -77,7 +77,7 @@ public final class PacketDecoder {
         }
         in.readerIndex(body + length);
         return established == null
-                ? connect(Frame.of(in, body, length))
+                ? connect(PacketCursor.of(in, body, length))
                 : decode(established, first, in, body, length);
     }
 
@@ -119,7 +119,7 @@ public final class PacketDecoder {
         }
     }
 
-    private Connect connect(Frame frame) throws MqttException {
+    private Connect connect(PacketCursor frame) throws MqttException {
         ConnectDecoder.Protocol named = ConnectDecoder.protocol(frame);
         version = named.version();
         bridge = named.bridge();
@@ -131,7 +131,7 @@ public final class PacketDecoder {
         return connect;
     }
 
-    private static Connect connect(ProtocolVersion named, Frame frame) throws BadConnectException {
+    private static Connect connect(ProtocolVersion named, PacketCursor frame) throws BadConnectException {
         try {
             return ConnectDecoder.decode(named, frame);
         } catch (MqttException bad) {
@@ -148,16 +148,16 @@ public final class PacketDecoder {
             case PacketType.PUBACK, PacketType.PUBREC, PacketType.PUBREL, PacketType.PUBCOMP ->
                     AcknowledgementDecoder.decode(type, in, body, length);
             case PacketType.SUBSCRIBE ->
-                    SubscriptionDecoder.subscribe(known, Frame.of(in, body, length));
+                    SubscriptionDecoder.subscribe(known, PacketCursor.of(in, body, length));
             case PacketType.UNSUBSCRIBE ->
-                    SubscriptionDecoder.unsubscribe(known, Frame.of(in, body, length));
+                    SubscriptionDecoder.unsubscribe(known, PacketCursor.of(in, body, length));
             case PacketType.PINGREQ -> Pingreq.INSTANCE;
-            case PacketType.DISCONNECT -> DisconnectDecoder.decode(Frame.of(in, body, length));
-            default -> auth(Frame.of(in, body, length));
+            case PacketType.DISCONNECT -> DisconnectDecoder.decode(PacketCursor.of(in, body, length));
+            default -> auth(PacketCursor.of(in, body, length));
         };
     }
 
-    private Auth auth(Frame frame) throws MqttException {
+    private Auth auth(PacketCursor frame) throws MqttException {
         if (!authenticates) {
             throw MqttException.protocolError(
                     "AUTH without a method in CONNECT"); // [MQTT-4.12.0-7]

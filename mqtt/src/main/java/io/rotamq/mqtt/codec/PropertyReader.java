@@ -12,7 +12,7 @@ import java.util.List;
  * <p>Between two calls of {@link #next} the caller reads the value from the frame.
  */
 final class PropertyReader {
-    private final Frame frame;
+    private final PacketCursor frame;
     private final long allowed;
     private final int outer;
     private long seen;
@@ -20,7 +20,7 @@ final class PropertyReader {
     private List<UserProperty> userProperties = List.of();
 
     /** Reads the length of the properties; those allowed are a {@link Property#set}. */
-    PropertyReader(Frame frame, long allowed) throws MqttException {
+    PropertyReader(PacketCursor frame, long allowed) throws MqttException {
         this.frame = frame;
         this.allowed = allowed;
         this.outer = frame.narrow(frame.variableByteInteger());

@@ -65,7 +65,7 @@ final class PublishDecoder {
     private TopicName named(ByteBuf in, int from, int to) throws MqttException {
         TopicName known = topics.get(in, from, to - from);
         if (known == null) {
-            throw Frame.noTopicName(ByteBufUtil.getBytes(in, from, to - from));
+            throw PacketCursor.noTopicName(ByteBufUtil.getBytes(in, from, to - from));
         }
         return known;
     }

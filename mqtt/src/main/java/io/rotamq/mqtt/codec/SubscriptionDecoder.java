@@ -18,7 +18,7 @@ final class SubscriptionDecoder {
 
     private SubscriptionDecoder() {}
 
-    static Subscribe subscribe(ProtocolVersion version, Frame frame) throws MqttException {
+    static Subscribe subscribe(ProtocolVersion version, PacketCursor frame) throws MqttException {
         int packetId = frame.packetId();
         int subscriptionId = 0;
         List<UserProperty> userProperties = List.of();
@@ -37,7 +37,7 @@ final class SubscriptionDecoder {
         return new Subscribe(packetId, subscriptionId, requests, userProperties);
     }
 
-    static Unsubscribe unsubscribe(ProtocolVersion version, Frame frame) throws MqttException {
+    static Unsubscribe unsubscribe(ProtocolVersion version, PacketCursor frame) throws MqttException {
         int packetId = frame.packetId();
         List<UserProperty> userProperties = List.of();
         if (version.isV5()) {
@@ -53,7 +53,7 @@ final class SubscriptionDecoder {
         return new Unsubscribe(packetId, filters, userProperties);
     }
 
-    private static int subscriptionId(Frame frame) throws MqttException {
+    private static int subscriptionId(PacketCursor frame) throws MqttException {
         int subscriptionId = frame.variableByteInteger();
         if (subscriptionId == 0) {
             throw MqttException.protocolError("subscription identifier is 0");
@@ -61,7 +61,7 @@ final class SubscriptionDecoder {
         return subscriptionId;
     }
 
-    private static SubscribeRequest request(ProtocolVersion version, Frame frame)
+    private static SubscribeRequest request(ProtocolVersion version, PacketCursor frame)
             throws MqttException {
         String filter = frame.string();
         int options = frame.unsignedByte();

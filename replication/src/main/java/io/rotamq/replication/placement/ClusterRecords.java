@@ -113,12 +113,12 @@ public final class ClusterRecords {
     }
 
     /** Offers this node as the founder of a cluster; returns all candidates, by node. */
-    public Map<String, Candidate> candidates(String node, Candidate self) {
+    public Map<String, FoundingNode> candidates(String node, FoundingNode self) {
         mirror.lease(CANDIDATE + node, self.fields().with("process", process).toString());
-        Map<String, Candidate> all = new TreeMap<>();
+        Map<String, FoundingNode> all = new TreeMap<>();
         mirror.remote()
                 .under(CANDIDATE)
-                .forEach((name, fields) -> all.put(name, Candidate.of(fields)));
+                .forEach((name, fields) -> all.put(name, FoundingNode.of(fields)));
         return all;
     }
 

@@ -37,9 +37,9 @@ public final class RecoveryPlan {
      * Empty unless all that the candidates bring are disks of one cluster. Backups have no
      * positions to compare.
      */
-    public static Optional<RecoveryPlan> of(Map<String, Candidate> candidates) {
+    public static Optional<RecoveryPlan> of(Map<String, FoundingNode> candidates) {
         Map<String, Inventory> disks = new TreeMap<>();
-        for (Map.Entry<String, Candidate> each : candidates.entrySet()) {
+        for (Map.Entry<String, FoundingNode> each : candidates.entrySet()) {
             Inventory inventory = each.getValue().inventory();
             if (inventory != null) {
                 disks.put(each.getKey(), inventory);

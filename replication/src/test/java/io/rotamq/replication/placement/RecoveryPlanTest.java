@@ -13,18 +13,18 @@ class RecoveryPlanTest {
     private static final GroupName STORE = new GroupName.NodeStore("b");
 
     /** As another node reads it from etcd. */
-    private static Candidate disk(long fileTime, Map<GroupName, Group> groups) {
+    private static FoundingNode disk(long fileTime, Map<GroupName, Group> groups) {
         int slots = groups.containsKey(SLOT) ? 1 : 0;
-        return Candidate.of(
-                new Candidate(fileTime, new Inventory("old", slots, slots, groups)).fields());
+        return FoundingNode.of(
+                new FoundingNode(fileTime, new Inventory("old", slots, slots, groups)).fields());
     }
 
     private static Group at(long term, long index) {
         return new Group("first", 5, State.USED, new Copy(term, index));
     }
 
-    private static RecoveryPlan plan(Candidate a, Candidate b) {
-        return RecoveryPlan.of(Map.of("a", a, "b", b, "empty", new Candidate(0, null)))
+    private static RecoveryPlan plan(FoundingNode a, FoundingNode b) {
+        return RecoveryPlan.of(Map.of("a", a, "b", b, "empty", new FoundingNode(0, null)))
                 .orElseThrow();
     }
 
@@ -86,10 +86,10 @@ class RecoveryPlanTest {
 
     @Test
     void aBackupOrAnotherClustersDiskCannotBeCompared() {
-        Candidate disk = disk(1, Map.of(SLOT, at(1, 3)));
-        Candidate foreign = new Candidate(1, new Inventory("other", 0, 0, Map.of()));
+        FoundingNode disk = disk(1, Map.of(SLOT, at(1, 3)));
+        FoundingNode foreign = new FoundingNode(1, new Inventory("other", 0, 0, Map.of()));
 
-        assertThat(RecoveryPlan.of(Map.of("a", disk, "b", new Candidate(5, null)))).isEmpty();
+        assertThat(RecoveryPlan.of(Map.of("a", disk, "b", new FoundingNode(5, null)))).isEmpty();
         assertThat(RecoveryPlan.of(Map.of("a", disk, "b", foreign))).isEmpty();
     }
 }

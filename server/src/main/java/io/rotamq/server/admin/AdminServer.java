@@ -18,7 +18,7 @@ import io.rotamq.server.api.ApiModule;
 import io.rotamq.server.api.Route;
 import io.rotamq.server.api.access.AccessPolicy;
 import io.rotamq.server.api.access.AdminTls;
-import io.rotamq.server.api.publish.Publisher;
+import io.rotamq.server.api.publish.HttpPublisher;
 import io.rotamq.server.config.settings.AdminAccess;
 import io.rotamq.server.config.settings.Listener;
 import io.rotamq.server.logging.RefusedRequestFilter;
@@ -62,7 +62,7 @@ public final class AdminServer {
             Sharing sharing,
             Durability durability,
             Membership membership,
-            Publisher publisher,
+            HttpPublisher publisher,
             @Nullable StreamService streams,
             EventLog events) {}
 

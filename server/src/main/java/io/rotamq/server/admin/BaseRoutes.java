@@ -3,7 +3,7 @@ package io.rotamq.server.admin;
 import io.helidon.webserver.http.Handler;
 import io.rotamq.server.api.ApiModule;
 import io.rotamq.server.api.Route;
-import io.rotamq.server.api.publish.PublishHandler;
+import io.rotamq.server.api.publish.HttpPublishHandler;
 import io.rotamq.server.api.resource.BackupHandler;
 import io.rotamq.server.api.resource.ClusterHandler;
 import io.rotamq.server.backup.ArchiveHandler;
@@ -33,7 +33,7 @@ record BaseRoutes(Supplier<Phase> phase, List<MetricsSource> sources, AdminServe
         for (Route route :
                 List.of(
                         Route.post("/backup", new BackupHandler(services.durability())),
-                        Route.post("/publish", new PublishHandler(services.publisher(), phase)))) {
+                        Route.post("/publish", new HttpPublishHandler(services.publisher(), phase)))) {
             routes.add(route.exposedTo(Route.Exposure.SAME_SITE));
             routes.add(Route.of(route.method(), Route.API + route.path(), route.handler()));
         }

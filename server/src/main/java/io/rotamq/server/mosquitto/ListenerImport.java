@@ -21,7 +21,7 @@ final class ListenerImport {
     private final Map<String, MosquittoListener> placed = new HashMap<>();
     private final List<MosquittoListener> enabled = new ArrayList<>();
     private final Options security;
-    private final AccessPolicy policy;
+    private final ListenerAccess policy;
     private Map<String, String> tls = Map.of();
 
     ListenerImport(List<MosquittoListener> listeners, Report report) throws IOException {
@@ -39,7 +39,7 @@ final class ListenerImport {
         return security;
     }
 
-    AccessPolicy policy() {
+    ListenerAccess policy() {
         return policy;
     }
 

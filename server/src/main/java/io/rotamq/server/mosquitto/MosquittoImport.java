@@ -54,7 +54,7 @@ public record MosquittoImport(
         Report report = new Report();
         MosquittoConf conf = MosquittoConf.read(paths, report);
         ListenerImport listeners = new ListenerImport(conf.listeners(), report);
-        AccessPolicy policy = listeners.policy();
+        ListenerAccess policy = listeners.policy();
         List<Directive> aclFile = listeners.security().readFile("acl_file");
         List<Directive> passwordFile = listeners.security().readFile("password_file");
         List<AclRule> acl = aclFile == null ? List.of() : AclImport.read(aclFile, report);

@@ -77,8 +77,8 @@ record MosquittoListener(Options own, Options security, Options global) {
         return new Listener(true, host(), port()).isLoopback();
     }
 
-    AccessPolicy policy() throws IOException {
-        return new AccessPolicy(
+    ListenerAccess policy() throws IOException {
+        return new ListenerAccess(
                 security.flag("allow_anonymous", own.all().isEmpty()),
                 security.path("password_file"),
                 security.path("acl_file"));

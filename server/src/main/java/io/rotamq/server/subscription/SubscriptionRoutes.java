@@ -56,7 +56,7 @@ public final class SubscriptionRoutes implements ApiModule {
     public List<Route> routes() {
         return List.of(
                 Route.get("/api/v1/subscriptions", this::list),
-                Route.post("/api/v1/subscribe", new SubscribeHandler(node, local)));
+                Route.post("/api/v1/subscribe", new HttpSubscribeHandler(node, local)));
     }
 
     @Override

@@ -2,10 +2,10 @@ package io.rotamq.server.admin;
 
 import io.rotamq.core.Submissions;
 import io.rotamq.mqtt.Publish;
-import io.rotamq.server.api.publish.Publisher;
+import io.rotamq.server.api.publish.HttpPublisher;
 
 /** A broker at which nobody publishes. */
-public final class NoPublisher implements Publisher {
+public final class NoPublisher implements HttpPublisher {
     @Override
     public Limits limits() {
         return new Limits(1_024, 2, true);

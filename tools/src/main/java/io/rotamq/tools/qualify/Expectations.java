@@ -3,8 +3,8 @@ package io.rotamq.tools.qualify;
 import static io.rotamq.tools.qualify.scenario.CheckEndedException.violates;
 
 import io.rotamq.tools.qualify.scenario.Client;
-import io.rotamq.tools.qualify.scenario.Delivery;
 import io.rotamq.tools.qualify.scenario.EventId;
+import io.rotamq.tools.qualify.scenario.ReceivedPublish;
 import io.rotamq.tools.qualify.scenario.Scenario;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +24,7 @@ final class Expectations {
 
     private Expectations() {}
 
-    static List<Delivery> copies(EventId event, List<Client> clients) {
+    static List<ReceivedPublish> copies(EventId event, List<Client> clients) {
         return clients.stream().flatMap(client -> client.copies(event).stream()).toList();
     }
 
@@ -54,7 +54,7 @@ final class Expectations {
     static void notDuplicated(List<EventId> events, List<Client> members) {
         for (EventId event : events) {
             List<Client> receivers =
-                    copies(event, members).stream().map(Delivery::client).distinct().toList();
+                    copies(event, members).stream().map(ReceivedPublish::client).distinct().toList();
             if (receivers.size() > 1) {
                 throw violates(
                         SHARING,
@@ -65,16 +65,16 @@ final class Expectations {
     }
 
     /** Publishes a record that only this client can get, and returns its first delivery. */
-    static Delivery deliverTo(Scenario scenario, Client client, int qos) {
+    static ReceivedPublish deliverTo(Scenario scenario, Client client, int qos) {
         List<EventId> events = scenario.publish("A", qos);
         delivered(scenario, events, List.of(client));
-        Delivery delivery = client.copies(events.getFirst()).getFirst();
+        ReceivedPublish delivery = client.copies(events.getFirst()).getFirst();
         hasQos(delivery, qos);
         return delivery;
     }
 
     /** The delivery has the granted QoS; the record was published with at least that QoS. */
-    static void hasQos(Delivery delivery, int granted) {
+    static void hasQos(ReceivedPublish delivery, int granted) {
         if (delivery.qos() != granted) {
             throw violates(
                     delivery.qos() > granted ? "MQTT-4.8.2-3" : "MQTT-3.8.4-8",
@@ -85,28 +85,28 @@ final class Expectations {
     }
 
     /** The copies of a delivery's record on later connections of the same client. */
-    static List<Delivery> afterReconnect(Delivery original) {
+    static List<ReceivedPublish> afterReconnect(ReceivedPublish original) {
         return original.client().copies(original.event()).stream()
                 .filter(copy -> copy.connection() > original.connection())
                 .toList();
     }
 
     /** Waits for the retransmission of a delivery; its absence violates the given statement. */
-    static Delivery retransmitted(Scenario scenario, Delivery original, String statement) {
-        Supplier<Optional<Delivery>> match =
+    static ReceivedPublish retransmitted(Scenario scenario, ReceivedPublish original, String statement) {
+        Supplier<Optional<ReceivedPublish>> match =
                 () ->
                         afterReconnect(original).stream()
                                 .filter(copy -> copy.packetId() == original.packetId())
                                 .findFirst();
         scenario.await(() -> match.get().isPresent());
-        List<Delivery> copies = afterReconnect(original);
+        List<ReceivedPublish> copies = afterReconnect(original);
         if (copies.isEmpty()) {
             throw violates(
                     statement,
                     "%s was not resent when %s resumed its session."
                             .formatted(original.event(), original.client()));
         }
-        Delivery copy =
+        ReceivedPublish copy =
                 match.get()
                         .orElseThrow(
                                 () ->

@@ -1,7 +1,7 @@
 package io.rotamq.tools.qualify;
 
-import io.rotamq.tools.qualify.scenario.Delivery;
 import io.rotamq.tools.qualify.scenario.EventId;
+import io.rotamq.tools.qualify.scenario.ReceivedPublish;
 import io.rotamq.worker.event.Event;
 import io.rotamq.worker.gate.Bootstrap;
 import io.rotamq.worker.gate.Gate;
@@ -17,18 +17,18 @@ import java.util.Objects;
 /** The effects of a check's workers, committed through one gate of the worker library. */
 final class GatedEffects {
     private final List<EventId> committed = new ArrayList<>();
-    private final Map<EventId, Delivery> firstOffered = new HashMap<>();
+    private final Map<EventId, ReceivedPublish> firstOffered = new HashMap<>();
     private final Gate<?> gate =
             Gate.ordered(new MemoryStore(), Bootstrap.startAt(1)).build((event, _) -> apply(event));
 
     /** Prepares a delivery, offers it to the gate and acknowledges it. */
-    void process(Delivery delivery) {
+    void process(ReceivedPublish delivery) {
         delivery.prepared();
         offer(delivery);
         delivery.acknowledge();
     }
 
-    void offer(Delivery delivery) {
+    void offer(ReceivedPublish delivery) {
         EventId id = delivery.event();
         firstOffered.putIfAbsent(id, delivery);
         Outcome outcome = gate.offer(Event.of(id.device(), id.sequence(), id.toString()));

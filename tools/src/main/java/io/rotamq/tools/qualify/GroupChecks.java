@@ -6,8 +6,8 @@ import io.rotamq.tools.qualify.SelectionPolicy.Selection;
 import io.rotamq.tools.qualify.report.Finding;
 import io.rotamq.tools.qualify.scenario.Check;
 import io.rotamq.tools.qualify.scenario.Client;
-import io.rotamq.tools.qualify.scenario.Delivery;
 import io.rotamq.tools.qualify.scenario.EventId;
+import io.rotamq.tools.qualify.scenario.ReceivedPublish;
 import io.rotamq.tools.qualify.scenario.Scenario;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -157,7 +157,7 @@ final class GroupChecks {
             Expectations.delivered(scenario, scenario.publish("ABCDEF", highest), members);
         }
         for (int qos = 0; qos <= 1; qos++) {
-            for (Delivery delivery : members.get(qos).deliveries()) {
+            for (ReceivedPublish delivery : members.get(qos).deliveries()) {
                 Expectations.hasQos(delivery, qos);
             }
         }
@@ -202,7 +202,7 @@ final class GroupChecks {
 
     private static Finding fullMember(Scenario scenario) {
         Client full = scenario.client("w1").receiveMaximum(1).holding().join(1);
-        Delivery held = Expectations.deliverTo(scenario, full, 1);
+        ReceivedPublish held = Expectations.deliverTo(scenario, full, 1);
         Client free = scenario.client("w2").join(1);
         return whileUnavailable(
                 scenario,
@@ -210,7 +210,7 @@ final class GroupChecks {
                 free,
                 "full",
                 () -> {
-                    full.onDelivery(Delivery::complete);
+                    full.onDelivery(ReceivedPublish::complete);
                     held.complete();
                 });
     }
@@ -218,13 +218,13 @@ final class GroupChecks {
     /** The client itself ends the check when a delivery exceeds its Receive Maximum. */
     private static Finding receiveMaximum(Scenario scenario) {
         Client member = scenario.client("w1").receiveMaximum(4).holding().join(1);
-        Delivery first = Expectations.deliverTo(scenario, member, 1);
+        ReceivedPublish first = Expectations.deliverTo(scenario, member, 1);
         List<EventId> backlog = scenario.publish(DEVICES, 1);
         first.complete();
         scenario.settle();
-        member.onDelivery(Delivery::complete).deliveries().stream()
+        member.onDelivery(ReceivedPublish::complete).deliveries().stream()
                 .skip(1)
-                .forEach(Delivery::complete);
+                .forEach(ReceivedPublish::complete);
         Expectations.delivered(scenario, backlog, List.of(member));
         return Finding.conforms("The worker never had more than 4 unacknowledged deliveries.");
     }

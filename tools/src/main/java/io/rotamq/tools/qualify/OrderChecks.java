@@ -6,8 +6,8 @@ import static io.rotamq.tools.qualify.scenario.CheckEndedException.violates;
 import io.rotamq.tools.qualify.report.Finding;
 import io.rotamq.tools.qualify.scenario.Check;
 import io.rotamq.tools.qualify.scenario.Client;
-import io.rotamq.tools.qualify.scenario.Delivery;
 import io.rotamq.tools.qualify.scenario.EventId;
+import io.rotamq.tools.qualify.scenario.ReceivedPublish;
 import io.rotamq.tools.qualify.scenario.Scenario;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -61,7 +61,7 @@ final class OrderChecks {
                         committed);
         Expectations.delivered(scenario, events, List.of(plain));
         List<EventId> late =
-                overtaken(plain.deliveries().stream().map(Delivery::event).distinct().toList());
+                overtaken(plain.deliveries().stream().map(ReceivedPublish::event).distinct().toList());
         if (!late.isEmpty()) {
             throw violates(
                     "MQTT-4.6.0-5",
@@ -99,7 +99,7 @@ final class OrderChecks {
     }
 
     private static List<EventId> runPool(
-            Scenario scenario, Consumer<Delivery> commit, List<EventId> committed) {
+            Scenario scenario, Consumer<ReceivedPublish> commit, List<EventId> committed) {
         List<Client> members = scenario.members(3);
         for (Client member : members) {
             member.onDelivery(
@@ -138,18 +138,18 @@ final class OrderChecks {
 
     /** Prepares one record at a time, in order of arrival. */
     private static final class SerialWorker {
-        private final Queue<Delivery> queue = new ArrayDeque<>();
+        private final Queue<ReceivedPublish> queue = new ArrayDeque<>();
         private final Scenario scenario;
         private final Duration preparation;
-        private final Consumer<Delivery> commit;
+        private final Consumer<ReceivedPublish> commit;
 
-        SerialWorker(Scenario scenario, Duration preparation, Consumer<Delivery> commit) {
+        SerialWorker(Scenario scenario, Duration preparation, Consumer<ReceivedPublish> commit) {
             this.scenario = scenario;
             this.preparation = preparation;
             this.commit = commit;
         }
 
-        void accept(Delivery delivery) {
+        void accept(ReceivedPublish delivery) {
             queue.add(delivery);
             if (queue.size() == 1) {
                 scenario.schedule(preparation, this::finish);

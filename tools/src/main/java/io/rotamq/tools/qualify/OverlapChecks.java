@@ -5,8 +5,8 @@ import static io.rotamq.tools.qualify.scenario.CheckEndedException.violates;
 import io.rotamq.tools.qualify.report.Finding;
 import io.rotamq.tools.qualify.scenario.Check;
 import io.rotamq.tools.qualify.scenario.Client;
-import io.rotamq.tools.qualify.scenario.Delivery;
 import io.rotamq.tools.qualify.scenario.EventId;
+import io.rotamq.tools.qualify.scenario.ReceivedPublish;
 import io.rotamq.tools.qualify.scenario.Scenario;
 import java.util.List;
 
@@ -50,7 +50,7 @@ final class OverlapChecks {
 
     private static Finding overlap(Scenario scenario, int first, int second) {
         Client client = subscribeTwice(scenario, scenario.client("w1"), first, second);
-        List<Delivery> copies = receive(scenario, client, publish(scenario), 2);
+        List<ReceivedPublish> copies = receive(scenario, client, publish(scenario), 2);
         carry(copies, List.of(first, second));
         return Finding.choice(describe(copies) + ".");
     }
@@ -58,7 +58,7 @@ final class OverlapChecks {
     private static Finding removed(Scenario scenario) {
         Client client = subscribeTwice(scenario, scenario.client("w1"), 1, 2);
         client.subscribe(scenario.topic("#"), 1, 0);
-        List<Delivery> copies = receive(scenario, client, publish(scenario), 1);
+        List<ReceivedPublish> copies = receive(scenario, client, publish(scenario), 1);
         lack(copies, 2, REPLACEMENT);
         carry(copies, List.of(1));
         client.unsubscribe(scenario.topic("+"));
@@ -73,7 +73,7 @@ final class OverlapChecks {
                 subscribeTwice(scenario, scenario.client("w1").receiveMaximum(1).holding(), 1, 2);
         List<EventId> queued = scenario.publish("AAA", 1);
         client.subscribe(scenario.topic("#"), 1, 3);
-        client.onDelivery(Delivery::complete).deliveries().forEach(Delivery::complete);
+        client.onDelivery(ReceivedPublish::complete).deliveries().forEach(ReceivedPublish::complete);
         if (!scenario.await(() -> Expectations.missing(queued, List.of(client)).isEmpty())) {
             throw violates(
                     "MQTT-3.8.4-4",
@@ -81,7 +81,7 @@ final class OverlapChecks {
                             + Expectations.join(Expectations.missing(queued, List.of(client)), ", ")
                             + ".");
         }
-        List<Delivery> copies = receive(scenario, client, publish(scenario), 2);
+        List<ReceivedPublish> copies = receive(scenario, client, publish(scenario), 2);
         lack(copies, 2, REPLACEMENT);
         carry(copies, List.of(1, 3));
         if (identifiers(
@@ -103,14 +103,14 @@ final class OverlapChecks {
     private static Finding reconnect(Scenario scenario) {
         Client client =
                 subscribeTwice(scenario, scenario.client("w1").persistent().holding(), 1, 2);
-        List<Delivery> held = receive(scenario, client, publish(scenario), 2);
+        List<ReceivedPublish> held = receive(scenario, client, publish(scenario), 2);
         client.kill();
         scenario.settle();
         EventId queued = publish(scenario);
-        client.onDelivery(Delivery::complete).resume();
+        client.onDelivery(ReceivedPublish::complete).resume();
         held.forEach(
                 original -> Expectations.retransmitted(scenario, original, Expectations.RESEND));
-        List<Delivery> queuedCopies = receive(scenario, client, queued, 2);
+        List<ReceivedPublish> queuedCopies = receive(scenario, client, queued, 2);
         carry(Expectations.afterReconnect(held.getFirst()), List.of(1, 2));
         carry(queuedCopies, List.of(1, 2));
         carry(receive(scenario, client, publish(scenario), 2), List.of(1, 2));
@@ -159,7 +159,7 @@ final class OverlapChecks {
     }
 
     /** All copies of a record, after waiting for the expected number of identifiers. */
-    private static List<Delivery> receive(
+    private static List<ReceivedPublish> receive(
             Scenario scenario, Client client, EventId event, int expected) {
         Expectations.delivered(scenario, List.of(event), List.of(client));
         scenario.await(() -> identifiers(client.copies(event)).size() >= expected);
@@ -168,7 +168,7 @@ final class OverlapChecks {
     }
 
     /** Together the copies carry exactly these identifiers, given in ascending order. */
-    private static void carry(List<Delivery> copies, List<Integer> expected) {
+    private static void carry(List<ReceivedPublish> copies, List<Integer> expected) {
         List<Integer> actual = identifiers(copies);
         if (!actual.equals(expected)) {
             String byCopies = copies.size() == 1 ? "MQTT-3.3.4-4" : "MQTT-3.3.4-5";
@@ -178,7 +178,7 @@ final class OverlapChecks {
         }
     }
 
-    private static void lack(List<Delivery> copies, int identifier, String statement) {
+    private static void lack(List<ReceivedPublish> copies, int identifier, String statement) {
         if (identifiers(copies).contains(identifier)) {
             throw violates(
                     statement,
@@ -187,17 +187,17 @@ final class OverlapChecks {
         }
     }
 
-    private static List<Integer> identifiers(List<Delivery> copies) {
+    private static List<Integer> identifiers(List<ReceivedPublish> copies) {
         return copies.stream().flatMap(copy -> copy.identifiers().stream()).sorted().toList();
     }
 
-    private static String describe(List<Delivery> copies) {
+    private static String describe(List<ReceivedPublish> copies) {
         return "%s reached %s as %s with identifiers %s"
                 .formatted(
                         copies.getFirst().event(),
                         copies.getFirst().client(),
                         copies.size() == 1 ? "one copy" : copies.size() + " copies",
                         Expectations.join(
-                                copies.stream().map(Delivery::identifiers).toList(), " and "));
+                                copies.stream().map(ReceivedPublish::identifiers).toList(), " and "));
     }
 }

@@ -5,7 +5,7 @@ import static io.rotamq.tools.qualify.scenario.CheckEndedException.violates;
 import io.rotamq.tools.qualify.report.Finding;
 import io.rotamq.tools.qualify.scenario.Check;
 import io.rotamq.tools.qualify.scenario.Client;
-import io.rotamq.tools.qualify.scenario.Delivery;
+import io.rotamq.tools.qualify.scenario.ReceivedPublish;
 import io.rotamq.tools.qualify.scenario.Scenario;
 import java.util.List;
 
@@ -58,7 +58,7 @@ final class RedeliveryChecks {
     private static Finding workerLoss(Scenario scenario, boolean afterCommit) {
         GatedEffects effects = new GatedEffects();
         Client first = scenario.client("w1").persistent().holding().join(1);
-        Delivery held = Expectations.deliverTo(scenario, first, 1);
+        ReceivedPublish held = Expectations.deliverTo(scenario, first, 1);
         Client second = scenario.client("w2").onDelivery(effects::process).join(1);
         held.prepared();
         if (afterCommit) {
@@ -91,7 +91,7 @@ final class RedeliveryChecks {
 
     private static Finding sessionEnd(Scenario scenario) {
         Client first = scenario.client("w1").holding().join(1);
-        Delivery held = Expectations.deliverTo(scenario, first, 1);
+        ReceivedPublish held = Expectations.deliverTo(scenario, first, 1);
         Client second = scenario.client("w2").join(1);
         first.kill();
         boolean moved = scenario.await(() -> received(second, held));
@@ -106,17 +106,17 @@ final class RedeliveryChecks {
 
     private static Finding qos1Reconnect(Scenario scenario) {
         Client member = scenario.client("w1").persistent().holding().join(1);
-        Delivery held = Expectations.deliverTo(scenario, member, 1);
+        ReceivedPublish held = Expectations.deliverTo(scenario, member, 1);
         member.kill();
         scenario.settle();
-        member.onDelivery(Delivery::complete).resume();
+        member.onDelivery(ReceivedPublish::complete).resume();
         if (!scenario.await(() -> !Expectations.afterReconnect(held).isEmpty())) {
             throw violates(
                     Expectations.RESEND,
                     held.event() + " was not resent when w1 resumed its session.");
         }
         // §4.8.2 lets the broker take a QoS 1 record back from a disconnected member.
-        Delivery copy = Expectations.afterReconnect(held).getFirst();
+        ReceivedPublish copy = Expectations.afterReconnect(held).getFirst();
         return copy.dup() && copy.packetId() == held.packetId()
                 ? Finding.conforms("The record was resent with its packet identifier and DUP.")
                 : Finding.choice(
@@ -126,11 +126,11 @@ final class RedeliveryChecks {
 
     private static Finding qos2Reconnect(Scenario scenario) {
         Client first = scenario.client("w1").persistent().holding().join(2);
-        Delivery held = Expectations.deliverTo(scenario, first, 2);
+        ReceivedPublish held = Expectations.deliverTo(scenario, first, 2);
         Client second = scenario.client("w2").join(2);
         first.kill();
         scenario.settle();
-        first.onDelivery(Delivery::complete).resume();
+        first.onDelivery(ReceivedPublish::complete).resume();
         scenario.settle();
         if (received(second, held)) {
             throw violates(
@@ -144,7 +144,7 @@ final class RedeliveryChecks {
 
     private static Finding qos2SessionEnd(Scenario scenario) {
         Client first = scenario.client("w1").holding().join(2);
-        Delivery held = Expectations.deliverTo(scenario, first, 2);
+        ReceivedPublish held = Expectations.deliverTo(scenario, first, 2);
         Client second = scenario.client("w2").join(2);
         first.kill();
         Expectations.deliveredOnce(scenario, scenario.publish("A", 2), List.of(second));
@@ -160,9 +160,9 @@ final class RedeliveryChecks {
 
     private static Finding rejection(Scenario scenario, int qos) {
         Client first = scenario.client("w1").persistent().holding().join(qos);
-        Delivery held = Expectations.deliverTo(scenario, first, qos);
+        ReceivedPublish held = Expectations.deliverTo(scenario, first, qos);
         Client second = scenario.client("w2").join(qos);
-        first.onDelivery(Delivery::complete);
+        first.onDelivery(ReceivedPublish::complete);
         held.reject();
         scenario.settle();
         first.kill();
@@ -179,7 +179,7 @@ final class RedeliveryChecks {
         return Finding.conforms("The rejected record was discarded.");
     }
 
-    private static boolean received(Client client, Delivery original) {
+    private static boolean received(Client client, ReceivedPublish original) {
         return !client.copies(original.event()).isEmpty();
     }
 }

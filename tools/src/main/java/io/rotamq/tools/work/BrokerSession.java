@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * One connection from CONNECT to its end: passes deliveries to the dispatcher and their results to
  * the broker, and leaves without cost to the jobs at a stop or pause. Used on the event loop only.
  */
-final class BrokerSession implements Connection.Listener, Delivery.Owner {
+final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
     /** In CONNECT, asks RotaMQ for a session that keeps a plain group until a successor joins. */
     private static final String KEEP_GROUP = "rotamq-keep-group";
 
@@ -245,7 +245,7 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
     }
 
     @Override
-    public void ended(Delivery delivery, Outcome outcome) {
+    public void ended(ReceivedJob delivery, Outcome outcome) {
         if (ended.isDone()) {
             return;
         }
@@ -267,7 +267,7 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
     }
 
     @Override
-    public void handBack(Delivery delivery, Duration delay) {
+    public void handBack(ReceivedJob delivery, Duration delay) {
         if (!ended.isDone()) {
             accepted().settlements().handBack(delivery, delay);
             limitReading();
@@ -389,7 +389,7 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
         if (!terms().results() || leaving != null) {
             return false;
         }
-        boolean madeDurable = !terms().explicit() && Delivery.isFromStream(publish);
+        boolean madeDurable = !terms().explicit() && ReceivedJob.isFromStream(publish);
         if (madeDurable) {
             accepted().subscription().streamSeen();
         }
@@ -402,7 +402,7 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
                 || leaving != null && keepsSubscription() && Packets.packetId(publish) != 0) {
             return; // it goes back with the connection
         }
-        Delivery delivery = new Delivery(publish, terms(), settings.jobs(), this);
+        ReceivedJob delivery = new ReceivedJob(publish, terms(), settings.jobs(), this);
         String refused = delivery.refusedResponseTopic();
         if (refused != null) {
             status.failedReplies.incrementAndGet();
@@ -412,7 +412,7 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
         limitReading();
     }
 
-    private void settle(Delivery delivery, Outcome outcome) {
+    private void settle(ReceivedJob delivery, Outcome outcome) {
         accepted().settlements().settle(delivery, outcome);
         limitReading();
     }
@@ -477,7 +477,7 @@ final class BrokerSession implements Connection.Listener, Delivery.Owner {
             // Jobs that the broker may have dropped with the session run on: a repeat beats a loss.
             dispatcher.abandon(
                     accepted.settlements().close().stream()
-                            .filter(Delivery::isKeptByBroker)
+                            .filter(ReceivedJob::isKeptByBroker)
                             .toList());
         }
         dispatcher.leaving(false);

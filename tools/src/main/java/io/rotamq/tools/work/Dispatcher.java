@@ -80,7 +80,7 @@ final class Dispatcher {
         onProgress = action;
     }
 
-    void submit(Delivery delivery) {
+    void submit(ReceivedJob delivery) {
         held.add(delivery);
         if (!settings.batches()) {
             startJobs();
@@ -99,8 +99,8 @@ final class Dispatcher {
      * Gives up deliveries that the broker hands out again. A running one is stopped if the handler
      * can do that; otherwise it keeps its key until it ends.
      */
-    void abandon(Collection<Delivery> deliveries) {
-        for (Delivery delivery : deliveries) {
+    void abandon(Collection<ReceivedJob> deliveries) {
+        for (ReceivedJob delivery : deliveries) {
             if (delivery.released) {
                 continue;
             }
@@ -117,11 +117,11 @@ final class Dispatcher {
     }
 
     /** Gives up the deliveries that wait behind one in its partition, and returns them. */
-    List<Delivery> withdrawSuccessors(Delivery first) {
-        List<Delivery> successors =
+    List<ReceivedJob> withdrawSuccessors(ReceivedJob first) {
+        List<ReceivedJob> successors =
                 held.all()
                         .filter(each -> each.run == null && each.follows(first))
-                        .sorted(Comparator.comparingLong(Delivery::offset))
+                        .sorted(Comparator.comparingLong(ReceivedJob::offset))
                         .toList();
         successors.forEach(held::remove);
         return successors;
@@ -156,7 +156,7 @@ final class Dispatcher {
 
     private void startJobs() {
         while (!pause.isOn() && !stopped && running.size() < settings.concurrency()) {
-            List<Delivery> next = held.take(Math.max(1, settings.batch()), this::mayStart);
+            List<ReceivedJob> next = held.take(Math.max(1, settings.batch()), this::mayStart);
             if (next.isEmpty()) {
                 break;
             }
@@ -166,7 +166,7 @@ final class Dispatcher {
         status.waiting = held.size() - runningJobs;
     }
 
-    private boolean mayStart(Delivery delivery) {
+    private boolean mayStart(ReceivedJob delivery) {
         return !(status.draining || leaving) || !delivery.goesBackAtStop();
     }
 
@@ -175,11 +175,11 @@ final class Dispatcher {
         return running.isEmpty() && (stopped || held.heads().allMatch(this::goesBack));
     }
 
-    private boolean goesBack(Delivery delivery) {
+    private boolean goesBack(ReceivedJob delivery) {
         return delivery.goesBackAtStop() || pause.isOn() && delivery.isKeptByBroker();
     }
 
-    private void start(List<Delivery> deliveries) {
+    private void start(List<ReceivedJob> deliveries) {
         List<Job> jobs = new ArrayList<>(deliveries.size());
         deliveries.forEach(each -> jobs.add(each.job()));
         Run run =
@@ -188,7 +188,7 @@ final class Dispatcher {
                         handler.start(jobs, loop),
                         suspects.nextRun(),
                         status.pauseCause != null);
-        for (Delivery each : deliveries) {
+        for (ReceivedJob each : deliveries) {
             each.run = run;
             each.half = null;
         }
@@ -270,7 +270,7 @@ final class Dispatcher {
 
     private void halve(Run run) {
         status.splits.incrementAndGet();
-        List<Delivery> left = run.deliveries.stream().filter(each -> !each.released).toList();
+        List<ReceivedJob> left = run.deliveries.stream().filter(each -> !each.released).toList();
         Object[] halves = {new Object(), new Object()};
         for (int i = 0; i < left.size(); i++) {
             left.get(i).half = halves[2 * i / left.size()];
@@ -279,7 +279,7 @@ final class Dispatcher {
         left.reversed().forEach(held::makeReady);
     }
 
-    private void finished(Delivery delivery, Run run, Outcome outcome) {
+    private void finished(ReceivedJob delivery, Run run, Outcome outcome) {
         if (delivery.released) {
             held.remove(delivery);
         } else if (outcome instanceof Outcome.Misconfigured) {
@@ -311,7 +311,7 @@ final class Dispatcher {
     }
 
     /** The outcome is the job's own. */
-    private void judged(Delivery delivery, Run run, Outcome outcome) {
+    private void judged(ReceivedJob delivery, Run run, Outcome outcome) {
         status.runs.incrementAndGet();
         status.runNanos.addAndGet(System.nanoTime() - run.started);
         if (run.afterPause || outcome instanceof Outcome.Done) {
@@ -333,7 +333,7 @@ final class Dispatcher {
         return new Outcome.Retry("it ran for longer than --timeout", null);
     }
 
-    private void end(Delivery delivery, Outcome outcome) {
+    private void end(ReceivedJob delivery, Outcome outcome) {
         if (outcome instanceof Outcome.Retry(String cause, Duration delay, _)) {
             if (!delivery.isRetriedByBroker() && delivery.isLastAttempt()) {
                 end(delivery, new Outcome.Dead(cause + ", in attempt " + delivery.attempt()));
@@ -356,7 +356,7 @@ final class Dispatcher {
         delivery.owner.ended(delivery, outcome);
     }
 
-    private void retryLater(Delivery delivery, @Nullable Duration delay) {
+    private void retryLater(ReceivedJob delivery, @Nullable Duration delay) {
         long backOff =
                 1000 * Math.min(MAX_BACK_OFF_SECONDS, 1L << Math.min(delivery.failures - 1, 30));
         loop.schedule(
@@ -369,7 +369,7 @@ final class Dispatcher {
     }
 
     /** Lets other jobs show who is at fault, and pauses if they fail too or none comes. */
-    private void setAside(Delivery delivery, Outcome.Ambiguous failure) {
+    private void setAside(ReceivedJob delivery, Outcome.Ambiguous failure) {
         long requested =
                 failure.ifJobsFault() instanceof Outcome.Retry(_, Duration asked, _)
                                 && asked != null

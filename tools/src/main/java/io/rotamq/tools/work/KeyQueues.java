@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The deliveries that the runner holds, in one queue per {@linkplain Delivery#key key}. A run takes
+ * The deliveries that the runner holds, in one queue per {@linkplain ReceivedJob#key key}. A run takes
  * the fronts of queues that no other run has. Used on the event loop only.
  */
 final class KeyQueues {
@@ -22,9 +22,9 @@ final class KeyQueues {
     private static final int MAX_BATCH_BYTES = 4 << 20;
 
     /** The first delivery of each key is ready, running or waiting for a retry. */
-    private final Map<Object, Deque<Delivery>> byKey = new HashMap<>();
+    private final Map<Object, Deque<ReceivedJob>> byKey = new HashMap<>();
 
-    private final SequencedSet<Delivery> ready = new LinkedHashSet<>();
+    private final SequencedSet<ReceivedJob> ready = new LinkedHashSet<>();
     private int size;
     private long bytes;
 
@@ -37,16 +37,16 @@ final class KeyQueues {
         return bytes;
     }
 
-    Stream<Delivery> all() {
+    Stream<ReceivedJob> all() {
         return byKey.values().stream().flatMap(Deque::stream);
     }
 
-    Stream<Delivery> heads() {
+    Stream<ReceivedJob> heads() {
         return byKey.values().stream().map(Deque::element);
     }
 
-    void add(Delivery delivery) {
-        Deque<Delivery> queue = byKey.computeIfAbsent(delivery.key, _ -> new ArrayDeque<>(2));
+    void add(ReceivedJob delivery) {
+        Deque<ReceivedJob> queue = byKey.computeIfAbsent(delivery.key, _ -> new ArrayDeque<>(2));
         queue.add(delivery);
         size++;
         bytes += delivery.size();
@@ -55,9 +55,9 @@ final class KeyQueues {
         }
     }
 
-    void remove(Delivery delivery) {
+    void remove(ReceivedJob delivery) {
         delivery.released = true;
-        Deque<Delivery> queue = queueOf(delivery);
+        Deque<ReceivedJob> queue = queueOf(delivery);
         boolean wasFirst = delivery.equals(queue.element());
         queue.remove(delivery);
         ready.remove(delivery);
@@ -74,7 +74,7 @@ final class KeyQueues {
      * Lets a delivery that has been taken run again when its turn comes. The halves of a refused
      * batch go first, and so stay together.
      */
-    void makeReady(Delivery delivery) {
+    void makeReady(ReceivedJob delivery) {
         if (delivery.released
                 || delivery.run != null
                 || !delivery.equals(queueOf(delivery).element())) {
@@ -88,15 +88,15 @@ final class KeyQueues {
     }
 
     /** Takes what is ready, up to the limit; empty if nothing is. */
-    List<Delivery> take(int limit, Predicate<Delivery> mayStart) {
-        List<Delivery> batch = new ArrayList<>();
+    List<ReceivedJob> take(int limit, Predicate<ReceivedJob> mayStart) {
+        List<ReceivedJob> batch = new ArrayList<>();
         long room = MAX_BATCH_BYTES;
-        for (Iterator<Delivery> heads = ready.iterator(); heads.hasNext(); ) {
-            Delivery head = heads.next();
+        for (Iterator<ReceivedJob> heads = ready.iterator(); heads.hasNext(); ) {
+            ReceivedJob head = heads.next();
             if (!mayStart.test(head)) {
                 continue;
             }
-            for (Delivery next : queueOf(head)) {
+            for (ReceivedJob next : queueOf(head)) {
                 if (!batch.isEmpty() && !Objects.equals(next.half, batch.getFirst().half)) {
                     return batch;
                 }
@@ -113,7 +113,7 @@ final class KeyQueues {
         return batch;
     }
 
-    private Deque<Delivery> queueOf(Delivery delivery) {
+    private Deque<ReceivedJob> queueOf(ReceivedJob delivery) {
         return Objects.requireNonNull(byKey.get(delivery.key));
     }
 }

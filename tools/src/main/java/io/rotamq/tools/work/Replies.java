@@ -44,7 +44,7 @@ final class Replies {
     }
 
     /** Replies to a request that has ended for good, and then runs {@code settle}. */
-    void reply(Delivery delivery, Outcome outcome, Runnable settle) {
+    void reply(ReceivedJob delivery, Outcome outcome, Runnable settle) {
         Address to = Objects.requireNonNull(delivery.replyTo);
         int envelope =
                 HEADER_BYTES
@@ -88,7 +88,7 @@ final class Replies {
                 });
     }
 
-    private void failed(Delivery delivery, String cause) {
+    private void failed(ReceivedJob delivery, String cause) {
         status.failedReplies.incrementAndGet();
         status.log("cannot reply to " + delivery + ": " + cause);
     }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** One call of the handler, with one job or a batch. Used on the event loop only. */
 final class Run {
     final long started = System.nanoTime();
-    final List<Delivery> deliveries;
+    final List<ReceivedJob> deliveries;
     final Execution execution;
 
     /** Its place among all runs. */
@@ -23,7 +23,7 @@ final class Run {
     /** Its deliveries that the broker has not taken back. */
     int wanted;
 
-    Run(List<Delivery> deliveries, Execution execution, long number, boolean afterPause) {
+    Run(List<ReceivedJob> deliveries, Execution execution, long number, boolean afterPause) {
         this.deliveries = deliveries;
         this.execution = execution;
         this.number = number;

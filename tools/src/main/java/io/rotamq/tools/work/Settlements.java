@@ -53,12 +53,12 @@ final class Settlements {
     private final Dispatcher dispatcher;
     private final WorkStatus status;
 
-    private final SequencedSet<Delivery> unsettled = new LinkedHashSet<>();
-    private final Map<Delivery, Future<?>> extensions = new HashMap<>();
-    private final Queue<Delivery> unacknowledged = new ArrayDeque<>();
+    private final SequencedSet<ReceivedJob> unsettled = new LinkedHashSet<>();
+    private final Map<ReceivedJob, Future<?>> extensions = new HashMap<>();
+    private final Queue<ReceivedJob> unacknowledged = new ArrayDeque<>();
 
     /** The results other than done that wait for their PUBACK. */
-    private final Map<Delivery, Result> negative = new HashMap<>();
+    private final Map<ReceivedJob, Result> negative = new HashMap<>();
 
     private final PartitionOrder order = new PartitionOrder();
     private final int maxErrorBytes;
@@ -97,7 +97,7 @@ final class Settlements {
      * Hands a delivery to the dispatcher. Waiting jobs are extended too, since a deadline counts
      * from the delivery.
      */
-    void received(Delivery delivery) {
+    void received(ReceivedJob delivery) {
         unsettled.add(delivery);
         if (delivery.packetId != 0) {
             unacknowledged.add(delivery);
@@ -116,7 +116,7 @@ final class Settlements {
         dispatcher.submit(delivery);
     }
 
-    void settle(Delivery delivery, Outcome outcome) {
+    void settle(ReceivedJob delivery, Outcome outcome) {
         switch (outcome) {
             case Outcome.Done _ -> settle(delivery, DONE);
             case Outcome.Dead(String cause) ->
@@ -132,28 +132,28 @@ final class Settlements {
         }
     }
 
-    private void fail(Delivery delivery, String text, String cause) {
+    private void fail(ReceivedJob delivery, String text, String cause) {
         settle(
                 delivery,
                 new Result(text, ErrorText.of(cause, delivery.errorOutput, maxErrorBytes)));
     }
 
-    private void returnForOrder(Delivery delivery) {
+    private void returnForOrder(ReceivedJob delivery) {
         status.returned.incrementAndGet();
         order.returned(delivery.partition(), delivery.offset());
         handBack(delivery, PartitionOrder.RETURN_DELAY);
     }
 
     /** Gives a job back without an attempt, to come again after the delay. */
-    void handBack(Delivery delivery, Duration delay) {
+    void handBack(ReceivedJob delivery, Duration delay) {
         settle(delivery, new Result(RETURN + " " + delay.toMillis() + "ms", null));
     }
 
     /** Before a DISCONNECT: returns the unfinished jobs that finished ones wait behind. */
     void releaseFinished() {
-        List<Delivery> unfinished = new ArrayList<>();
+        List<ReceivedJob> unfinished = new ArrayList<>();
         int ahead = 0;
-        for (Delivery each : unacknowledged) {
+        for (ReceivedJob each : unacknowledged) {
             if (each.settleTopic != null) {
                 continue;
             }
@@ -169,7 +169,7 @@ final class Settlements {
         unfinished.subList(0, ahead).forEach(each -> settle(each, new Result(RETURN, null)));
     }
 
-    private void settle(Delivery delivery, Result result) {
+    private void settle(ReceivedJob delivery, Result result) {
         if (!unsettled.contains(delivery)) {
             return; // the broker has refused an extension while its reply was being sent
         }
@@ -181,7 +181,7 @@ final class Settlements {
         forget(delivery);
     }
 
-    private void answered(Delivery delivery, String text, MqttMessage pubAck) {
+    private void answered(ReceivedJob delivery, String text, MqttMessage pubAck) {
         if (Packets.reasonCode(pubAck) < Packets.FAILURE) {
             return;
         }
@@ -208,19 +208,19 @@ final class Settlements {
     }
 
     /** Ends with the connection, and returns the deliveries whose job has not ended. */
-    List<Delivery> close() {
+    List<ReceivedJob> close() {
         extensions.values().forEach(timer -> timer.cancel(false));
         return List.copyOf(unsettled);
     }
 
-    private void forget(Delivery delivery) {
+    private void forget(ReceivedJob delivery) {
         unsettled.remove(delivery);
         Future<?> extension = extensions.remove(delivery);
         if (extension != null) {
             extension.cancel(false);
         }
         credit += delivery.settleTopic == null ? 0 : 1;
-        for (Delivery oldest = unacknowledged.peek();
+        for (ReceivedJob oldest = unacknowledged.peek();
                 oldest != null;
                 oldest = unacknowledged.peek()) {
             if (oldest.settleTopic == null ? unsettled.contains(oldest) : credit == 0) {
@@ -232,7 +232,7 @@ final class Settlements {
         }
     }
 
-    private static MqttMessage pubAck(Delivery delivery, @Nullable Result negativeResult) {
+    private static MqttMessage pubAck(ReceivedJob delivery, @Nullable Result negativeResult) {
         if (negativeResult == null || !delivery.terms.results()) {
             return Packets.acknowledgement(
                     MqttMessageType.PUBACK,
@@ -249,7 +249,7 @@ final class Settlements {
     /** The properties that give RotaMQ a result in a PUBACK or DISCONNECT. */
     static MqttProperties result(String text) {
         MqttProperties properties = new MqttProperties();
-        properties.add(new MqttProperties.UserProperty(Delivery.SETTLE_PROPERTY, text));
+        properties.add(new MqttProperties.UserProperty(ReceivedJob.SETTLE_PROPERTY, text));
         return properties;
     }
 
@@ -260,7 +260,7 @@ final class Settlements {
         return properties;
     }
 
-    private void request(Delivery delivery, Result result) {
+    private void request(ReceivedJob delivery, Result result) {
         String topic = Objects.requireNonNull(delivery.settleTopic);
         if (result.equals(DONE) && delivery.isBatched()) {
             // Nothing follows from the answer, and QoS 1 would pace a batch by Receive Maximum.

@@ -8,7 +8,7 @@ import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
 import io.netty.handler.codec.mqtt.MqttSubscriptionOption.RetainedHandlingPolicy;
 import io.rotamq.tools.client.Packets;
-import io.rotamq.tools.work.handler.Group;
+import io.rotamq.tools.work.handler.JobGroup;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -54,7 +54,7 @@ final class Subscription {
                     "the filter does not start with $share/ (did the shell expand it?), so every"
                             + " runner gets every message";
         } else if (!"explicit"
-                .equals(Packets.userProperties(connAck).get(Delivery.SETTLE_PROPERTY))) {
+                .equals(Packets.userProperties(connAck).get(ReceivedJob.SETTLE_PROPERTY))) {
             fallback = "the broker does not offer it";
         }
         offersExplicit = fallback == null;
@@ -87,10 +87,10 @@ final class Subscription {
     }
 
     /** Once it is granted. */
-    Group group() {
+    JobGroup group() {
         Terms granted = Objects.requireNonNull(terms);
         String name = filter.startsWith("$share/") ? filter.split("/", 3)[1] : "";
-        return new Group(name, filter, granted.explicit(), granted.type());
+        return new JobGroup(name, filter, granted.explicit(), granted.type());
     }
 
     /** Null until it is granted. */

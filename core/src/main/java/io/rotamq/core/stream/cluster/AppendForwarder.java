@@ -9,10 +9,10 @@ import io.rotamq.core.stream.log.AppendListener;
 import io.rotamq.core.stream.log.AppendListeners;
 import io.rotamq.core.stream.log.PartitionWriter;
 import io.rotamq.core.stream.peer.CoalescedTask;
-import io.rotamq.core.stream.peer.Peer;
 import io.rotamq.core.stream.peer.PeerMessage.Append;
 import io.rotamq.core.stream.peer.PeerMessage.AppendResult;
 import io.rotamq.core.stream.peer.PeerMessage.Appended;
+import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.core.stream.peer.StreamPeers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ final class AppendForwarder implements PartitionWriter {
     private final CoalescedTask flush;
     private final Deque<PendingBatch> batches = new ArrayDeque<>();
     private @Nullable PendingBatch filling;
-    private @Nullable Peer sentTo;
+    private @Nullable StreamPeer sentTo;
     private long sentEpoch;
 
     /** How many of the first batches {@link #sentTo} has. */
@@ -131,7 +131,7 @@ final class AppendForwarder implements PartitionWriter {
 
     /** Sends the batches that the current leader lacks, as far as the window allows. */
     void send() {
-        Peer leader = peers.leader(partition);
+        StreamPeer leader = peers.leader(partition);
         if (batches.isEmpty() || leader == null) {
             return;
         }
@@ -161,7 +161,7 @@ final class AppendForwarder implements PartitionWriter {
         }
     }
 
-    void receive(Peer from, Appended reply) {
+    void receive(StreamPeer from, Appended reply) {
         if (!awaits(reply)) {
             return;
         }

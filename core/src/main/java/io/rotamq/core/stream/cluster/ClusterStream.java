@@ -12,7 +12,6 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
-import io.rotamq.core.stream.peer.Peer;
 import io.rotamq.core.stream.peer.PeerMessage;
 import io.rotamq.core.stream.peer.PeerMessage.Append;
 import io.rotamq.core.stream.peer.PeerMessage.Appended;
@@ -25,6 +24,7 @@ import io.rotamq.core.stream.peer.PeerMessage.Refusal;
 import io.rotamq.core.stream.peer.PeerMessage.Reply;
 import io.rotamq.core.stream.peer.PeerMessage.Request;
 import io.rotamq.core.stream.peer.PeerMessage.Sizes;
+import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.core.stream.peer.StreamPeers;
 import io.rotamq.core.stream.remote.ClusterSubscription;
 import java.util.ArrayList;
@@ -165,12 +165,12 @@ final class ClusterStream {
     }
 
     void askImports(long subscription, Callback<List<ImportProgress>> then) {
-        if (!peers.all().stream().map(Peer::node).toList().containsAll(node.owners().get())) {
+        if (!peers.all().stream().map(StreamPeer::node).toList().containsAll(node.owners().get())) {
             then.done(List.of(ImportProgress.UNKNOWN));
             return;
         }
         Encoder question = new Encoder().number(RequestHandler.IMPORT).number(subscription);
-        Callback.<Peer, ImportProgress>all(
+        Callback.<StreamPeer, ImportProgress>all(
                 peers.all().stream().filter(peer -> !peer.node().equals(node.name())).toList(),
                 (peer, done) ->
                         requests.ask(
@@ -213,7 +213,7 @@ final class ClusterStream {
         owned.stop();
     }
 
-    void sessionChanged(String name, @Nullable Peer next) {
+    void sessionChanged(String name, @Nullable StreamPeer next) {
         cutovers.sessionChanged();
         peers.sessionChanged(name, next);
         peersChanged();
@@ -224,7 +224,7 @@ final class ClusterStream {
         forwarders.forEach(AppendForwarder::send);
     }
 
-    void receive(Peer from, PeerMessage message) {
+    void receive(StreamPeer from, PeerMessage message) {
         switch (message) {
             case Append batch -> leaders.receive(from, batch);
             case Appended reply -> forwarders.get(reply.partition()).receive(from, reply);
@@ -291,7 +291,7 @@ final class ClusterStream {
     }
 
     /** Lets this node's publishers and consumers use the same protocol, without encoding. */
-    private final class Loopback implements Peer {
+    private final class Loopback implements StreamPeer {
         @Override
         public String node() {
             return node.name();

@@ -27,7 +27,7 @@ import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
-import io.rotamq.core.stream.peer.Peer;
+import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.List;
@@ -158,7 +158,7 @@ public final class ClusterStreams implements StreamBackend {
      * leaders.
      */
     private void awaitLeaders(Catalog before, Runnable then) {
-        Callback.<StreamDefinition, Map<Peer, List<Integer>>>all(
+        Callback.<StreamDefinition, Map<StreamPeer, List<Integer>>>all(
                 streams.catalog().streams().stream()
                         .filter(each -> before.find(each.name()).isEmpty())
                         .toList(),

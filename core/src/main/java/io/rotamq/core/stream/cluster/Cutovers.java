@@ -5,7 +5,7 @@ import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
-import io.rotamq.core.stream.peer.Peer;
+import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.core.stream.peer.StreamPeers;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -100,7 +100,7 @@ final class Cutovers {
             Question question, Cutover cutover, long millis, Callback<List<Decoder>> then) {
         Encoder out = new Encoder().number(RequestHandler.CUTOVER).constant(question);
         out.list(cutover.id(), out::number);
-        Callback.<Peer, Decoder>all(
+        Callback.<StreamPeer, Decoder>all(
                 List.copyOf(peers.all()),
                 (peer, done) -> requests.ask(peer, out, millis, done),
                 then);

@@ -15,11 +15,11 @@ import io.rotamq.core.stream.move.SlotPlanner;
 import io.rotamq.core.stream.peer.CoalescedTask;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
-import io.rotamq.core.stream.peer.Peer;
 import io.rotamq.core.stream.peer.PeerMessage;
 import io.rotamq.core.stream.peer.PeerMessage.Append;
 import io.rotamq.core.stream.peer.PeerMessage.AppendResult;
 import io.rotamq.core.stream.peer.PeerMessage.Appended;
+import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.core.stream.peer.StreamPeers;
 import java.util.List;
 import java.util.Map;
@@ -137,7 +137,7 @@ final class PartitionLeaders {
         purged.add(home ? partition : definition.partitions() + partition);
     }
 
-    void receive(Peer from, Append batch) {
+    void receive(StreamPeer from, Append batch) {
         ServedPartition partition = served.get(batch.partition());
         AppendReceiver receiver = partition == null ? null : partition.receiver(from.node());
         if (receiver == null) {
@@ -179,7 +179,7 @@ final class PartitionLeaders {
     void askSource(int partition, Consumer<Encoder> question, Callback<Decoder> then) {
         Place place = place(partition);
         String name = node.slots().leader(place.slot());
-        Peer leader =
+        StreamPeer leader =
                 peers.all().stream()
                         .filter(each -> each.node().equals(name))
                         .findAny()

@@ -18,8 +18,8 @@ import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
-import io.rotamq.core.stream.peer.Peer;
 import io.rotamq.core.stream.peer.StatusCodec;
+import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.core.stream.peer.StreamPeers;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -59,7 +59,7 @@ final class RemoteOperations {
         Set<String> expected = new TreeSet<>(registered.get());
         peers.all().forEach(peer -> expected.add(peer.node()));
         Runnable merge = () -> then.done(new StatusMerger(stream, peers, parts).merge(expected));
-        Callback.<Peer, Boolean>all(
+        Callback.<StreamPeer, Boolean>all(
                 List.copyOf(peers.all()),
                 (peer, done) ->
                         requests.ask(
@@ -77,7 +77,7 @@ final class RemoteOperations {
     }
 
     /** Waits through an election; the result is the partitions by leader. */
-    void awaitLeaders(List<Integer> partitions, Callback<Map<Peer, List<Integer>>> then) {
+    void awaitLeaders(List<Integer> partitions, Callback<Map<StreamPeer, List<Integer>>> then) {
         Supplier<List<Integer>> leaderless =
                 () -> partitions.stream().filter(each -> peers.leader(each) == null).toList();
         waits.until(
@@ -92,8 +92,8 @@ final class RemoteOperations {
                 });
     }
 
-    private Map<Peer, List<Integer>> byLeader(List<Integer> partitions) {
-        Map<Peer, List<Integer>> grouped = new LinkedHashMap<>();
+    private Map<StreamPeer, List<Integer>> byLeader(List<Integer> partitions) {
+        Map<StreamPeer, List<Integer>> grouped = new LinkedHashMap<>();
         partitions.forEach(
                 each ->
                         grouped.computeIfAbsent(peers.leader(each), _ -> new ArrayList<>())
@@ -141,7 +141,7 @@ final class RemoteOperations {
             List<Integer> partitions,
             Position position,
             Callback<List<Long>> then) {
-        BiConsumer<Map.Entry<Peer, List<Integer>>, Callback<Decoder>> move =
+        BiConsumer<Map.Entry<StreamPeer, List<Integer>>, Callback<Decoder>> move =
                 (leader, done) -> {
                     Encoder out = request(RequestHandler.SEEK).number(subscription);
                     out.integers(leader.getValue()).text(position.toString());
@@ -150,7 +150,7 @@ final class RemoteOperations {
         Callback<StreamStatus> report =
                 then.after(status -> then.done(positions(status, subscription)));
         Callback<List<Decoder>> moved = then.after(_ -> status(stream, report));
-        Callback<Map<Peer, List<Integer>>> moveAll =
+        Callback<Map<StreamPeer, List<Integer>>> moveAll =
                 then.after(leaders -> Callback.all(List.copyOf(leaders.entrySet()), move, moved));
         checkRange(
                 stream, partitions, position, then.after(_ -> awaitLeaders(partitions, moveAll)));
@@ -212,7 +212,7 @@ final class RemoteOperations {
         Encoder out =
                 request.writeTo(request(RequestHandler.DEAD_LETTERS).integers(List.of(partition)));
         Callback<Decoder> read = then.after(in -> then.done(DeadLetterReply.read(in)));
-        Peer leader = peers.leader(partition);
+        StreamPeer leader = peers.leader(partition);
         if (request.action() != DeadLetterRequest.Action.COUNT) {
             askLeader(partition, out, read);
         } else if (leader == null) {

@@ -4,10 +4,10 @@ import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
-import io.rotamq.core.stream.peer.Peer;
 import io.rotamq.core.stream.peer.PeerMessage.Refusal;
 import io.rotamq.core.stream.peer.PeerMessage.Reply;
 import io.rotamq.core.stream.peer.PeerMessage.Request;
+import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.core.stream.peer.StreamPeers;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,7 +24,7 @@ final class Requests {
         this.waits = waits;
     }
 
-    void ask(Peer peer, Encoder body, long millis, Callback<Decoder> then) {
+    void ask(StreamPeer peer, Encoder body, long millis, Callback<Decoder> then) {
         long id = ++lastId;
         pending.put(id, then);
         peers.send(peer, new Request(id, body.toBytes()));
@@ -57,7 +57,7 @@ final class Requests {
     }
 
     /** Answers another node's request. */
-    Callback<Encoder> replyTo(Peer from, Request request) {
+    Callback<Encoder> replyTo(StreamPeer from, Request request) {
         return Callback.of(
                 body -> peers.send(from, new Reply(request.id(), body.toBytes())),
                 problem ->

@@ -8,8 +8,8 @@ import io.rotamq.core.stream.model.SlotStatus;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.move.LeaderLoad;
 import io.rotamq.core.stream.move.SlotPlanner;
-import io.rotamq.core.stream.peer.Peer;
 import io.rotamq.core.stream.peer.PeerMessage;
+import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.core.stream.peer.StreamPeers;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +63,7 @@ final class SlotReports {
         }
     }
 
-    void leaderBusy(StreamDefinition stream, Peer leader) {
+    void leaderBusy(StreamDefinition stream, StreamPeer leader) {
         busyLeader = leader.node();
         busyUntil = loop.now() + LeaderLoad.WINDOW_MILLIS * 3 / 2;
         if (leader.node().equals(peers.self())) {

@@ -11,11 +11,11 @@ import io.rotamq.core.stream.catalog.ClusterCatalog;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.peer.Peer;
 import io.rotamq.core.stream.peer.PeerMessage;
 import io.rotamq.core.stream.peer.PeerMessage.CatalogApplied;
 import io.rotamq.core.stream.peer.PeerMessage.CatalogUpdate;
 import io.rotamq.core.stream.peer.PeerSessions;
+import io.rotamq.core.stream.peer.StreamPeer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -51,7 +51,7 @@ final class StreamCoordinator implements PeerSessions.Listener {
     private final RegistryView registry;
     private final PeerSessions sessions;
     private final Map<Long, ClusterStream> streams = new ConcurrentSkipListMap<>();
-    private final Map<String, Peer> peers = new TreeMap<>();
+    private final Map<String, StreamPeer> peers = new TreeMap<>();
     private final Map<String, CatalogApplied> confirmed = new HashMap<>();
     private final AtomicBoolean purging = new AtomicBoolean();
     private boolean joined;
@@ -224,7 +224,7 @@ final class StreamCoordinator implements PeerSessions.Listener {
     }
 
     @Override
-    public void sessionChanged(String node, @Nullable Peer next) {
+    public void sessionChanged(String node, @Nullable StreamPeer next) {
         confirmed.remove(node);
         peers.remove(node);
         if (next != null) {
@@ -237,7 +237,7 @@ final class StreamCoordinator implements PeerSessions.Listener {
     }
 
     @Override
-    public void received(Peer from, long id, PeerMessage message) {
+    public void received(StreamPeer from, long id, PeerMessage message) {
         ClusterStream stream = streams.get(id);
         if (stream != null) {
             stream.post(() -> stream.receive(from, message));

@@ -54,7 +54,7 @@ public final class DeadLetters {
             Runnable finished) {}
 
     /** Works in a later task, since a session may be in the middle of a call. */
-    void giveUp(Delivery delivery, FailedAttempt last, Failure failure) {
+    void giveUp(RecordDelivery delivery, FailedAttempt last, Failure failure) {
         Job job =
                 new Job(
                         delivery.dispatcher,

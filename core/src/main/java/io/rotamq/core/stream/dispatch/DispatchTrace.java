@@ -16,7 +16,7 @@ import io.rotamq.mqtt.topic.TopicName;
 final class DispatchTrace {
     private DispatchTrace() {}
 
-    static void chose(Delivery delivery, TopicName topic) {
+    static void chose(RecordDelivery delivery, TopicName topic) {
         StreamConsumer to = delivery.consumer.consumer;
         SubscriptionContext context = delivery.dispatcher.context;
         Tracer tracer = context.loop.meter().tracer();
@@ -36,17 +36,17 @@ final class DispatchTrace {
     }
 
     /** A disconnect is recorded by the session. */
-    static void failed(Delivery delivery, FailureReason reason, String error) {
+    static void failed(RecordDelivery delivery, FailureReason reason, String error) {
         if (reason != FailureReason.DISCONNECTED) {
             returned(delivery, reason.label(), error);
         }
     }
 
-    static void returned(Delivery delivery, String reason) {
+    static void returned(RecordDelivery delivery, String reason) {
         returned(delivery, reason, "");
     }
 
-    private static void returned(Delivery delivery, String reason, String error) {
+    private static void returned(RecordDelivery delivery, String reason, String error) {
         Tracer tracer = delivery.dispatcher.context.loop.meter().tracer();
         if (tracer.isOn()) {
             describe(tracer.event(Step.RETURN), delivery)
@@ -56,7 +56,7 @@ final class DispatchTrace {
         }
     }
 
-    static EventBuilder describe(EventBuilder event, Delivery delivery) {
+    static EventBuilder describe(EventBuilder event, RecordDelivery delivery) {
         Partition partition = delivery.dispatcher.reader.partition;
         long streamId = partition.streamId(delivery.offset, delivery.dispatcher.context.streamId());
         RedrivenJob redriven = delivery.redriven;

@@ -35,20 +35,20 @@ final class InFlight {
 
     private final SubscriptionContext context;
     private final DeadLetters deadLetters;
-    private @Nullable Delivery oldest;
-    private @Nullable Delivery newest;
+    private @Nullable RecordDelivery oldest;
+    private @Nullable RecordDelivery newest;
 
     InFlight(SubscriptionContext context, DeadLetters deadLetters) {
         this.context = context;
         this.deadLetters = deadLetters;
     }
 
-    Delivery begin(
+    RecordDelivery begin(
             PartitionDispatcher dispatcher,
             long offset,
             ConsumerState consumer,
             @Nullable KeyQueue key) {
-        Delivery delivery = new Delivery(this, dispatcher, offset, consumer, key, context.now);
+        RecordDelivery delivery = new RecordDelivery(this, dispatcher, offset, consumer, key, context.now);
         delivery.previous = newest;
         if (newest == null) {
             oldest = delivery;
@@ -60,11 +60,11 @@ final class InFlight {
     }
 
     /** The deliveries that have not ended, oldest first. */
-    Stream<Delivery> stream() {
+    Stream<RecordDelivery> stream() {
         return Stream.iterate(oldest, Objects::nonNull, each -> each.next);
     }
 
-    void ended(Delivery delivery, JobResult result) {
+    void ended(RecordDelivery delivery, JobResult result) {
         JobResult.Kind kind = result.kind();
         ConsumerState consumer = delivery.consumer;
         consumer.silent =
@@ -103,13 +103,13 @@ final class InFlight {
         }
     }
 
-    private void acknowledged(Delivery delivery) {
+    private void acknowledged(RecordDelivery delivery) {
         context.count(SubscriptionCounter.ACKNOWLEDGED);
         delivery.dispatcher.finish(delivery);
     }
 
     /** An answer after the timeout still ends a job that has not been sent again. */
-    private void late(Delivery delivery, JobResult result) {
+    private void late(RecordDelivery delivery, JobResult result) {
         JobResult.Kind kind = result.kind();
         PartitionDispatcher dispatcher = delivery.dispatcher;
         boolean ends = kind == JobResult.Kind.ACKNOWLEDGED || kind == JobResult.Kind.DEAD;
@@ -130,7 +130,7 @@ final class InFlight {
     }
 
     /** A node of the first release with streams reports all deliveries as lost, oldest first. */
-    private void lost(Delivery delivery, JobResult result) {
+    private void lost(RecordDelivery delivery, JobResult result) {
         ConsumerState consumer = delivery.consumer;
         PartitionDispatcher dispatcher = delivery.dispatcher;
         boolean likeliest = result.kind() == JobResult.Kind.LOST;
@@ -154,7 +154,7 @@ final class InFlight {
      * Jobs that time out together again and again may all be bad, and would fill every new window.
      * They back off where other jobs may pass them.
      */
-    private void releaseUncharged(Delivery delivery, boolean afterTimeout) {
+    private void releaseUncharged(RecordDelivery delivery, boolean afterTimeout) {
         PartitionDispatcher dispatcher = delivery.dispatcher;
         if (!dispatcher.isRetained(delivery.offset)) {
             dispatcher.finish(delivery);
@@ -168,7 +168,7 @@ final class InFlight {
                 afterTimeout && passable ? context.options().retry().delayAfter(deliveries) : 0);
     }
 
-    private void unsent(Delivery delivery, JobResult result) {
+    private void unsent(RecordDelivery delivery, JobResult result) {
         if (result.isGivenBack()) {
             DispatchTrace.returned(delivery, "returned");
             delivery.dispatcher.retries.releaseAfter(delivery, Math.max(0, result.delay()));
@@ -181,7 +181,7 @@ final class InFlight {
         delivery.dispatcher.release(delivery);
     }
 
-    private void rejected(Delivery delivery, JobResult result) {
+    private void rejected(RecordDelivery delivery, JobResult result) {
         context.count(SubscriptionCounter.REJECTED);
         switch (context.options().get(GroupOption.ON_REJECT)) {
             case DISCARD -> {
@@ -201,7 +201,7 @@ final class InFlight {
         }
     }
 
-    private void fail(Delivery delivery, FailureReason reason, JobResult result) {
+    private void fail(RecordDelivery delivery, FailureReason reason, JobResult result) {
         DispatchTrace.failed(delivery, reason, result.detail());
         PartitionDispatcher dispatcher = delivery.dispatcher;
         if (!dispatcher.isRetained(delivery.offset)) {
@@ -232,7 +232,7 @@ final class InFlight {
     }
 
     private FailedAttempt attempt(
-            Delivery delivery, Cursor.Attempts attempts, FailureReason reason, JobResult result) {
+            RecordDelivery delivery, Cursor.Attempts attempts, FailureReason reason, JobResult result) {
         String error =
                 switch (reason) {
                     case DISCONNECTED -> ErrorText.CONNECTION_LOST;
@@ -295,7 +295,7 @@ final class InFlight {
                         .delayAfter(run.losses()));
     }
 
-    private void giveUp(Delivery delivery, Cursor.Attempts attempts, FailedAttempt last) {
+    private void giveUp(RecordDelivery delivery, Cursor.Attempts attempts, FailedAttempt last) {
         delivery.dispatcher.retries.supersede(delivery.offset);
         deadLetters.giveUp(
                 delivery,
@@ -303,7 +303,7 @@ final class InFlight {
                 new Failure(attempts.failures(), last.reason(), last.worker(), true, last.error()));
     }
 
-    private static String describe(Delivery delivery) {
+    private static String describe(RecordDelivery delivery) {
         return "partition "
                 + delivery.dispatcher.reader.partition.index()
                 + ", offset "
@@ -313,7 +313,7 @@ final class InFlight {
     }
 
     /** False if the attempt had ended already, or a seek has made it meaningless. */
-    private boolean end(Delivery delivery) {
+    private boolean end(RecordDelivery delivery) {
         if (delivery.ended) {
             return false;
         }

@@ -25,9 +25,9 @@ final class JobStatistics {
             List<PartitionDispatcher> dispatchers,
             InFlight deliveries) {
         long now = context.loop.now();
-        List<Delivery> running =
+        List<RecordDelivery> running =
                 deliveries.stream().filter(each -> !each.dispatcher.isClosed()).toList();
-        Map<ConsumerState, List<Delivery>> byConsumer =
+        Map<ConsumerState, List<RecordDelivery>> byConsumer =
                 running.stream().collect(Collectors.groupingBy(each -> each.consumer));
         Set<ConsumerState> active =
                 dispatchers.stream()
@@ -49,7 +49,7 @@ final class JobStatistics {
                 context.consumers.all().stream()
                         .map(
                                 each -> {
-                                    List<Delivery> own = byConsumer.getOrDefault(each, List.of());
+                                    List<RecordDelivery> own = byConsumer.getOrDefault(each, List.of());
                                     String clientId = each.consumer.clientId();
                                     return new JobStatus.ConsumerJobs(
                                             clientId,
@@ -105,7 +105,7 @@ final class JobStatistics {
         return found.size();
     }
 
-    private static JobStatus.RunningJob describe(Delivery delivery, long now) {
+    private static JobStatus.RunningJob describe(RecordDelivery delivery, long now) {
         PartitionReader reader = delivery.dispatcher.reader;
         return new JobStatus.RunningJob(
                 reader.partition.index(),

@@ -336,18 +336,18 @@ final class KeyDispatcher extends PartitionDispatcher {
     }
 
     @Override
-    void attemptEnded(Delivery delivery) {
+    void attemptEnded(RecordDelivery delivery) {
         super.attemptEnded(delivery);
         Objects.requireNonNull(delivery.key).state = KeyQueue.State.SUSPENDED;
     }
 
     @Override
-    void requeue(Delivery delivery) {
+    void requeue(RecordDelivery delivery) {
         offer(Objects.requireNonNull(delivery.key));
     }
 
     @Override
-    void delayBegan(Delivery delivery) {
+    void delayBegan(RecordDelivery delivery) {
         holdBack(Objects.requireNonNull(delivery.key));
     }
 
@@ -443,7 +443,7 @@ final class KeyDispatcher extends PartitionDispatcher {
     }
 
     @Override
-    void finished(Delivery delivery) {
+    void finished(RecordDelivery delivery) {
         next(Objects.requireNonNull(delivery.key));
     }
 
@@ -461,7 +461,7 @@ final class KeyDispatcher extends PartitionDispatcher {
     }
 
     @Override
-    boolean withdraw(Delivery delivery) {
+    boolean withdraw(RecordDelivery delivery) {
         KeyQueue queue = Objects.requireNonNull(delivery.key);
         if (!reader.cursor.isUnacknowledged(delivery.offset)) {
             return false;

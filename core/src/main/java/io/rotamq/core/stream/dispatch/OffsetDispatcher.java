@@ -199,7 +199,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
     }
 
     @Override
-    void requeue(Delivery delivery) {
+    void requeue(RecordDelivery delivery) {
         requeue(delivery.offset, delivery.consumer);
     }
 
@@ -214,7 +214,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
     }
 
     @Override
-    void delayBegan(Delivery delivery) {
+    void delayBegan(RecordDelivery delivery) {
         if (delayedBy.size() < MAX_REMEMBERED) {
             delayedBy.put(delivery.offset, delivery.consumer);
         }
@@ -235,7 +235,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
     }
 
     @Override
-    boolean withdraw(Delivery delivery) {
+    boolean withdraw(RecordDelivery delivery) {
         return withdraw(delivery.offset);
     }
 

@@ -65,13 +65,13 @@ abstract class PartitionDispatcher {
     abstract boolean blocks(String key);
 
     /** The record of an ended attempt is available again. */
-    abstract void requeue(Delivery delivery);
+    abstract void requeue(RecordDelivery delivery);
 
     /** Undoes {@link #requeue}; false if the record is no longer available. */
-    abstract boolean withdraw(Delivery delivery);
+    abstract boolean withdraw(RecordDelivery delivery);
 
     /** The record of an ended attempt waits among the {@link DelayedJobs}. */
-    abstract void delayBegan(Delivery delivery);
+    abstract void delayBegan(RecordDelivery delivery);
 
     /** The record is available again. It may not have been read since a restart. */
     abstract void delayEnded(long offset);
@@ -102,7 +102,7 @@ abstract class PartitionDispatcher {
     abstract long runnable();
 
     /** The record of an ended attempt needs no further delivery. */
-    void finished(Delivery delivery) {}
+    void finished(RecordDelivery delivery) {}
 
     @Nullable ConsumerState activeConsumer() {
         return null;
@@ -152,7 +152,7 @@ abstract class PartitionDispatcher {
         inFlight++;
         context.pace.started();
         retries.supersede(record.offset());
-        Delivery delivery = deliveries.begin(this, record.offset(), to, key);
+        RecordDelivery delivery = deliveries.begin(this, record.offset(), to, key);
         delivery.expiry = publish.messageExpiry();
         delivery.redriven = RedrivenJob.of(record);
         DispatchTrace.chose(delivery, publish.topic());
@@ -164,21 +164,21 @@ abstract class PartitionDispatcher {
     }
 
     /** Suspends the record until {@link #finish} or {@link #release}. */
-    void attemptEnded(Delivery delivery) {
+    void attemptEnded(RecordDelivery delivery) {
         inFlight--;
         context.pace.ended();
         suspended++;
         charge(ENTRY_WEIGHT);
     }
 
-    final void finish(Delivery delivery) {
+    final void finish(RecordDelivery delivery) {
         if (resume()) {
             reader.cursor.acknowledge(delivery.offset);
             finished(delivery);
         }
     }
 
-    final void release(Delivery delivery) {
+    final void release(RecordDelivery delivery) {
         if (!isRetained(delivery.offset)) {
             finish(delivery);
         } else if (resume()) {
@@ -187,7 +187,7 @@ abstract class PartitionDispatcher {
     }
 
     /** Like {@link #release} after that time, which is stored. */
-    final void delay(Delivery delivery, long millis) {
+    final void delay(RecordDelivery delivery, long millis) {
         if (!isRetained(delivery.offset)) {
             finish(delivery);
         } else if (resume()) {
@@ -197,7 +197,7 @@ abstract class PartitionDispatcher {
     }
 
     /** Suspends the record of a timed-out attempt again; false if it has been finished. */
-    final boolean reclaim(Delivery delivery) {
+    final boolean reclaim(RecordDelivery delivery) {
         if (retries.cancelBackOff(delivery)) {
             return true;
         }
@@ -222,7 +222,7 @@ abstract class PartitionDispatcher {
         if (closed || !cursor.isUnacknowledged(offset) || cursor.isWithheld(offset)) {
             return false;
         }
-        Delivery backingOff = retries.cancelBackOff(offset);
+        RecordDelivery backingOff = retries.cancelBackOff(offset);
         if (backingOff != null) {
             resume();
             delayBegan(backingOff);

@@ -92,7 +92,7 @@ public final class PartitionJobs {
      */
     public void read(@Nullable State state, long from, int wanted, Callback<Batch> then) {
         if (state == State.RUNNING) {
-            NavigableMap<Long, Delivery> running = running();
+            NavigableMap<Long, RecordDelivery> running = running();
             read(
                     offset -> Objects.requireNonNullElse(running.ceilingKey(offset), -1L),
                     from,
@@ -151,12 +151,12 @@ public final class PartitionJobs {
         return record.isFor(definition.id()) && definition.filter().matches(record.topic());
     }
 
-    private Stream<Delivery> own() {
+    private Stream<RecordDelivery> own() {
         return deliveries.stream().filter(each -> each.dispatcher.equals(dispatcher));
     }
 
-    private NavigableMap<Long, Delivery> running() {
-        NavigableMap<Long, Delivery> running = new TreeMap<>();
+    private NavigableMap<Long, RecordDelivery> running() {
+        NavigableMap<Long, RecordDelivery> running = new TreeMap<>();
         own().forEach(each -> running.put(each.offset, each));
         return running;
     }
@@ -198,7 +198,7 @@ public final class PartitionJobs {
                 records.stream().map(StreamRecord::offset).toList(),
                 then.after(
                         histories -> {
-                            Map<Long, Delivery> running = records.isEmpty() ? Map.of() : running();
+                            Map<Long, RecordDelivery> running = records.isEmpty() ? Map.of() : running();
                             List<JobSnapshot> jobs = new ArrayList<>();
                             for (StreamRecord record : records) {
                                 jobs.add(
@@ -212,7 +212,7 @@ public final class PartitionJobs {
     }
 
     private JobSnapshot snapshot(
-            StreamRecord record, @Nullable JobHistory history, @Nullable Delivery delivery) {
+            StreamRecord record, @Nullable JobHistory history, @Nullable RecordDelivery delivery) {
         long offset = record.offset();
         if (nextUnfinished(offset) != offset) {
             return JobSnapshot.finished(id(record), partition.index(), offset, record);
@@ -247,7 +247,7 @@ public final class PartitionJobs {
 
     /** Ends the back-off of the failing jobs among these; the result is those that are due now. */
     public void retry(List<Long> offsets, Callback<List<Long>> then) {
-        Map<Long, Delivery> running = running();
+        Map<Long, RecordDelivery> running = running();
         List<Long> idle =
                 offsets.stream()
                         .filter(each -> reader.failing.contains(each) && !running.containsKey(each))

@@ -14,17 +14,17 @@ import org.jspecify.annotations.Nullable;
 final class PendingRetries {
 
     private final PartitionDispatcher dispatcher;
-    private final TreeMap<Long, Delivery> backingOff = new TreeMap<>();
+    private final TreeMap<Long, RecordDelivery> backingOff = new TreeMap<>();
 
     /** Those that have timed out, until their record is sent again or finished. */
-    private final Map<Long, Delivery> overdue = new HashMap<>();
+    private final Map<Long, RecordDelivery> overdue = new HashMap<>();
 
     PendingRetries(PartitionDispatcher dispatcher) {
         this.dispatcher = dispatcher;
     }
 
     /** The back-off ends early if the message expires, since it holds up its key. */
-    void releaseAfter(Delivery delivery, long delay) {
+    void releaseAfter(RecordDelivery delivery, long delay) {
         SubscriptionContext context = dispatcher.context;
         long millis =
                 delivery.expiry < 0
@@ -56,18 +56,18 @@ final class PendingRetries {
     }
 
     /** False if it is not in back-off. */
-    boolean cancelBackOff(Delivery delivery) {
+    boolean cancelBackOff(RecordDelivery delivery) {
         return backingOff.remove(delivery.offset, delivery);
     }
 
     /** Null if the record is not in a short back-off; otherwise it stays suspended. */
-    @Nullable Delivery cancelBackOff(long offset) {
+    @Nullable RecordDelivery cancelBackOff(long offset) {
         return backingOff.remove(offset);
     }
 
     /** Makes a record available now; false if it is not in a short back-off. */
     boolean endBackOff(long offset) {
-        Delivery delivery = cancelBackOff(offset);
+        RecordDelivery delivery = cancelBackOff(offset);
         if (delivery != null) {
             dispatcher.release(delivery);
         }
@@ -77,25 +77,25 @@ final class PendingRetries {
     /** Ends the back-off of the records that retention has removed. */
     void trimmed() {
         long start = dispatcher.reader.partition.start();
-        for (Delivery delivery : List.copyOf(backingOff.headMap(start).values())) {
+        for (RecordDelivery delivery : List.copyOf(backingOff.headMap(start).values())) {
             if (!dispatcher.isRetained(delivery.offset) && cancelBackOff(delivery)) {
                 dispatcher.finish(delivery);
             }
         }
     }
 
-    void awaitLateAnswer(Delivery delivery) {
+    void awaitLateAnswer(RecordDelivery delivery) {
         overdue.put(delivery.offset, delivery);
     }
 
     /** Notes the last result of a delivery; false if it has been superseded. */
-    boolean answered(Delivery delivery) {
+    boolean answered(RecordDelivery delivery) {
         return overdue.remove(delivery.offset, delivery);
     }
 
     /** The record is sent again or given up, so that a late answer no longer counts. */
     void supersede(long offset) {
-        Delivery late = overdue.isEmpty() ? null : overdue.remove(offset);
+        RecordDelivery late = overdue.isEmpty() ? null : overdue.remove(offset);
         if (late != null) {
             late.consumer.consumer.supersede(late);
         }

@@ -97,7 +97,7 @@ final class PartitionGate implements AppendFilter {
                         published,
                         bytes,
                         (loaded, batch, done) ->
-                                new Admission(
+                                new GateAdmission(
                                                 context,
                                                 rules,
                                                 loaded,

@@ -1,9 +1,9 @@
 package io.rotamq.core.stream.pace;
 
 import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.stream.peer.Peer;
 import io.rotamq.core.stream.peer.PeerMessage.PermitDemand;
 import io.rotamq.core.stream.peer.PeerMessage.PermitGrant;
+import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.core.stream.peer.StreamPeers;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +22,7 @@ final class PermitCoordinator {
     private final DeliveryBucket bucket;
 
     /** The one that was served longest ago comes first. */
-    private final LinkedHashMap<Peer, Account> accounts = new LinkedHashMap<>();
+    private final LinkedHashMap<StreamPeer, Account> accounts = new LinkedHashMap<>();
 
     private List<Long> epochs = List.of();
 
@@ -49,7 +49,7 @@ final class PermitCoordinator {
     }
 
     /** The node that coordinates; null while no partition has a leader. */
-    static @Nullable Peer among(StreamPeers peers) {
+    static @Nullable StreamPeer among(StreamPeers peers) {
         return peers.leaders().isEmpty() ? null : peers.leaders().getFirst();
     }
 
@@ -66,7 +66,7 @@ final class PermitCoordinator {
         distribute();
     }
 
-    void receive(Peer from, PermitDemand demand) {
+    void receive(StreamPeer from, PermitDemand demand) {
         Account account = accounts.get(from);
         if (demand.isWithdrawal() || !peers.isOpen(from)) {
             accounts.remove(from);
@@ -88,8 +88,8 @@ final class PermitCoordinator {
         for (Account each : accounts.values()) {
             room -= each.demand.held() + each.underWay();
         }
-        Map<Peer, Integer> grants = new LinkedHashMap<>();
-        for (Peer next = nextInNeed();
+        Map<StreamPeer, Integer> grants = new LinkedHashMap<>();
+        for (StreamPeer next = nextInNeed();
                 next != null && room-- > 0 && bucket.hasToken();
                 next = nextInNeed()) {
             bucket.take();
@@ -109,8 +109,8 @@ final class PermitCoordinator {
                 });
     }
 
-    private @Nullable Peer nextInNeed() {
-        for (Map.Entry<Peer, Account> each : accounts.entrySet()) {
+    private @Nullable StreamPeer nextInNeed() {
+        for (Map.Entry<StreamPeer, Account> each : accounts.entrySet()) {
             if (each.getValue().demand.wanted() > each.getValue().underWay()) {
                 return each.getKey();
             }
@@ -119,7 +119,7 @@ final class PermitCoordinator {
     }
 
     /** A node that still believes in an earlier leader has not counted that leader's jobs. */
-    private boolean isCurrent(Peer peer) {
+    private boolean isCurrent(StreamPeer peer) {
         Account account = accounts.get(peer);
         if (account == null) {
             return false;

@@ -1,9 +1,9 @@
 package io.rotamq.core.stream.pace;
 
 import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.stream.peer.Peer;
 import io.rotamq.core.stream.peer.PeerMessage.PermitDemand;
 import io.rotamq.core.stream.peer.PeerMessage.PermitGrant;
+import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.core.stream.peer.StreamPeers;
 import io.rotamq.mqtt.Internal;
 import java.util.List;
@@ -24,7 +24,7 @@ public final class SharedPace extends Pace {
     private final IntSupplier countUntracked;
     private final PermitCoordinator own;
 
-    private @Nullable Peer coordinator;
+    private @Nullable StreamPeer coordinator;
     private @Nullable PermitDemand reported;
     private List<Long> epochs = List.of();
     private int untracked;
@@ -63,7 +63,7 @@ public final class SharedPace extends Pace {
 
     /** A session or a partition's leader has changed. */
     public void peersChanged() {
-        Peer next = isLimited() ? PermitCoordinator.among(peers) : null;
+        StreamPeer next = isLimited() ? PermitCoordinator.among(peers) : null;
         if (coordinator != null && !coordinator.equals(next)) {
             peers.send(coordinator, PermitDemand.withdrawal(subscription));
         }
@@ -91,11 +91,11 @@ public final class SharedPace extends Pace {
         report();
     }
 
-    public void receive(Peer from, PermitDemand demand) {
+    public void receive(StreamPeer from, PermitDemand demand) {
         own.receive(from, demand);
     }
 
-    public void receive(Peer from, PermitGrant grant) {
+    public void receive(StreamPeer from, PermitGrant grant) {
         if (from.equals(coordinator) && grant.term() == term) {
             answered = true;
             received += grant.permits();

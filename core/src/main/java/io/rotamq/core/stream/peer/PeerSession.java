@@ -9,9 +9,9 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Go-back-N over the link, which loses frames only when it reconnects. Owned by the first shard,
- * but for the methods of {@link Peer}.
+ * but for the methods of {@link StreamPeer}.
  */
-final class PeerSession implements Peer {
+final class PeerSession implements StreamPeer {
     private static final long CONGESTED_BYTES = 8 << 20;
     private static final long ACKNOWLEDGE_BYTES = 1 << 20;
 

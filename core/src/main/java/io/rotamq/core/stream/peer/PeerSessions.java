@@ -31,9 +31,9 @@ public final class PeerSessions {
     /** Called on the first shard. */
     public interface Listener {
         /** Any earlier session with the node has ended; {@code next} is its successor, if any. */
-        void sessionChanged(String node, @Nullable Peer next);
+        void sessionChanged(String node, @Nullable StreamPeer next);
 
-        void received(Peer from, long stream, PeerMessage message);
+        void received(StreamPeer from, long stream, PeerMessage message);
     }
 
     public PeerSessions(
@@ -129,7 +129,7 @@ public final class PeerSessions {
             }
         }
 
-        private void decode(Peer from, Decoder in) {
+        private void decode(StreamPeer from, Decoder in) {
             long stream;
             PeerMessage message;
             try {

@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StreamPeers {
     private final long stream;
-    private final Peer self;
-    private final Map<String, Peer> peers = new TreeMap<>();
+    private final StreamPeer self;
+    private final Map<String, StreamPeer> peers = new TreeMap<>();
     private final Map<String, List<Long>> claims = new TreeMap<>();
     private final long[] ownEpochs;
     private final long[] epochs;
-    private final @Nullable Peer[] leaders;
+    private final @Nullable StreamPeer[] leaders;
     private final @Nullable String[] lastLeaders;
-    private List<Peer> distinctLeaders = List.of();
+    private List<StreamPeer> distinctLeaders = List.of();
 
     /**
      * The standing claims of leaders that were deposed and have not noticed. Such a leader must not
@@ -35,12 +35,12 @@ public final class StreamPeers {
 
     private record Claim(String node, int partition, long epoch) {}
 
-    public StreamPeers(StreamDefinition definition, Peer self) {
+    public StreamPeers(StreamDefinition definition, StreamPeer self) {
         this.stream = definition.id();
         this.self = self;
         ownEpochs = new long[definition.partitions()];
         epochs = new long[ownEpochs.length];
-        leaders = new Peer[ownEpochs.length];
+        leaders = new StreamPeer[ownEpochs.length];
         lastLeaders = new String[ownEpochs.length];
         peers.put(self.node(), self);
     }
@@ -53,15 +53,15 @@ public final class StreamPeers {
         return epochs.length;
     }
 
-    public Collection<Peer> all() {
+    public Collection<StreamPeer> all() {
         return peers.values();
     }
 
-    public boolean isOpen(Peer peer) {
+    public boolean isOpen(StreamPeer peer) {
         return peer.equals(peers.get(peer.node()));
     }
 
-    public void send(Peer to, PeerMessage message) {
+    public void send(StreamPeer to, PeerMessage message) {
         to.send(stream, message);
     }
 
@@ -69,7 +69,7 @@ public final class StreamPeers {
         all().forEach(peer -> send(peer, message));
     }
 
-    public void sessionChanged(String node, @Nullable Peer next) {
+    public void sessionChanged(String node, @Nullable StreamPeer next) {
         claims.remove(node);
         if (next == null) {
             peers.remove(node);
@@ -95,12 +95,12 @@ public final class StreamPeers {
         return new PeerMessage.Claims(Arrays.stream(ownEpochs).boxed().toList());
     }
 
-    public void claimed(Peer from, PeerMessage.Claims message) {
+    public void claimed(StreamPeer from, PeerMessage.Claims message) {
         claims.put(from.node(), message.epochs());
         elect();
     }
 
-    public @Nullable Peer leader(int partition) {
+    public @Nullable StreamPeer leader(int partition) {
         return leaders[partition];
     }
 
@@ -110,7 +110,7 @@ public final class StreamPeers {
     }
 
     /** The nodes that lead at least one partition. */
-    public List<Peer> leaders() {
+    public List<StreamPeer> leaders() {
         return distinctLeaders;
     }
 

@@ -5,7 +5,6 @@ import io.rotamq.core.stream.binding.GroupBinding;
 import io.rotamq.core.stream.dispatch.ConsumerGroup;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.pace.SharedPace;
-import io.rotamq.core.stream.peer.Peer;
 import io.rotamq.core.stream.peer.PeerMessage.Assignment;
 import io.rotamq.core.stream.peer.PeerMessage.Deliveries;
 import io.rotamq.core.stream.peer.PeerMessage.Evict;
@@ -15,6 +14,7 @@ import io.rotamq.core.stream.peer.PeerMessage.OfSubscription;
 import io.rotamq.core.stream.peer.PeerMessage.PermitDemand;
 import io.rotamq.core.stream.peer.PeerMessage.PermitGrant;
 import io.rotamq.core.stream.peer.PeerMessage.Superseded;
+import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.core.stream.peer.StreamPeers;
 import java.util.List;
 
@@ -76,7 +76,7 @@ public final class ClusterSubscription {
         pace.tick();
     }
 
-    public void receive(Peer from, OfSubscription message) {
+    public void receive(StreamPeer from, OfSubscription message) {
         switch (message) {
             case Members members -> leaderSide.receive(from, members);
             case Assignment assignment -> leaderSide.receive(from, assignment);

@@ -5,13 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.rotamq.core.job.JobListener;
 import io.rotamq.core.job.JobResult;
 import io.rotamq.core.stream.binding.MemberConsumer;
-import io.rotamq.core.stream.peer.Peer;
 import io.rotamq.core.stream.peer.PeerMessage.Allowance;
 import io.rotamq.core.stream.peer.PeerMessage.Deliveries;
 import io.rotamq.core.stream.peer.PeerMessage.Dispatched;
 import io.rotamq.core.stream.peer.PeerMessage.HeldKey;
 import io.rotamq.core.stream.peer.PeerMessage.Settlement;
 import io.rotamq.core.stream.peer.PeerMessage.Superseded;
+import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.core.stream.peer.StreamPeers;
 import io.rotamq.mqtt.UserProperties;
 import java.util.ArrayDeque;
@@ -37,7 +37,7 @@ final class ConsumerQueue {
     final long rank;
     private final StreamPeers peers;
     private final Listener listener;
-    private final Map<Peer, Flow> flows = new LinkedHashMap<>();
+    private final Map<StreamPeer, Flow> flows = new LinkedHashMap<>();
     private final Deque<Item> queue = new ArrayDeque<>();
     private long queuedBytes;
     private long sent;
@@ -55,7 +55,7 @@ final class ConsumerQueue {
 
     /** The deliveries of one leader. */
     private static final class Flow {
-        final Peer leader;
+        final StreamPeer leader;
         long generation;
         long lastSent;
 
@@ -69,7 +69,7 @@ final class ConsumerQueue {
         boolean recalled;
         boolean changed;
 
-        Flow(Peer leader) {
+        Flow(StreamPeer leader) {
             this.leader = leader;
         }
     }
@@ -91,7 +91,7 @@ final class ConsumerQueue {
             this.arrivedAt = now;
         }
 
-        Peer leader() {
+        StreamPeer leader() {
             return flow.leader;
         }
 
@@ -117,7 +117,7 @@ final class ConsumerQueue {
             return new Settlement(rank, id, result);
         }
 
-        boolean isNamedBy(Peer from, Superseded message) {
+        boolean isNamedBy(StreamPeer from, Superseded message) {
             return id == message.id() && rank == message.consumer() && flow.leader.equals(from);
         }
 
@@ -143,7 +143,7 @@ final class ConsumerQueue {
         this.listener = listener;
     }
 
-    void receive(Peer from, Deliveries batch, long now) {
+    void receive(StreamPeer from, Deliveries batch, long now) {
         Flow flow = flow(from);
         if (batch.generation() != flow.generation) {
             return;
@@ -204,7 +204,7 @@ final class ConsumerQueue {
             recall();
         } else if (reserved || sent > sentAtTick) {
             // An equal share, or busy leaders could keep the queue from ever running empty.
-            List<Peer> leaders = peers.leaders();
+            List<StreamPeer> leaders = peers.leaders();
             leaders.forEach(
                     leader ->
                             grant(
@@ -244,7 +244,7 @@ final class ConsumerQueue {
     }
 
     /** Passes on the allowances that have changed since the last call. */
-    void report(BiConsumer<Peer, Allowance> sink) {
+    void report(BiConsumer<StreamPeer, Allowance> sink) {
         for (Flow flow : flows.values()) {
             if (flow.changed) {
                 flow.changed = false;
@@ -256,7 +256,7 @@ final class ConsumerQueue {
         }
     }
 
-    private Flow flow(Peer leader) {
+    private Flow flow(StreamPeer leader) {
         return flows.computeIfAbsent(leader, Flow::new);
     }
 }

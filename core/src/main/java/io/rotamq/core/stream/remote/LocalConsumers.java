@@ -9,7 +9,6 @@ import io.rotamq.core.stream.dispatch.StreamConsumer;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.peer.CoalescedTask;
-import io.rotamq.core.stream.peer.Peer;
 import io.rotamq.core.stream.peer.PeerMessage.Allowance;
 import io.rotamq.core.stream.peer.PeerMessage.ConsumerInfo;
 import io.rotamq.core.stream.peer.PeerMessage.Deliveries;
@@ -17,6 +16,7 @@ import io.rotamq.core.stream.peer.PeerMessage.Evict;
 import io.rotamq.core.stream.peer.PeerMessage.Feedback;
 import io.rotamq.core.stream.peer.PeerMessage.Members;
 import io.rotamq.core.stream.peer.PeerMessage.Superseded;
+import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.core.stream.peer.StreamPeers;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -41,7 +41,7 @@ final class LocalConsumers implements ConsumerQueue.Listener {
     private final Set<ConsumerQueue.Item> inFlight = new LinkedHashSet<>();
     private final Set<ConsumerQueue.Item> held = new LinkedHashSet<>();
     private final Set<ConsumerQueue.Item> overdue = new LinkedHashSet<>();
-    private final Map<Peer, Feedback> feedback = new LinkedHashMap<>();
+    private final Map<StreamPeer, Feedback> feedback = new LinkedHashMap<>();
     private SubscriptionDefinition definition;
     private List<StreamConsumer> connected = List.of();
     private boolean changed = true;
@@ -99,7 +99,7 @@ final class LocalConsumers implements ConsumerQueue.Listener {
         return (int) inFlight.stream().filter(ConsumerQueue.Item::isUntracked).count();
     }
 
-    void receive(Peer from, Deliveries batch) {
+    void receive(StreamPeer from, Deliveries batch) {
         // Those for a departed consumer have been recalled.
         ConsumerQueue queue = queues.get(batch.consumer());
         if (queue != null) {
@@ -108,7 +108,7 @@ final class LocalConsumers implements ConsumerQueue.Listener {
         }
     }
 
-    void receive(Peer from, Superseded message) {
+    void receive(StreamPeer from, Superseded message) {
         supersede(item -> item.isNamedBy(from, message));
     }
 
@@ -224,11 +224,11 @@ final class LocalConsumers implements ConsumerQueue.Listener {
                         stopped && inFlight.isEmpty()));
     }
 
-    private void allow(Peer leader, Allowance allowance) {
+    private void allow(StreamPeer leader, Allowance allowance) {
         feedbackFor(leader).allowances().add(allowance);
     }
 
-    private Feedback feedbackFor(Peer leader) {
+    private Feedback feedbackFor(StreamPeer leader) {
         return feedback.computeIfAbsent(
                 leader, _ -> new Feedback(definition.id(), new ArrayList<>(), new ArrayList<>()));
     }

@@ -6,13 +6,13 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.stream.dispatch.StreamConsumer;
 import io.rotamq.core.stream.peer.CoalescedTask;
-import io.rotamq.core.stream.peer.Peer;
 import io.rotamq.core.stream.peer.PeerMessage.Allowance;
 import io.rotamq.core.stream.peer.PeerMessage.ConsumerInfo;
 import io.rotamq.core.stream.peer.PeerMessage.Deliveries;
 import io.rotamq.core.stream.peer.PeerMessage.Dispatched;
 import io.rotamq.core.stream.peer.PeerMessage.Settlement;
 import io.rotamq.core.stream.peer.PeerMessage.Superseded;
+import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.core.stream.peer.StreamPeers;
 import io.rotamq.mqtt.Publish;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ final class RemoteConsumer implements StreamConsumer {
     private static final int MAX_BATCH_BYTES = 256 << 10;
 
     private final StreamPeers peers;
-    private final Peer peer;
+    private final StreamPeer peer;
     private final long subscription;
     private final ConsumerInfo info;
     private final CoalescedTask flush;
@@ -51,7 +51,7 @@ final class RemoteConsumer implements StreamConsumer {
     private int limit;
 
     RemoteConsumer(
-            StreamPeers peers, Peer peer, long subscription, ConsumerInfo info, EventLoop loop) {
+            StreamPeers peers, StreamPeer peer, long subscription, ConsumerInfo info, EventLoop loop) {
         this.peers = peers;
         this.peer = peer;
         this.subscription = subscription;

@@ -7,13 +7,13 @@ import io.rotamq.core.stream.dispatch.StreamConsumer;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.pace.Pace;
-import io.rotamq.core.stream.peer.Peer;
 import io.rotamq.core.stream.peer.PeerMessage.Allowance;
 import io.rotamq.core.stream.peer.PeerMessage.Assignment;
 import io.rotamq.core.stream.peer.PeerMessage.ConsumerInfo;
 import io.rotamq.core.stream.peer.PeerMessage.Feedback;
 import io.rotamq.core.stream.peer.PeerMessage.Members;
 import io.rotamq.core.stream.peer.PeerMessage.Settlement;
+import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.core.stream.peer.StreamPeers;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -36,7 +36,7 @@ final class RemoteGroup implements ConsumerGroup {
     private final ConsumerGroup local;
     private final EventLoop loop;
     private final Pace pace;
-    private final Map<Peer, NodeView> nodes = new LinkedHashMap<>();
+    private final Map<StreamPeer, NodeView> nodes = new LinkedHashMap<>();
     private final long[] acceptedEpochs;
     private SubscriptionDefinition definition;
     private Runnable wake = () -> {};
@@ -147,7 +147,7 @@ final class RemoteGroup implements ConsumerGroup {
     }
 
     void peersChanged() {
-        for (Peer peer : List.copyOf(nodes.keySet())) {
+        for (StreamPeer peer : List.copyOf(nodes.keySet())) {
             if (!peers.isOpen(peer)) {
                 Objects.requireNonNull(nodes.remove(peer))
                         .proxies()
@@ -166,7 +166,7 @@ final class RemoteGroup implements ConsumerGroup {
         }
     }
 
-    void receive(Peer from, Members members) {
+    void receive(StreamPeer from, Members members) {
         NodeView old = nodes.get(from);
         Map<Long, RemoteConsumer> proxies = old == null ? new HashMap<>() : old.proxies();
         Set<Long> present = new HashSet<>();
@@ -183,14 +183,14 @@ final class RemoteGroup implements ConsumerGroup {
         refresh();
     }
 
-    void receive(Peer from, Assignment message) {
+    void receive(StreamPeer from, Assignment message) {
         if (from.equals(peers.leader(0)) && !from.node().equals(peers.self())) {
             assignment = message.clientIds();
             refresh();
         }
     }
 
-    void receive(Peer from, Feedback feedback) {
+    void receive(StreamPeer from, Feedback feedback) {
         NodeView view = nodes.get(from);
         if (view == null) {
             return;

@@ -7,7 +7,7 @@ import io.rotamq.mqtt.codec.ForwardedProperties;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.mqtt.topic.Utf8;
 import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.publish.Publisher.Limits;
+import io.rotamq.server.api.publish.HttpPublisher.Limits;
 import io.rotamq.server.text.Tokens;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;

@@ -3,7 +3,7 @@ package io.rotamq.server.bridge.relay;
 import io.rotamq.mqtt.topic.TopicName;
 
 /**
- * Judges the failures of a message that the receiver has not explained: by its {@link Suspicion}
+ * Judges the failures of a message that the receiver has not explained: by its {@link GiveUpPolicy}
  * the first time, and by the {@link RefusedTopics} after that. One thread.
  */
 final class Failures {
@@ -42,7 +42,7 @@ final class Failures {
         if (transfer.suspicion == null) {
             boolean large = kind == Kind.DISCONNECT && transfer.bytes() > largestAccepted;
             transfer.suspicion =
-                    new Suspicion(
+                    new GiveUpPolicy(
                             topic,
                             large ? transfer.bytes() : 0,
                             topics.hasRefused(now) ? 0 : kind.patienceMillis,

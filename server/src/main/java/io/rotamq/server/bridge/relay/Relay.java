@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>MQTT 3 refuses a message by closing the connection. So after a lost connection the window
  * starts at one, and a message that is alone in flight at such a loss comes under {@link
- * Suspicion}. So does one that is refused with 0x83, which may be for now or for good.
+ * GiveUpPolicy}. So does one that is refused with 0x83, which may be for now or for good.
  */
 public final class Relay {
 
@@ -74,7 +74,7 @@ public final class Relay {
     private @Nullable Receiver receiver;
 
     /** Not null while its probe is in flight, which is then the only message. */
-    private @Nullable Suspicion probing;
+    private @Nullable GiveUpPolicy probing;
 
     /** Whether nothing may join the message that is in flight. */
     private boolean isolated;
@@ -143,7 +143,7 @@ public final class Relay {
             }
             requeue();
         }
-        Suspicion suspicion = waiting.getFirst().suspicion;
+        GiveUpPolicy suspicion = waiting.getFirst().suspicion;
         if (suspicion != null
                 && inFlight.isEmpty()
                 && (sendProbe(to, suspicion, now) || suspicion.isPostponed(now))) {
@@ -164,7 +164,7 @@ public final class Relay {
         }
     }
 
-    private boolean sendProbe(Receiver to, Suspicion suspicion, long now) {
+    private boolean sendProbe(Receiver to, GiveUpPolicy suspicion, long now) {
         Transfer probe = suspicion.probe(waiting, now);
         if (probe != null) {
             bytes += probe.bytes();
@@ -270,7 +270,7 @@ public final class Relay {
             deliver(transfer);
             return;
         }
-        Suspicion suspicion = refused.getFirst().suspicion;
+        GiveUpPolicy suspicion = refused.getFirst().suspicion;
         if (suspicion != null) {
             suspicion.overtaken();
         }
@@ -375,7 +375,7 @@ public final class Relay {
 
     /** Lets the suspect wait on the next connection, which meanwhile serves the other direction. */
     public void postpone(long minMillis, long maxMillis) {
-        Suspicion suspicion = suspicion();
+        GiveUpPolicy suspicion = suspicion();
         if (suspicion != null) {
             suspicion.postpone(minMillis, maxMillis, clock.getAsLong());
         }
@@ -383,11 +383,11 @@ public final class Relay {
 
     /** Whether it needs more of the sender's messages, to find one to probe with. */
     public boolean lacksProbe() {
-        Suspicion suspicion = suspicion();
+        GiveUpPolicy suspicion = suspicion();
         return suspicion != null && suspicion.lacksProbe();
     }
 
-    private @Nullable Suspicion suspicion() {
+    private @Nullable GiveUpPolicy suspicion() {
         Transfer first = first();
         return first == null ? null : first.suspicion;
     }

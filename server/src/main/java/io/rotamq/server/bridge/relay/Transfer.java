@@ -28,7 +28,7 @@ public final class Transfer {
     long sequence;
 
     /** Null until it has failed alone, without a clear reason. */
-    @Nullable Suspicion suspicion;
+    @Nullable GiveUpPolicy suspicion;
 
     /**
      * @param original as it was received; null for a message of the bridge itself

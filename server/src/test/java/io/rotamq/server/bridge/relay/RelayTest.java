@@ -278,7 +278,7 @@ class RelayTest implements Receiver, Relay.Outcomes {
 
     private void runUntilEmpty(Runnable answer) {
         while (relay.held() > 0) {
-            assertThat(now).as("time").isLessThan(10 * Suspicion.REPEAT_MILLIS);
+            assertThat(now).as("time").isLessThan(10 * GiveUpPolicy.REPEAT_MILLIS);
             if (wire.isEmpty()) {
                 now += 50;
                 relay.send();
@@ -305,7 +305,7 @@ class RelayTest implements Receiver, Relay.Outcomes {
     /** Closes the connection, for a second, over each message that it does not take. */
     private void serve(Predicate<Publish> takes) {
         while (!wire.isEmpty()) {
-            assertThat(now).as("time").isLessThan(10 * Suspicion.REPEAT_MILLIS);
+            assertThat(now).as("time").isLessThan(10 * GiveUpPolicy.REPEAT_MILLIS);
             if (takes.test(wire.getFirst())) {
                 accept();
             } else {

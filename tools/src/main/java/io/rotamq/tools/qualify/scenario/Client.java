@@ -32,10 +32,10 @@ public final class Client {
     private final String name;
     private final String clientId;
     private final Set<String> filters = new LinkedHashSet<>();
-    private final Deque<Delivery> unanswered = new ArrayDeque<>();
-    private final Map<Delivery, Integer> answers = new HashMap<>();
+    private final Deque<ReceivedPublish> unanswered = new ArrayDeque<>();
+    private final Map<ReceivedPublish, Integer> answers = new HashMap<>();
     private final SubscriptionLedger ledger = new SubscriptionLedger();
-    private Consumer<Delivery> handler = Delivery::complete;
+    private Consumer<ReceivedPublish> handler = ReceivedPublish::complete;
     private int sessionExpiry;
     private int receiveMaximum = 100;
     private boolean sessionStored;
@@ -62,7 +62,7 @@ public final class Client {
     }
 
     /** Replaces the handler of further deliveries. */
-    public Client onDelivery(Consumer<Delivery> handler) {
+    public Client onDelivery(Consumer<ReceivedPublish> handler) {
         this.handler = handler;
         return this;
     }
@@ -159,14 +159,14 @@ public final class Client {
     }
 
     /** All deliveries to this client, in order of arrival. */
-    public List<Delivery> deliveries() {
+    public List<ReceivedPublish> deliveries() {
         return scenario.deliveries().stream()
                 .filter(delivery -> delivery.client() == this)
                 .toList();
     }
 
     /** The deliveries of one record to this client, in order of arrival. */
-    public List<Delivery> copies(EventId event) {
+    public List<ReceivedPublish> copies(EventId event) {
         return deliveries().stream().filter(delivery -> delivery.event().equals(event)).toList();
     }
 
@@ -192,11 +192,11 @@ public final class Client {
     }
 
     /** Answers in order of arrival [MQTT-4.6.0-2], [MQTT-4.6.0-3]. */
-    void answer(Delivery delivery, int reasonCode) {
+    void answer(ReceivedPublish delivery, int reasonCode) {
         answers.put(delivery, reasonCode);
         Integer code;
         while ((code = answers.remove(unanswered.peek())) != null) {
-            Delivery next = unanswered.remove();
+            ReceivedPublish next = unanswered.remove();
             connection()
                     .send(Packets.acknowledgement(answerType(next.qos()), next.packetId(), code));
             next.answered();
@@ -263,7 +263,7 @@ public final class Client {
                                                 name
                                                         + " received a message that this run did"
                                                         + " not publish; see the packet log"));
-        Delivery delivery = new Delivery(this, event, publish, scenario.loop, micros);
+        ReceivedPublish delivery = new ReceivedPublish(this, event, publish, scenario.loop, micros);
         PacketInfo info =
                 new PacketInfo(delivery.packetId(), delivery.dup(), delivery.identifiers());
         delivery.classified(
@@ -278,7 +278,7 @@ public final class Client {
     }
 
     /** The rules that hold for every QoS 1 and QoS 2 delivery, in whichever check. */
-    private void checkFlow(Delivery delivery) {
+    private void checkFlow(ReceivedPublish delivery) {
         EventId event = delivery.event();
         if (copies(event).stream()
                 .anyMatch(

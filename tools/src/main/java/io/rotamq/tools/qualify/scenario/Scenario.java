@@ -29,7 +29,7 @@ public final class Scenario {
     private final String clientPrefix;
     private final Capabilities capabilities;
     private final List<Client> clients = new ArrayList<>();
-    private final List<Delivery> deliveries = new ArrayList<>();
+    private final List<ReceivedPublish> deliveries = new ArrayList<>();
     private final List<ClientEvent> events = new ArrayList<>();
     private final List<String> published = new ArrayList<>();
     private final Map<String, Long> sequences = new HashMap<>();
@@ -152,11 +152,11 @@ public final class Scenario {
         events.add(new ClientEvent(loop.micros(), client.toString(), event));
     }
 
-    List<Delivery> deliveries() {
+    List<ReceivedPublish> deliveries() {
         return deliveries;
     }
 
-    void add(Delivery delivery) {
+    void add(ReceivedPublish delivery) {
         deliveries.add(delivery);
     }
 
@@ -209,7 +209,7 @@ public final class Scenario {
                 finding,
                 check.ofGate() && finding.verdict() == Verdict.CONFORMS,
                 published,
-                deliveries.stream().map(Delivery::trace).toList(),
+                deliveries.stream().map(ReceivedPublish::trace).toList(),
                 events,
                 cleanupFailures);
     }

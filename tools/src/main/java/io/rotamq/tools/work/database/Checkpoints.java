@@ -1,7 +1,7 @@
 package io.rotamq.tools.work.database;
 
-import io.rotamq.tools.work.handler.Group;
 import io.rotamq.tools.work.handler.Job;
+import io.rotamq.tools.work.handler.JobGroup;
 import io.rotamq.worker.event.DeviceKey;
 import io.rotamq.worker.event.Event;
 import io.rotamq.worker.event.Message;
@@ -28,7 +28,7 @@ final class Checkpoints {
     private static final long PER_PARTITION = 1;
     private static final long PER_KEY = 2;
 
-    private final Group group;
+    private final JobGroup group;
     private final String scope;
     private final Set<Long> checkedStreams = ConcurrentHashMap.newKeySet();
 
@@ -40,7 +40,7 @@ final class Checkpoints {
     /**
      * @param name that of {@code --checkpoint}, or empty
      */
-    Checkpoints(Group group, String name) {
+    Checkpoints(JobGroup group, String name) {
         this.group = group;
         scope = group.filter() + "\0" + name + "\0";
     }

@@ -2,8 +2,8 @@ package io.rotamq.tools.work.database;
 
 import static io.rotamq.tools.client.OptionValues.require;
 
-import io.rotamq.tools.work.handler.Group;
 import io.rotamq.tools.work.handler.Job;
+import io.rotamq.tools.work.handler.JobGroup;
 import io.rotamq.tools.work.handler.Outcome;
 import io.rotamq.tools.work.output.Output;
 import io.rotamq.worker.gate.HandlerException;
@@ -84,7 +84,7 @@ final class DatabaseOutput implements Output {
     }
 
     @Override
-    public void joined(Group group) {
+    public void joined(JobGroup group) {
         if (!group.durable()) {
             List<Parameter> unknown =
                     List.of(Parameter.ID, Parameter.KEY, Parameter.TIME, Parameter.PUBLISHER);

@@ -29,7 +29,7 @@ public interface JobHandler extends AutoCloseable {
     }
 
     /** Throws IllegalArgumentException if it cannot work in that group. On the event loop. */
-    default void joined(Group group) {}
+    default void joined(JobGroup group) {}
 
     @Override
     default void close() {}

@@ -1,7 +1,7 @@
 package io.rotamq.tools.work.kafka;
 
-import io.rotamq.tools.work.handler.Group;
 import io.rotamq.tools.work.handler.Job;
+import io.rotamq.tools.work.handler.JobGroup;
 import io.rotamq.tools.work.handler.Outcome;
 import io.rotamq.tools.work.output.Output;
 import java.time.Duration;
@@ -59,7 +59,7 @@ final class KafkaOutput implements Output {
     }
 
     @Override
-    public void joined(Group group) {
+    public void joined(JobGroup group) {
         if (!warned && group.durable() && !group.ordersKeys() && !group.ordersPartitions()) {
             warned = true;
             log.accept(

@@ -1,7 +1,7 @@
 package io.rotamq.tools.work.output;
 
-import io.rotamq.tools.work.handler.Group;
 import io.rotamq.tools.work.handler.Job;
+import io.rotamq.tools.work.handler.JobGroup;
 import io.rotamq.tools.work.handler.Outcome;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ public interface Output extends AutoCloseable {
      * IllegalArgumentException if it cannot keep its promise there, which ends the runner with
      * status 2.
      */
-    default void joined(Group group) {}
+    default void joined(JobGroup group) {}
 
     /**
      * Writes jobs in the order given. Up to {@code --concurrency} calls run at once, which share no

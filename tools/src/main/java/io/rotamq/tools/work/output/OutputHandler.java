@@ -2,8 +2,8 @@ package io.rotamq.tools.work.output;
 
 import io.netty.channel.EventLoop;
 import io.rotamq.tools.work.handler.Execution;
-import io.rotamq.tools.work.handler.Group;
 import io.rotamq.tools.work.handler.Job;
+import io.rotamq.tools.work.handler.JobGroup;
 import io.rotamq.tools.work.handler.JobHandler;
 import io.rotamq.tools.work.handler.Outcome;
 import java.util.List;
@@ -46,7 +46,7 @@ public final class OutputHandler implements JobHandler {
     }
 
     @Override
-    public void joined(Group group) {
+    public void joined(JobGroup group) {
         output.joined(group);
     }
 

@@ -2,8 +2,8 @@ package io.rotamq.tools.work.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.tools.work.handler.Group;
 import io.rotamq.tools.work.handler.Job;
+import io.rotamq.tools.work.handler.JobGroup;
 import io.rotamq.worker.event.DeviceKey;
 import io.rotamq.worker.jdbc.JdbcStore;
 import io.rotamq.worker.position.JobCheckpoints;
@@ -23,7 +23,7 @@ class CheckpointsTest {
                     0);
 
     private static Checkpoints of(String type) {
-        return new Checkpoints(new Group("db", "$share/db/meters/#", true, type), "second");
+        return new Checkpoints(new JobGroup("db", "$share/db/meters/#", true, type), "second");
     }
 
     @Test

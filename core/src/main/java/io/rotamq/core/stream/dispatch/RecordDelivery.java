@@ -6,7 +6,7 @@ import io.rotamq.core.stream.failure.RedrivenJob;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt to deliver a record. It ends with its first result. */
-final class Delivery implements JobListener {
+final class RecordDelivery implements JobListener {
     final PartitionDispatcher dispatcher;
     final long offset;
     final ConsumerState consumer;
@@ -28,13 +28,13 @@ final class Delivery implements JobListener {
     DelayedJobs.@Nullable Job delay;
 
     /** Neighbours in the order of sending. */
-    @Nullable Delivery previous;
+    @Nullable RecordDelivery previous;
 
-    @Nullable Delivery next;
+    @Nullable RecordDelivery next;
 
     private final InFlight owner;
 
-    Delivery(
+    RecordDelivery(
             InFlight owner,
             PartitionDispatcher dispatcher,
             long offset,

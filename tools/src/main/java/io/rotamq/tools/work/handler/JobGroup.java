@@ -8,7 +8,7 @@ package io.rotamq.tools.work.handler;
  * @param durable whether it is a durable group of RotaMQ, whose jobs have an id and a position
  * @param type such as {@code key_shared} or {@code failover}; empty if the broker does not say
  */
-public record Group(String name, String filter, boolean durable, String type) {
+public record JobGroup(String name, String filter, boolean durable, String type) {
     /** Whether one runner at a time has a partition, and gets its jobs in order. */
     public boolean ordersPartitions() {
         return durable && (type.equals("failover") || type.equals("exclusive"));

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * The link's threads, listening socket and outgoing connections. gRPC runs directly on these
  * threads, and each outgoing connection on its peer's thread, which avoids most thread switches.
  */
-final class Transport {
+final class LinkTransport {
     /** The largest MQTT message, plus room for framing. */
     static final int LARGEST_BATCH = (256 << 20) + (1 << 20);
 
@@ -40,7 +40,7 @@ final class Transport {
     private final @Nullable ReloadingSslContext serverTls;
     private final @Nullable ReloadingSslContext clientTls;
 
-    Transport(LinkSettings settings) throws IOException {
+    LinkTransport(LinkSettings settings) throws IOException {
         this.settings = settings;
         LinkTls tls = settings.tls();
         serverTls =

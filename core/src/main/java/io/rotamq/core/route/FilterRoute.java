@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * The destinations of one topic filter: its groups, and the shards and other nodes with plain
  * subscribers. Immutable; adding or removing a group is cheap however many there are.
  */
-public final class Route {
-    public static final Route NONE = new Route(0, 0, Ranks.none());
+public final class FilterRoute {
+    public static final FilterRoute NONE = new FilterRoute(0, 0, Ranks.none());
 
     private final long shards;
     private final long peers;
@@ -19,7 +19,7 @@ public final class Route {
     /** Built on first use; racing threads build equal arrays. */
     private Group @Nullable [] array;
 
-    private Route(long shards, long peers, Ranks<Entry> groups) {
+    private FilterRoute(long shards, long peers, Ranks<Entry> groups) {
         this.shards = shards;
         this.peers = peers;
         this.groups = groups;
@@ -55,35 +55,35 @@ public final class Route {
         return built;
     }
 
-    public Route withShard(int shard) {
-        return (shards & 1L << shard) != 0 ? this : new Route(shards | 1L << shard, peers, groups);
+    public FilterRoute withShard(int shard) {
+        return (shards & 1L << shard) != 0 ? this : new FilterRoute(shards | 1L << shard, peers, groups);
     }
 
     /** Null if no destination remains. */
-    public @Nullable Route withoutShard(int shard) {
-        return new Route(shards & ~(1L << shard), peers, groups).orNull();
+    public @Nullable FilterRoute withoutShard(int shard) {
+        return new FilterRoute(shards & ~(1L << shard), peers, groups).orNull();
     }
 
-    public Route withPeer(int slot) {
-        return (peers & 1L << slot) != 0 ? this : new Route(shards, peers | 1L << slot, groups);
-    }
-
-    /** Null if no destination remains. */
-    public @Nullable Route withoutPeer(int slot) {
-        return new Route(shards, peers & ~(1L << slot), groups).orNull();
-    }
-
-    public Route with(Entry group) {
-        return new Route(shards, peers, groups.with(group));
+    public FilterRoute withPeer(int slot) {
+        return (peers & 1L << slot) != 0 ? this : new FilterRoute(shards, peers | 1L << slot, groups);
     }
 
     /** Null if no destination remains. */
-    public @Nullable Route without(Entry group) {
+    public @Nullable FilterRoute withoutPeer(int slot) {
+        return new FilterRoute(shards, peers & ~(1L << slot), groups).orNull();
+    }
+
+    public FilterRoute with(Entry group) {
+        return new FilterRoute(shards, peers, groups.with(group));
+    }
+
+    /** Null if no destination remains. */
+    public @Nullable FilterRoute without(Entry group) {
         int at = groups.find(group.position());
-        return at < 0 ? this : new Route(shards, peers, groups.without(at)).orNull();
+        return at < 0 ? this : new FilterRoute(shards, peers, groups.without(at)).orNull();
     }
 
-    private @Nullable Route orNull() {
+    private @Nullable FilterRoute orNull() {
         return shards == 0 && peers == 0 && groups.size() == 0 ? null : this;
     }
 }

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Takes a batch of published records through {@code deduplicate} and then {@code sequence}. */
-final class Admission {
+final class GateAdmission {
     private final GateContext context;
     private final Rules rules;
     private final GateState state;
@@ -42,7 +42,7 @@ final class Admission {
         }
     }
 
-    Admission(
+    GateAdmission(
             GateContext context,
             Rules rules,
             GateState state,

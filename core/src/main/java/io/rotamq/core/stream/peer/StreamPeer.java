@@ -4,7 +4,7 @@ package io.rotamq.core.stream.peer;
  * One session with a node, or this node itself. Messages arrive once and in order until the session
  * ends. Any shard.
  */
-public interface Peer {
+public interface StreamPeer {
     String node();
 
     /** Does nothing once the session has ended. */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A probe overtakes the message if the receiver has just recovered. So it is the first message
  * of another topic where possible, which keeps the order of each topic.
  */
-final class Suspicion {
+final class GiveUpPolicy {
 
     /** The failures before a probe, and again after one that was accepted. */
     static final int FAILURES = 2;
@@ -49,7 +49,7 @@ final class Suspicion {
      * @param sizeBound the suspect's size if that may be the cause, and otherwise 0
      * @param patience how long the receiver may fail before the message is doubted
      */
-    Suspicion(TopicName topic, long sizeBound, long patience, long now) {
+    GiveUpPolicy(TopicName topic, long sizeBound, long patience, long now) {
         this.topic = topic;
         this.sizeBound = sizeBound;
         this.patientUntil = now + patience;

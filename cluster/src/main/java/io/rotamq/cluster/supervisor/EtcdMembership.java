@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  * @param initialCluster etcd's flag of that name
  * @param voters as last seen
  */
-record Membership(
+record EtcdMembership(
         Founding founding, Peer self, long id, Role role, String initialCluster, Voters voters) {
 
     enum Role {
@@ -31,7 +31,7 @@ record Membership(
      * @param tickets of the founding members, by name
      */
     record Founding(long generation, String token, Map<String, String> tickets) {
-        boolean invites(Report report) {
+        boolean invites(MemberReport report) {
             return report.ticket().equals(tickets.get(report.self().name()));
         }
     }
@@ -39,8 +39,8 @@ record Membership(
     /** The voting members at an index of etcd's log. */
     record Voters(List<Peer> peers, long index) {}
 
-    static Membership founding(Founding founding, Peer self, List<Peer> peers) {
-        return new Membership(
+    static EtcdMembership founding(Founding founding, Peer self, List<Peer> peers) {
+        return new EtcdMembership(
                 founding,
                 self,
                 0,
@@ -51,12 +51,12 @@ record Membership(
                 new Voters(peers, 0));
     }
 
-    Membership voting(long memberId, Voters seen) {
-        return new Membership(founding, self, memberId, Role.VOTER, initialCluster, seen);
+    EtcdMembership voting(long memberId, Voters seen) {
+        return new EtcdMembership(founding, self, memberId, Role.VOTER, initialCluster, seen);
     }
 
-    Membership retired() {
-        return new Membership(founding, self, id, Role.RETIRED, initialCluster, voters);
+    EtcdMembership retired() {
+        return new EtcdMembership(founding, self, id, Role.RETIRED, initialCluster, voters);
     }
 
     boolean isIn(Founding other) {

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * {@code POST /publish}: publishes one message, and answers when a client would have got its
  * PUBACK. A request reserves memory from a shared budget before its body is read.
  */
-public final class PublishHandler implements Route.Handler {
+public final class HttpPublishHandler implements Route.Handler {
     /** Room for the JSON keys and for the encoding overhead of small messages. */
     private static final int ENVELOPE_BYTES = 64 * 1024;
 
@@ -31,12 +31,12 @@ public final class PublishHandler implements Route.Handler {
     private static final long MEMORY_BUDGET = 64L << 20;
     private static final long TIMEOUT_SECONDS = 60;
 
-    private final Publisher publisher;
+    private final HttpPublisher publisher;
     private final Supplier<Phase> phase;
     private final long maxBodySize;
     private final Semaphore permits;
 
-    public PublishHandler(Publisher publisher, Supplier<Phase> phase) {
+    public HttpPublishHandler(HttpPublisher publisher, Supplier<Phase> phase) {
         this.publisher = publisher;
         this.phase = phase;
         // As base64 a message is a third larger; text with many escapes may be too large.

@@ -17,25 +17,25 @@ import java.util.Set;
  * part, since checking text byte by byte through a buffer costs more than that. Used and forgotten
  * within one call of the decoder.
  */
-final class Frame {
+final class PacketCursor {
     private byte[] bytes;
     private int position;
     private int limit;
 
-    Frame(byte[] bytes, int from, int to) {
+    PacketCursor(byte[] bytes, int from, int to) {
         this.bytes = bytes;
         this.position = from;
         this.limit = to;
     }
 
-    static Frame of(ByteBuf in, int index, int length) {
+    static PacketCursor of(ByteBuf in, int index, int length) {
         if (in.hasArray()) {
             int from = in.arrayOffset() + index;
-            return new Frame(in.array(), from, from + length);
+            return new PacketCursor(in.array(), from, from + length);
         }
         byte[] copy = new byte[length];
         in.getBytes(index, copy);
-        return new Frame(copy, 0, length);
+        return new PacketCursor(copy, 0, length);
     }
 
     /** Starts over with a whole array. */

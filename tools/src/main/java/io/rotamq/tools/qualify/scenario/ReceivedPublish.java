@@ -10,7 +10,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** One received PUBLISH, and the times at which its worker processed it. */
-public final class Delivery {
+public final class ReceivedPublish {
     private final Client client;
     private final int connection;
     private final EventId event;
@@ -23,7 +23,7 @@ public final class Delivery {
     private String copy = "first";
     private String outcome = "held";
 
-    Delivery(Client client, EventId event, MqttMessage packet, TaskLoop loop, long receivedMicros) {
+    ReceivedPublish(Client client, EventId event, MqttMessage packet, TaskLoop loop, long receivedMicros) {
         this.client = client;
         this.connection = client.connectionNumber();
         this.event = event;

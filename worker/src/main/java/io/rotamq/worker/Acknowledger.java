@@ -2,7 +2,7 @@ package io.rotamq.worker;
 
 /** The broker's side of a record. It is finished once, by {@link #done} or {@link #handBack}. */
 @FunctionalInterface
-interface Delivery {
+interface Acknowledger {
     /** The record's outcome is stored, or the broker has revoked it. */
     void done();
 

@@ -11,15 +11,15 @@ import org.jspecify.annotations.Nullable;
  * @param inventory null unless that was a disk
  */
 @Internal
-public record Candidate(long backupTime, @Nullable Inventory inventory) {
+public record FoundingNode(long backupTime, @Nullable Inventory inventory) {
 
     RecordFields fields() {
         RecordFields fields = new RecordFields().with("backup", backupTime);
         return inventory == null ? fields : fields.with("inventory", inventory.text());
     }
 
-    static Candidate of(RecordFields fields) {
-        return new Candidate(
+    static FoundingNode of(RecordFields fields) {
+        return new FoundingNode(
                 fields.number("backup", 0), Inventory.parse(fields.text("inventory", "")));
     }
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.ExecutionException;
  * cast the same vote, or take each other's place. Decided on the supervisor's thread; any thread
  * may wait.
  */
-final class Admission {
+final class DuplicateNameGuard {
     /** The first calls of a process that has just started can time out. */
     private static final int ATTEMPTS_WITHOUT_ANSWER = 3;
 
@@ -38,7 +38,7 @@ final class Admission {
     }
 
     /** Returns why the node is not admitted, or nothing. */
-    String decide(Verdict verdict, Report own) {
+    String decide(Verdict verdict, MemberReport own) {
         String obstacle =
                 switch (verdict) {
                     case Verdict.Own() -> "";

@@ -12,13 +12,13 @@ import io.rotamq.mqtt.topic.TopicName;
 import org.jspecify.annotations.Nullable;
 
 /** Refuses a publish that backlogs, memory or disk have no room for. Owned by one shard. */
-public final class Admission {
+public final class PublishAdmission {
     private final Dispatcher dispatcher;
     private final MemoryBudget memory;
     private final ShardStorage storage;
     private final PublishPort shards;
 
-    public Admission(
+    public PublishAdmission(
             Dispatcher dispatcher, MemoryBudget memory, ShardStorage storage, PublishPort shards) {
         this.dispatcher = dispatcher;
         this.memory = memory;

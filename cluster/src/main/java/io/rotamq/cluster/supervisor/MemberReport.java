@@ -12,19 +12,19 @@ import org.jspecify.annotations.Nullable;
  * @param membership null without one
  * @param fault why its etcd does not run; empty if it does, or if that is unknown
  */
-record Report(
+record MemberReport(
         Peer self,
         List<Peer> listed,
         String ticket,
-        @Nullable Membership membership,
+        @Nullable EtcdMembership membership,
         Health health,
         String fault) {
 
-    Report(
+    MemberReport(
             Peer self,
             List<Peer> listed,
             String ticket,
-            @Nullable Membership membership,
+            @Nullable EtcdMembership membership,
             Health health) {
         this(self, listed, ticket, membership, health, "");
     }
@@ -42,10 +42,10 @@ record Report(
     }
 
     /** Its membership, unless its etcd cannot or must not run with it. */
-    @Nullable Membership usable() {
+    @Nullable EtcdMembership usable() {
         return membership != null
                         && health != Health.DAMAGED
-                        && membership.role() != Membership.Role.RETIRED
+                        && membership.role() != EtcdMembership.Role.RETIRED
                         && membership.self().equals(self)
                 ? membership
                 : null;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A received job and its state in the runner. The event loop owns the state. */
-final class Delivery {
+final class ReceivedJob {
     static final String SETTLE_PROPERTY = "rotamq-settle";
 
     private static final List<String> STREAM_PROPERTIES =
@@ -95,16 +95,16 @@ final class Delivery {
     /** The connection that a delivery came on. */
     interface Owner {
         /** The job is done or dead, or its retry is the broker's to make. */
-        void ended(Delivery delivery, Outcome outcome);
+        void ended(ReceivedJob delivery, Outcome outcome);
 
         /** The group's limit, which an operator may set while a job keeps failing; 0 for none. */
         int maxAttempts();
 
         /** The job goes back without an attempt, to come again after the delay. */
-        void handBack(Delivery delivery, Duration delay);
+        void handBack(ReceivedJob delivery, Duration delay);
     }
 
-    Delivery(MqttPublishMessage publish, Terms terms, WorkSettings.Jobs settings, Owner owner) {
+    ReceivedJob(MqttPublishMessage publish, Terms terms, WorkSettings.Jobs settings, Owner owner) {
         this.terms = terms;
         this.settings = settings;
         this.owner = owner;
@@ -178,7 +178,7 @@ final class Delivery {
     }
 
     /** Whether it came on the same connection, and is later in the same partition. */
-    boolean follows(Delivery other) {
+    boolean follows(ReceivedJob other) {
         return owner.equals(other.owner)
                 && partitionOrdered
                 && partition() == other.partition()

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * stored when it was replaced. Value and what lies below are volatile: a reader that sees them sees
  * all that the writer did before. Written only under the lock of {@link LevelTree}.
  */
-final class Node<V> implements Children<V> {
+final class TrieNode<V> implements Children<V> {
     /** Result of {@link #consume}: the topic is not below this node. */
     static final int NONE = -1;
 
@@ -32,7 +32,7 @@ final class Node<V> implements Children<V> {
     private volatile @Nullable V value;
     private volatile @Nullable Children<V> children;
 
-    Node(byte[] label, int hash, @Nullable V value, @Nullable Children<V> children) {
+    TrieNode(byte[] label, int hash, @Nullable V value, @Nullable Children<V> children) {
         this.label = label;
         this.hash = hash;
         this.value = value;
@@ -40,9 +40,9 @@ final class Node<V> implements Children<V> {
     }
 
     /** A node for the levels of {@code key} from {@code position} to the end. */
-    static <V> Node<V> leaf(byte[] key, int position, long hashKey, V value) {
+    static <V> TrieNode<V> leaf(byte[] key, int position, long hashKey, V value) {
         byte[] label = Arrays.copyOfRange(key, position, key.length);
-        return new Node<>(label, Levels.hash(label, 0, Levels.end(label, 0), hashKey), value, null);
+        return new TrieNode<>(label, Levels.hash(label, 0, Levels.end(label, 0), hashKey), value, null);
     }
 
     @Nullable V value() {
@@ -73,11 +73,11 @@ final class Node<V> implements Children<V> {
      * The child that begins with the level of {@code key} at {@code position}, wildcards taken
      * literally.
      */
-    @Nullable Node<V> child(byte[] key, int position, long hashKey) {
+    @Nullable TrieNode<V> child(byte[] key, int position, long hashKey) {
         Children<V> children = this.children;
         return switch (children) {
             case null -> null;
-            case Node<V> only ->
+            case TrieNode<V> only ->
                     Levels.sameLevel(only.label, 0, Levels.end(only.label, 0), key, position)
                             ? only
                             : null;

@@ -27,7 +27,7 @@ import java.util.concurrent.locks.LockSupport;
  * {@code POST /subscribe}: answers with one JSON line per event, for as long as the caller reads.
  * The subscription ends with the response, so it needs no state that a load balancer could miss.
  */
-final class SubscribeHandler implements Route.Handler {
+final class HttpSubscribeHandler implements Route.Handler {
     private static final int MAX_SUBSCRIBERS = 16;
     private static final Duration POLL = Duration.ofMillis(100);
     private static final int POLLS_PER_HEARTBEAT = 10;
@@ -36,7 +36,7 @@ final class SubscribeHandler implements Route.Handler {
     private final String nodeName;
     private final Semaphore subscribers = new Semaphore(MAX_SUBSCRIBERS);
 
-    SubscribeHandler(Node node, String nodeName) {
+    HttpSubscribeHandler(Node node, String nodeName) {
         this.node = node;
         this.nodeName = nodeName;
     }

@@ -4,7 +4,7 @@ import io.rotamq.core.Submissions;
 import io.rotamq.mqtt.Publish;
 
 /** Passes messages published over HTTP to the core. Thread-safe. */
-public interface Publisher {
+public interface HttpPublisher {
     Limits limits();
 
     void submit(Publish publish, Submissions.Answer answer);
