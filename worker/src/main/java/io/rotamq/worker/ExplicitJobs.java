@@ -83,7 +83,8 @@ final class ExplicitJobs {
      *
      * @param acknowledge sends the PUBACK; may run more than once
      */
-    Acknowledger hold(Message message, String settleTopic, Runnable acknowledge, Runnable onSettled) {
+    Acknowledger hold(
+            Message message, String settleTopic, Runnable acknowledge, Runnable onSettled) {
         Job job = new Job(message, settleTopic, acknowledge, onSettled);
         held.add(job);
         job.acknowledgeReceipt();

@@ -78,7 +78,8 @@ final class Receiver implements Connector.Listener {
         }
     }
 
-    private Acknowledger delivery(Message message, @Nullable String settleTopic, Runnable acknowledge) {
+    private Acknowledger delivery(
+            Message message, @Nullable String settleTopic, Runnable acknowledge) {
         if (settleTopic != null) {
             return jobs.hold(message, settleTopic, acks.add(acknowledge), window.jobs::release);
         }

@@ -210,7 +210,8 @@ public final class EtcdSupervisor implements AutoCloseable {
                 .map(MemberReport::membership)
                 .filter(Objects::nonNull)
                 .max(
-                        Comparator.<EtcdMembership>comparingLong(each -> each.founding().generation())
+                        Comparator.<EtcdMembership>comparingLong(
+                                        each -> each.founding().generation())
                                 .thenComparingLong(each -> each.voters().index()))
                 .ifPresent(latest -> voters = latest.voters().peers());
         return voters;
@@ -219,7 +220,9 @@ public final class EtcdSupervisor implements AutoCloseable {
     /** A node that is no longer listed gives up its member, unless another runs under its name. */
     private void leave() throws IOException {
         EtcdMembership stored = files == null ? null : files.read();
-        if (files == null || stored == null || reports.stream().noneMatch(MemberReport::isServing)) {
+        if (files == null
+                || stored == null
+                || reports.stream().noneMatch(MemberReport::isServing)) {
             return;
         }
         NameCheck names = NameCheck.through(connections, reports);

@@ -49,7 +49,11 @@ final class LocalMember {
         chores = new Chores(own, settings.quota());
         report =
                 new MemberReport(
-                        self, settings.peers(), newTicket(), files.read(), MemberReport.Health.WAITING);
+                        self,
+                        settings.peers(),
+                        newTicket(),
+                        files.read(),
+                        MemberReport.Health.WAITING);
     }
 
     MemberReport report() {
@@ -125,7 +129,9 @@ final class LocalMember {
         MemberReport.Health health =
                 serving
                         ? MemberReport.Health.SERVING
-                        : etcd.isDamaged() ? MemberReport.Health.DAMAGED : MemberReport.Health.WAITING;
+                        : etcd.isDamaged()
+                                ? MemberReport.Health.DAMAGED
+                                : MemberReport.Health.WAITING;
         report =
                 new MemberReport(
                         self,
@@ -284,12 +290,20 @@ final class LocalMember {
     }
 
     private void replace(@Nullable EtcdMembership membership) {
-        report = new MemberReport(self, report.listed(), newTicket(), membership, MemberReport.Health.WAITING);
+        report =
+                new MemberReport(
+                        self,
+                        report.listed(),
+                        newTicket(),
+                        membership,
+                        MemberReport.Health.WAITING);
     }
 
     private void store(EtcdMembership membership) throws IOException {
         files.write(membership);
-        report = new MemberReport(self, report.listed(), report.ticket(), membership, report.health());
+        report =
+                new MemberReport(
+                        self, report.listed(), report.ticket(), membership, report.health());
     }
 
     private static String newTicket() {

@@ -76,7 +76,8 @@ final class Plan {
     private Step follow(MemberReport serving) {
         Founding theirs = Objects.requireNonNull(serving.membership()).founding();
         EtcdMembership stored = own.membership();
-        if (serving.equals(own) || (stored != null && stored.role() == EtcdMembership.Role.RETIRED)) {
+        if (serving.equals(own)
+                || (stored != null && stored.role() == EtcdMembership.Role.RETIRED)) {
             return new Step.Stay("");
         }
         EtcdMembership mine = own.usable();

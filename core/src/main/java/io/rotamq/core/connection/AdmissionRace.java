@@ -118,7 +118,8 @@ final class AdmissionRace {
             case Refused refusal -> refuse(entrant, refusal);
             case Accepted accepted -> {
                 Enrollment enrollment = accepted.enrollment(false);
-                session.subscriptionEditor().updateEnrollment(entrant.applicant().filter(), enrollment);
+                session.subscriptionEditor()
+                        .updateEnrollment(entrant.applicant().filter(), enrollment);
             }
         }
         return true;

@@ -2,6 +2,7 @@ package io.rotamq.core.durable;
 
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
+import io.rotamq.mqtt.Internal;
 
 /**
  * A queued or in-flight delivery of a durable session.
@@ -11,6 +12,7 @@ import io.rotamq.core.port.Store.Kind;
  * @param group the group that dispatched it, as {@code $share/...}; empty for a plain subscription
  * @param packetId 0 unless it may have been sent
  */
+@Internal
 public record DeliveryRecord(
         long session,
         long sequence,

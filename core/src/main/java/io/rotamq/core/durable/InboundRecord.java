@@ -2,8 +2,10 @@ package io.rotamq.core.durable;
 
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
+import io.rotamq.mqtt.Internal;
 
 /** The packet identifier of a durable session's inbound QoS 2 publish that awaits its PUBREL. */
+@Internal
 public record InboundRecord(long session, int packetId) {
     private static final int VERSION = 1;
 

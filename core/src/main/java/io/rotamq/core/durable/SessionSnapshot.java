@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param pages null unless the session has paged messages, or this is a batch of them
  * @param forwarding what the sender says about messages that it has yet to forward
  */
+@Internal
 public record SessionSnapshot(
         SessionRecord session,
         List<SubscriptionRecord> subscriptions,
@@ -81,7 +82,6 @@ public record SessionSnapshot(
     }
 
     /** Sent as an empty item of that name, which older nodes skip. */
-    @Internal
     public enum Forwarding {
         UNREPORTED("forwarding-unreported"),
         /** With a session: messages follow, and the last batch says so. */
@@ -140,7 +140,6 @@ public record SessionSnapshot(
                 session, subscriptions, inbound, messages, deliveries, history, next, forwarding);
     }
 
-    @Internal
     public SessionSnapshot withForwarding(Forwarding next) {
         return new SessionSnapshot(
                 session, subscriptions, inbound, messages, deliveries, history, pages, next);

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * or dangling references that recovery deletes. A QoS 2 PUBLISH is not sent before the message is
  * confirmed.
  */
+@Internal
 public final class StoredMessage {
     private static final AtomicIntegerFieldUpdater<StoredMessage> REFERENCES =
             AtomicIntegerFieldUpdater.newUpdater(StoredMessage.class, "references");
@@ -175,12 +176,10 @@ public final class StoredMessage {
     }
 
     /** The store has failed, so the message will never be confirmed. */
-    @Internal
     public void commitFailed() {
         failed = true;
     }
 
-    @Internal
     public boolean hasFailed() {
         return failed;
     }

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A tree of keys that are made of levels: topics, or filters, whose wildcards are here levels like
- * all others. A stretch of levels that nothing branches off from is one {@link TrieNode}, so that a key
- * costs one or two nodes however many levels it has.
+ * all others. A stretch of levels that nothing branches off from is one {@link TrieNode}, so that a
+ * key costs one or two nodes however many levels it has.
  *
  * <p>Every node but the root has a value or lies at a fork, and a fork has at least two nodes below
  * it. Each change restores that, so n keys have fewer than 2n nodes, and nothing is left of a key
@@ -94,7 +94,10 @@ final class LevelTree<V> {
 
     @SuppressWarnings("ReferenceEquality") // the same object says: no change
     private @Nullable V change(
-            TrieNode<V> grandparent, TrieNode<V> parent, TrieNode<V> node, TopicTrie.Update<V> change) {
+            TrieNode<V> grandparent,
+            TrieNode<V> parent,
+            TrieNode<V> node,
+            TopicTrie.Update<V> change) {
         V old = node.value();
         V value = change.apply(old);
         if (value == old) {
@@ -139,7 +142,8 @@ final class LevelTree<V> {
     private TrieNode<V> split(TrieNode<V> node, int shared, byte[] key, int position, V value) {
         byte[] upper = Arrays.copyOf(node.label, shared - 1);
         byte[] lower = Arrays.copyOfRange(node.label, shared, node.label.length);
-        TrieNode<V> rest = new TrieNode<>(lower, hashOfFirstLevel(lower), node.value(), node.children());
+        TrieNode<V> rest =
+                new TrieNode<>(lower, hashOfFirstLevel(lower), node.value(), node.children());
         if (position + shared > key.length) {
             return new TrieNode<>(upper, node.hash, value, rest);
         }

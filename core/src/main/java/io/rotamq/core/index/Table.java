@@ -26,7 +26,8 @@ final class Table<V> extends Fork<V> {
     private static final int FEWEST_SLOTS = 4;
 
     /** Stands where a node was; its label is no level of a topic, so that no search stops at it. */
-    private static final TrieNode<?> REMOVED = new TrieNode<>(new byte[] {Levels.MANY}, 0, null, null);
+    private static final TrieNode<?> REMOVED =
+            new TrieNode<>(new byte[] {Levels.MANY}, 0, null, null);
 
     /** How many leading bits of the hash all literals have in common; for {@link Directory}. */
     final int depth;

@@ -125,7 +125,8 @@ public final class TopicTrie<V> {
                     walk(plus, 0, topic, sink, 0);
                 }
             }
-        } else if (children instanceof TrieNode<V> only && (wildcards || !only.startsWithWildcard())) {
+        } else if (children instanceof TrieNode<V> only
+                && (wildcards || !only.startsWithWildcard())) {
             walk(only, 0, topic, sink, 0);
         }
     }

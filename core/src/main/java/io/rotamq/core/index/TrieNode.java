@@ -42,7 +42,8 @@ final class TrieNode<V> implements Children<V> {
     /** A node for the levels of {@code key} from {@code position} to the end. */
     static <V> TrieNode<V> leaf(byte[] key, int position, long hashKey, V value) {
         byte[] label = Arrays.copyOfRange(key, position, key.length);
-        return new TrieNode<>(label, Levels.hash(label, 0, Levels.end(label, 0), hashKey), value, null);
+        return new TrieNode<>(
+                label, Levels.hash(label, 0, Levels.end(label, 0), hashKey), value, null);
     }
 
     @Nullable V value() {

@@ -1,6 +1,7 @@
 package io.rotamq.core.lifecycle;
 
 import io.rotamq.core.index.BoundedMap;
+import io.rotamq.mqtt.Internal;
 import java.util.Map;
 
 /**
@@ -8,6 +9,7 @@ import java.util.Map;
  * from the registry asks whether it is due: only this node knows how the connection ended. Any
  * thread.
  */
+@Internal
 public final class DueWills {
     /** Bounds the entries that no node asks for. */
     private static final int REMEMBERED = 100_000;

@@ -11,6 +11,7 @@ import io.rotamq.core.presence.ShardPresence;
 import io.rotamq.core.session.AckHandler;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.share.Member;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Will;
 import java.util.HashMap;
@@ -20,6 +21,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Opens, takes over, expires and ends the sessions of one shard. Owned by the shard. */
+@Internal
 public final class SessionLifecycle {
     /** Sessions and queued messages checked per task, so that a reload does not stall the loop. */
     private static final int REAUTHORIZE_BATCH = 1_000;

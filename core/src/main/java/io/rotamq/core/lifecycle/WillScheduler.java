@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** Delays and publishes the wills of one shard [MQTT-3.1.2-8]. Owned by the shard. */
+@Internal
 public final class WillScheduler {
     /**
      * Its client cannot connect until a will is settled, so a hanging disk is not awaited for ever.
@@ -51,7 +52,6 @@ public final class WillScheduler {
      * publishes it after a crash. In a cluster the registry has it. A full disk keeps no such
      * client out.
      */
-    @Internal
     public void store(SessionEntry entry, @Nullable Will will) {
         MessageStore messageStore = loop.storage().messageStore();
         if (will != null
@@ -166,7 +166,6 @@ public final class WillScheduler {
     /**
      * Runs an action once the will is committed and other nodes have answered, or it has failed.
      */
-    @Internal
     public void publish(Will will, String clientId, Runnable settled) {
         if (!(publish(will, new Publisher(clientId)) instanceof Accepted accepted)) {
             settled.run();

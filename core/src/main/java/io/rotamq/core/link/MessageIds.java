@@ -1,5 +1,6 @@
 package io.rotamq.core.link;
 
+import io.rotamq.mqtt.Internal;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongConsumer;
 
@@ -10,6 +11,7 @@ import java.util.function.LongConsumer;
  * series therefore shows which messages a node has received. Written by one thread at a time; any
  * thread may read.
  */
+@Internal
 public final class MessageIds {
     private static final int SERIES_SHIFT = 57;
 

@@ -6,6 +6,7 @@ import io.rotamq.core.publish.PublishResult.Refused;
 import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.stream.log.AppendListener;
+import io.rotamq.mqtt.Internal;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * records; then the publisher's shard writes the message and, for QoS 2, the packet identifier. The
  * store commits in order, so that last commit covers all. Owned by the publisher's shard.
  */
+@Internal
 public final class PendingCommit {
     private final PublishPort shards;
     private final MessageStore messageStore;

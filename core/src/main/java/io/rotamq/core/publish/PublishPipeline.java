@@ -23,6 +23,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The steps that every published message takes, whoever publishes it. Owned by one shard. */
+@Internal
 public final class PublishPipeline {
     private static final Routes.Match NO_ROUTES = new Routes.Match(0, 0, new Group[0]);
     private static final Stream[] NO_STREAMS = {};
@@ -95,7 +96,6 @@ public final class PublishPipeline {
      * @param alsoAtOnce whether it also goes to the subscribers of that very topic. It is then not
      *     refused for being unfit to delay.
      */
-    @Internal
     public PublishResult delay(
             Publish publish, Publisher publisher, boolean alsoAtOnce, boolean storesPacketId) {
         Refused obstacle = delayed.obstacle(publish.topic());
@@ -289,7 +289,6 @@ public final class PublishPipeline {
      * Gives a refused will to the plain subscribers and retains it, at QoS 0 if nothing can be
      * stored. Nobody repeats a will, so they would otherwise take its client for online for good.
      */
-    @Internal
     public PublishResult salvageWill(Publish will, Publisher publisher) {
         Routes.Match all = matches.match(will.topic());
         Routes.Match plain = new Routes.Match(all.shards(), all.peers(), NO_ROUTES.groups());
@@ -379,7 +378,6 @@ public final class PublishPipeline {
     }
 
     /** Whether a subscription or a stream would get a message. */
-    @Internal
     public boolean isMatched(TopicName topic) {
         return !matches.match(topic).isEmpty() || streams.matchAll(topic).length > 0;
     }

@@ -17,6 +17,7 @@ import io.rotamq.mqtt.topic.TopicName;
 import org.jspecify.annotations.Nullable;
 
 /** One publish without an MQTT session, until it is answered. Owned by its shard. */
+@Internal
 public final class SessionlessPublish implements ThrottledPublishers.Throttled {
     private static final Puback ACK = new Puback(1, ReasonCode.SUCCESS, Details.NONE);
 
@@ -49,7 +50,6 @@ public final class SessionlessPublish implements ThrottledPublishers.Throttled {
         void forbidden(String reason);
 
         /** The same for a malformed topic. */
-        @Internal
         default void invalid(String reason) {
             forbidden(reason);
         }

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
  * delivery costs nothing and a message that returns from another node is recognised. Bounded: the
  * entry that failed least recently is forgotten. Shared by all shards; reads take no lock.
  */
+@Internal
 public final class FailureCounts {
     private static final int CAPACITY = 32_768;
 
@@ -31,7 +32,6 @@ public final class FailureCounts {
     }
 
     /** A message's failed attempts in one group, in terms that every node shares. */
-    @Internal
     public record Attempts(int subscription, long identity, int publisher, int failures) {
         public static Attempts of(String subscription, Message message, int failures) {
             Key key = key(subscription, message);
@@ -50,7 +50,6 @@ public final class FailureCounts {
     private volatile boolean stopped;
     private volatile Consumer<Attempts> listener = _ -> {};
 
-    @Internal
     public RetryDelays delays() {
         return delays;
     }

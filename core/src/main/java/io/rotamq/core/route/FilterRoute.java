@@ -3,12 +3,14 @@ package io.rotamq.core.route;
 import io.rotamq.core.index.Ranked;
 import io.rotamq.core.index.Ranks;
 import io.rotamq.core.share.Group;
+import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The destinations of one topic filter: its groups, and the shards and other nodes with plain
  * subscribers. Immutable; adding or removing a group is cheap however many there are.
  */
+@Internal
 public final class FilterRoute {
     public static final FilterRoute NONE = new FilterRoute(0, 0, Ranks.none());
 
@@ -56,7 +58,9 @@ public final class FilterRoute {
     }
 
     public FilterRoute withShard(int shard) {
-        return (shards & 1L << shard) != 0 ? this : new FilterRoute(shards | 1L << shard, peers, groups);
+        return (shards & 1L << shard) != 0
+                ? this
+                : new FilterRoute(shards | 1L << shard, peers, groups);
     }
 
     /** Null if no destination remains. */
@@ -65,7 +69,9 @@ public final class FilterRoute {
     }
 
     public FilterRoute withPeer(int slot) {
-        return (peers & 1L << slot) != 0 ? this : new FilterRoute(shards, peers | 1L << slot, groups);
+        return (peers & 1L << slot) != 0
+                ? this
+                : new FilterRoute(shards, peers | 1L << slot, groups);
     }
 
     /** Null if no destination remains. */

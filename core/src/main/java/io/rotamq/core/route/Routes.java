@@ -328,7 +328,8 @@ public final class Routes {
                     if (!last[0]) {
                         return route;
                     }
-                    FilterRoute.Entry entry = groups.remove(identity(group.shareName(), group.filter()));
+                    FilterRoute.Entry entry =
+                            groups.remove(identity(group.shareName(), group.filter()));
                     return route == null || entry == null ? route : route.without(entry);
                 });
         if (member.recipient().isLocal()) {

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * once, and is fanned out here into one copy per session or per subscription, as configured.
  * Matches are cached by topic until the subscriptions change. Owned by the shard.
  */
+@Internal
 public final class PlainSubscriptionIndex {
     /** Estimated bytes per session in a cached match. */
     private static final int TARGET = 32;
@@ -249,7 +250,6 @@ public final class PlainSubscriptionIndex {
     }
 
     /** The sessions that may receive the topic by a plain subscription. */
-    @Internal
     public List<Session> subscribers(TopicName topic) {
         return Arrays.stream(resolve(topic))
                 .map(PlainSubscriber::session)

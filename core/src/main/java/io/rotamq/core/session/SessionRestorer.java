@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * are also written. In-flight deliveries keep their packet identifiers [MQTT-4.4.0-1]. Runs on the
  * session's shard or, during recovery, before the shard starts.
  */
+@Internal
 public final class SessionRestorer {
     private final Session session;
     private final SessionPort port;
@@ -117,7 +118,6 @@ public final class SessionRestorer {
     }
 
     /** Restores the wait for earlier owners; call after restoring the deliveries. */
-    @Internal
     public void restore(WaitRecord record) {
         new MigratingDeliveries(session).restoreWait(record);
     }

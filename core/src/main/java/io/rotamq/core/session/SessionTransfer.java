@@ -22,6 +22,7 @@ import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Will;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * Gives migration access to a session's private state. The old node sends a snapshot, forwards the
  * messages that were queued after it, and removes the session. Owned by the session's shard.
  */
+@Internal
 public final class SessionTransfer {
     private final Session session;
     private final SessionPort port;

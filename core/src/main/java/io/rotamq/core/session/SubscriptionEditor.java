@@ -70,9 +70,7 @@ public final class SubscriptionEditor {
                                 options.retainAsPublished(),
                                 identifier,
                                 routes.nextGeneration())
-                        .withExplicitSettlement(
-                                explicitSettlement
-                                        || explicitByConnect)
+                        .withExplicitSettlement(explicitSettlement || explicitByConnect)
                         .withJobDetails(jobDetails)
                         .withEnrollment(enrollment);
         if (!filter.isShared() && state.subscriptions.get(filter) == null) {
@@ -127,7 +125,8 @@ public final class SubscriptionEditor {
      * Messages of shared subscriptions return to their groups. Those already sent on the current
      * connection stay in flight.
      *
-     * @param deniedTopic tests the messages of non-shared subscriptions, once the denied subscriptions are gone
+     * @param deniedTopic tests the messages of non-shared subscriptions, once the denied
+     *     subscriptions are gone
      */
     public void removeUnauthorized(
             Predicate<SubscriptionFilter> deniedFilter, Predicate<TopicName> deniedTopic) {

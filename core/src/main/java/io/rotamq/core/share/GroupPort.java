@@ -11,6 +11,7 @@ import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** What dispatching needs from the shard that it runs on. */
+@Internal
 public interface GroupPort {
     /** Milliseconds of the core's clock. */
     long now();
@@ -47,25 +48,21 @@ public interface GroupPort {
     default void reportUnlocked(Group group, long identity) {}
 
     /** As {@link Clock#wallMillis}. */
-    @Internal
     default long wallMillis() {
         return now();
     }
 
     /** The node's delays outside the lists of retries; null if delays end with the process. */
-    @Internal
     default @Nullable RetryDelays retryDelays() {
         return null;
     }
 
     /** False while a node of an earlier release could get a message or adopt this store. */
-    @Internal
     default boolean allNodesKeepDelays() {
         return false;
     }
 
     /** Stores the end of a delay, by the wall clock, with the message's backlog record. */
-    @Internal
     default void storeDelay(MessageRef ref, Message message, long due) {}
 
     /** Where the shard publishes dead letters; by default they have no subscribers. */
@@ -86,7 +83,6 @@ public interface GroupPort {
      * Decides which node owns the key queues of a {@code key_shared} group. There is one owner at a
      * time, so that each key has at most one message in flight in the whole cluster.
      */
-    @Internal
     interface KeyOwnerResolver {
         /**
          * The group has begun to order by key, and is paused. Once the owner is known, {@link

@@ -1,6 +1,7 @@
 package io.rotamq.core.share;
 
 import io.rotamq.core.strategy.Message;
+import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * member at any moment. The group then finds the offer closed and applies the same lock again,
  * unless the session has ended it meanwhile.
  */
+@Internal
 public final class KeyLock {
     private final Group group;
     private final Message message;

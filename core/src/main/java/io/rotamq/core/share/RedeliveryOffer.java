@@ -1,6 +1,7 @@
 package io.rotamq.core.share;
 
 import io.rotamq.core.strategy.Recipient;
+import io.rotamq.mqtt.Internal;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -8,6 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Exactly one side wins, by compare-and-set: the group's owner shard takes it for another member,
  * or the original session reclaims it when its client reconnects.
  */
+@Internal
 public final class RedeliveryOffer {
     private static final int OPEN = 0;
     private static final int TAKEN = 1;

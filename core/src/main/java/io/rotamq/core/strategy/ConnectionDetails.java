@@ -1,5 +1,7 @@
 package io.rotamq.core.strategy;
 
+import io.rotamq.mqtt.Internal;
+
 /**
  * A session's current connection, as other threads see it.
  *
@@ -9,6 +11,7 @@ package io.rotamq.core.strategy;
  * @param receiveMaximum the client's own limit, up to which the window may be widened
  * @param mqtt5 whether deliveries can carry properties; false if that is not known
  */
+@Internal
 public record ConnectionDetails(
         String remoteAddress,
         int window,

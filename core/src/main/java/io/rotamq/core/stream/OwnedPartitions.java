@@ -50,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  * the stream's shard. A standalone broker, whose partitions never change, may also start the queued
  * operations from other threads.
  */
+@Internal
 public final class OwnedPartitions {
     /** Bounds the acknowledgements that a crash can forget, and the precision of timeouts. */
     private static final long TICK_MILLIS = 150;
@@ -129,7 +130,6 @@ public final class OwnedPartitions {
     }
 
     /** Releases no more delayed messages, which the next leader would otherwise repeat. */
-    @Internal
     public void resign(Partition partition) {
         if (delayed != null) {
             delayed.resign(partition);
@@ -274,7 +274,6 @@ public final class OwnedPartitions {
         deadLetters.handle(partition, request, then);
     }
 
-    @Internal
     public void jobs(Partition partition, JobRequest request, Callback<JobReply> then) {
         loop.execute(
                 () -> {

@@ -24,6 +24,7 @@ import java.util.List;
  * Runs the streams of a standalone broker or of a cluster node. The operations are those of {@link
  * Streams}, with names resolved, and are called under its monitor.
  */
+@Internal
 public interface StreamBackend {
     void change(Streams.Change change, Callback<Catalog> then) throws StreamException;
 
@@ -82,7 +83,6 @@ public interface StreamBackend {
     OwnedPartitions owned(StreamDefinition stream);
 
     /** Any thread. */
-    @Internal
     default SlotStatus slotStatus(StreamDefinition stream) {
         return SlotStatus.NONE;
     }

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the streams that capture a topic; it allocates only if there are several. One per shard.
  */
+@Internal
 public final class StreamMatcher {
     private static final Stream[] NONE = {};
 
@@ -24,7 +25,6 @@ public final class StreamMatcher {
      * Ask after the routes were matched: a stream captures before its groups stop getting live
      * messages. The array must not be changed.
      */
-    @Internal
     public Stream[] matchAll(TopicName topic) {
         TopicTrie<Stream[]> index = streams.index();
         if (index == null) {

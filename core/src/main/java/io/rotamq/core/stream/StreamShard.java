@@ -2,6 +2,7 @@ package io.rotamq.core.stream;
 
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.stream.log.RecordCache;
+import io.rotamq.mqtt.Internal;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -9,6 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * @param postedBytes of the records in the shard's mailbox
  */
+@Internal
 public record StreamShard(
         Streams streams, EventLoop loop, RecordCache cache, AtomicLong postedBytes) {
     public StreamHost host() {

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * declares subscriptions from the user properties {@code subscription-type} and {@code start}. Used
  * on the client's shard, after authorization.
  */
+@Internal
 public final class StreamSubscribe {
     private static final EventType NOT_DURABLE = EventType.warning("subscription_not_durable");
     private static final int MAX_NAMED_GROUPS = 5;
@@ -137,7 +138,6 @@ public final class StreamSubscribe {
     }
 
     /** Whether the client asks for the id, time and publisher of its jobs. */
-    @Internal
     public boolean wantsDetails() {
         String job = property("rotamq-job");
         return job != null && job.strip().equalsIgnoreCase("details");

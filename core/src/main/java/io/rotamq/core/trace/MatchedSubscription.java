@@ -1,5 +1,6 @@
 package io.rotamq.core.trace;
 
+import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param filter null if the subscription was replaced or removed after it matched
  * @param qos as granted; null if {@code filter} is
  */
+@Internal
 public record MatchedSubscription(
         @Nullable String filter,
         @Nullable Integer identifier,

@@ -83,7 +83,8 @@ final class ConnectDecoder {
         }
     }
 
-    private static Will will(ProtocolVersion version, int flags, PacketCursor frame) throws MqttException {
+    private static Will will(ProtocolVersion version, int flags, PacketCursor frame)
+            throws MqttException {
         MessageProperties properties = new MessageProperties();
         if (version.isV5()) {
             properties.readWill(frame);

@@ -131,7 +131,8 @@ public final class PacketDecoder {
         return connect;
     }
 
-    private static Connect connect(ProtocolVersion named, PacketCursor frame) throws BadConnectException {
+    private static Connect connect(ProtocolVersion named, PacketCursor frame)
+            throws BadConnectException {
         try {
             return ConnectDecoder.decode(named, frame);
         } catch (MqttException bad) {
@@ -152,7 +153,8 @@ public final class PacketDecoder {
             case PacketType.UNSUBSCRIBE ->
                     SubscriptionDecoder.unsubscribe(known, PacketCursor.of(in, body, length));
             case PacketType.PINGREQ -> Pingreq.INSTANCE;
-            case PacketType.DISCONNECT -> DisconnectDecoder.decode(PacketCursor.of(in, body, length));
+            case PacketType.DISCONNECT ->
+                    DisconnectDecoder.decode(PacketCursor.of(in, body, length));
             default -> auth(PacketCursor.of(in, body, length));
         };
     }

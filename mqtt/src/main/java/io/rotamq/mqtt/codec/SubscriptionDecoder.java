@@ -37,7 +37,8 @@ final class SubscriptionDecoder {
         return new Subscribe(packetId, subscriptionId, requests, userProperties);
     }
 
-    static Unsubscribe unsubscribe(ProtocolVersion version, PacketCursor frame) throws MqttException {
+    static Unsubscribe unsubscribe(ProtocolVersion version, PacketCursor frame)
+            throws MqttException {
         int packetId = frame.packetId();
         List<UserProperty> userProperties = List.of();
         if (version.isV5()) {

@@ -44,6 +44,7 @@ import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** This node's member of one Raft group. Peers are named by their ids. Thread-safe. */
+@Internal
 public final class Replica {
     /** A follower that is at most this many entries behind counts as in sync. */
     public static final long IN_SYNC_LAG = 128;
@@ -431,19 +432,16 @@ public final class Replica {
     }
 
     /** Shortens a {@link #backup} that follows. */
-    @Internal
     public void flush() {
         machine().database().flush();
     }
 
     /** Pauses the application of entries, by their index. */
-    @Internal
     public WriteGate gate() {
         return machine().gate();
     }
 
     /** The last entry that this replica knows to be committed; it has applied no later one. */
-    @Internal
     public long committedIndex() {
         return Math.max(division.getRaftLog().getLastCommittedIndex(), machine().state().index());
     }
@@ -452,7 +450,6 @@ public final class Replica {
      * Copies the store as of an index, beyond which the {@link #gate} must hold entries back. False
      * if the replica does not get there in time, or a snapshot has taken it further.
      */
-    @Internal
     public boolean backupAt(long index, Duration patience, Path target) {
         long deadline = System.nanoTime() + patience.toNanos();
         while (Math.max(appliedIndex(), machine().state().index()) < index) {

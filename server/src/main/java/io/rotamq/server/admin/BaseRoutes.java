@@ -33,7 +33,8 @@ record BaseRoutes(Supplier<Phase> phase, List<MetricsSource> sources, AdminServe
         for (Route route :
                 List.of(
                         Route.post("/backup", new BackupHandler(services.durability())),
-                        Route.post("/publish", new HttpPublishHandler(services.publisher(), phase)))) {
+                        Route.post(
+                                "/publish", new HttpPublishHandler(services.publisher(), phase)))) {
             routes.add(route.exposedTo(Route.Exposure.SAME_SITE));
             routes.add(Route.of(route.method(), Route.API + route.path(), route.handler()));
         }

@@ -1,5 +1,7 @@
 /** Decides for how long a client certificate that passed its handshake stays valid. */
+@Internal
 @NullMarked
 package io.rotamq.server.tls;
 
+import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.NullMarked;

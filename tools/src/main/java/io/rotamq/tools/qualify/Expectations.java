@@ -54,7 +54,10 @@ final class Expectations {
     static void notDuplicated(List<EventId> events, List<Client> members) {
         for (EventId event : events) {
             List<Client> receivers =
-                    copies(event, members).stream().map(ReceivedPublish::client).distinct().toList();
+                    copies(event, members).stream()
+                            .map(ReceivedPublish::client)
+                            .distinct()
+                            .toList();
             if (receivers.size() > 1) {
                 throw violates(
                         SHARING,
@@ -92,7 +95,8 @@ final class Expectations {
     }
 
     /** Waits for the retransmission of a delivery; its absence violates the given statement. */
-    static ReceivedPublish retransmitted(Scenario scenario, ReceivedPublish original, String statement) {
+    static ReceivedPublish retransmitted(
+            Scenario scenario, ReceivedPublish original, String statement) {
         Supplier<Optional<ReceivedPublish>> match =
                 () ->
                         afterReconnect(original).stream()

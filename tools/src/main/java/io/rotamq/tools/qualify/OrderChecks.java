@@ -61,7 +61,11 @@ final class OrderChecks {
                         committed);
         Expectations.delivered(scenario, events, List.of(plain));
         List<EventId> late =
-                overtaken(plain.deliveries().stream().map(ReceivedPublish::event).distinct().toList());
+                overtaken(
+                        plain.deliveries().stream()
+                                .map(ReceivedPublish::event)
+                                .distinct()
+                                .toList());
         if (!late.isEmpty()) {
             throw violates(
                     "MQTT-4.6.0-5",

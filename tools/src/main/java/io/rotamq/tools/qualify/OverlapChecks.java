@@ -73,7 +73,9 @@ final class OverlapChecks {
                 subscribeTwice(scenario, scenario.client("w1").receiveMaximum(1).holding(), 1, 2);
         List<EventId> queued = scenario.publish("AAA", 1);
         client.subscribe(scenario.topic("#"), 1, 3);
-        client.onDelivery(ReceivedPublish::complete).deliveries().forEach(ReceivedPublish::complete);
+        client.onDelivery(ReceivedPublish::complete)
+                .deliveries()
+                .forEach(ReceivedPublish::complete);
         if (!scenario.await(() -> Expectations.missing(queued, List.of(client)).isEmpty())) {
             throw violates(
                     "MQTT-3.8.4-4",
@@ -198,6 +200,7 @@ final class OverlapChecks {
                         copies.getFirst().client(),
                         copies.size() == 1 ? "one copy" : copies.size() + " copies",
                         Expectations.join(
-                                copies.stream().map(ReceivedPublish::identifiers).toList(), " and "));
+                                copies.stream().map(ReceivedPublish::identifiers).toList(),
+                                " and "));
     }
 }

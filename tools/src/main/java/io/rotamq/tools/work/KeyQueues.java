@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The deliveries that the runner holds, in one queue per {@linkplain ReceivedJob#key key}. A run takes
- * the fronts of queues that no other run has. Used on the event loop only.
+ * The deliveries that the runner holds, in one queue per {@linkplain ReceivedJob#key key}. A run
+ * takes the fronts of queues that no other run has. Used on the event loop only.
  */
 final class KeyQueues {
     /** A batch takes no further job once it has so many bytes of payload. */

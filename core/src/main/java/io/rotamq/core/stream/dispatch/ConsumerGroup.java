@@ -8,6 +8,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The share group that a durable subscription serves. */
+@Internal
 public interface ConsumerGroup {
     /** Sets what to run, on any thread, when consumers change or regain credit. */
     void onChange(Runnable wake);
@@ -28,7 +29,6 @@ public interface ConsumerGroup {
     Set<String> explicitConsumers();
 
     /** The pace that this node shares with other leaders; null if there can be none. */
-    @Internal
     default @Nullable Pace pace() {
         return null;
     }

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * One durable subscription: a dispatcher for each partition of this node, served in turn. Owned by
  * the stream's shard, which starts {@link #open}, {@link #seek} and {@link #delete} one at a time.
  */
+@Internal
 public final class DurableSubscription {
     /** Dispatcher turns before the shard gets to do other work. */
     private static final int MAX_TURNS = 64;
@@ -340,7 +341,6 @@ public final class DurableSubscription {
     }
 
     /** Null unless this node serves the partition. */
-    @Internal
     public @Nullable PartitionJobs jobs(Partition partition) {
         PartitionDispatcher dispatcher = find(partition);
         return dispatcher == null ? null : jobs(dispatcher);

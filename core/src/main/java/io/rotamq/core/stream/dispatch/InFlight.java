@@ -48,7 +48,8 @@ final class InFlight {
             long offset,
             ConsumerState consumer,
             @Nullable KeyQueue key) {
-        RecordDelivery delivery = new RecordDelivery(this, dispatcher, offset, consumer, key, context.now);
+        RecordDelivery delivery =
+                new RecordDelivery(this, dispatcher, offset, consumer, key, context.now);
         delivery.previous = newest;
         if (newest == null) {
             oldest = delivery;
@@ -232,7 +233,10 @@ final class InFlight {
     }
 
     private FailedAttempt attempt(
-            RecordDelivery delivery, Cursor.Attempts attempts, FailureReason reason, JobResult result) {
+            RecordDelivery delivery,
+            Cursor.Attempts attempts,
+            FailureReason reason,
+            JobResult result) {
         String error =
                 switch (reason) {
                     case DISCONNECTED -> ErrorText.CONNECTION_LOST;

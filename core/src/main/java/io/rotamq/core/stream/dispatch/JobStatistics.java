@@ -49,7 +49,8 @@ final class JobStatistics {
                 context.consumers.all().stream()
                         .map(
                                 each -> {
-                                    List<RecordDelivery> own = byConsumer.getOrDefault(each, List.of());
+                                    List<RecordDelivery> own =
+                                            byConsumer.getOrDefault(each, List.of());
                                     String clientId = each.consumer.clientId();
                                     return new JobStatus.ConsumerJobs(
                                             clientId,

@@ -198,7 +198,8 @@ public final class PartitionJobs {
                 records.stream().map(StreamRecord::offset).toList(),
                 then.after(
                         histories -> {
-                            Map<Long, RecordDelivery> running = records.isEmpty() ? Map.of() : running();
+                            Map<Long, RecordDelivery> running =
+                                    records.isEmpty() ? Map.of() : running();
                             List<JobSnapshot> jobs = new ArrayList<>();
                             for (StreamRecord record : records) {
                                 jobs.add(

@@ -7,6 +7,7 @@ import io.rotamq.mqtt.Publish;
 import org.jspecify.annotations.Nullable;
 
 /** One connection of a client that consumes a durable subscription. */
+@Internal
 public interface StreamConsumer {
     String clientId();
 
@@ -18,7 +19,6 @@ public interface StreamConsumer {
     KeyFilter keys();
 
     /** Whether it has asked for each job's id, time and publisher. */
-    @Internal
     default boolean wantsDetails() {
         return false;
     }

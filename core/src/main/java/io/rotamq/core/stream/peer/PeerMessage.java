@@ -9,6 +9,7 @@ import io.rotamq.mqtt.Publish;
 import java.util.List;
 
 /** What nodes tell each other about one stream, or about the catalog. */
+@Internal
 public sealed interface PeerMessage {
     /** Precedes every message that depends on this version of the catalog. */
     record CatalogUpdate(String encoded) implements PeerMessage {}
@@ -160,7 +161,6 @@ public sealed interface PeerMessage {
      * @param unused those of them that it has given back
      * @param held its running jobs and the permits that it still has
      */
-    @Internal
     record PermitDemand(
             long subscription,
             long term,
@@ -181,7 +181,6 @@ public sealed interface PeerMessage {
     }
 
     /** Each permit lets one delivery begin. */
-    @Internal
     record PermitGrant(long subscription, long term, int permits) implements OfSubscription {}
 
     record Evict(long subscription, long consumer, String reason) implements OfSubscription {}

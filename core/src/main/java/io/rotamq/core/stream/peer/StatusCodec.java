@@ -12,6 +12,7 @@ import io.rotamq.core.stream.model.SubscriptionStatus.BlockedKey;
 import io.rotamq.core.stream.model.SubscriptionStatus.BlockedKeys;
 import io.rotamq.core.stream.model.SubscriptionStatus.Failing;
 import io.rotamq.core.stream.model.SubscriptionStatus.Progress;
+import io.rotamq.mqtt.Internal;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -22,6 +23,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The encoding of one node's part of a stream's status, without definitions. */
+@Internal
 public final class StatusCodec {
     private StatusCodec() {}
 

@@ -51,7 +51,11 @@ final class RemoteConsumer implements StreamConsumer {
     private int limit;
 
     RemoteConsumer(
-            StreamPeers peers, StreamPeer peer, long subscription, ConsumerInfo info, EventLoop loop) {
+            StreamPeers peers,
+            StreamPeer peer,
+            long subscription,
+            ConsumerInfo info,
+            EventLoop loop) {
         this.peers = peers;
         this.peer = peer;
         this.subscription = subscription;

@@ -23,7 +23,8 @@ public final class ReceivedPublish {
     private String copy = "first";
     private String outcome = "held";
 
-    ReceivedPublish(Client client, EventId event, MqttMessage packet, TaskLoop loop, long receivedMicros) {
+    ReceivedPublish(
+            Client client, EventId event, MqttMessage packet, TaskLoop loop, long receivedMicros) {
         this.client = client;
         this.connection = client.connectionNumber();
         this.event = event;

@@ -64,7 +64,7 @@ final class KafkaOutput implements Output {
             warned = true;
             log.accept(
                     "a group of the type shared keeps no order; for order per key, use the type"
-                        + " failover");
+                            + " failover");
         }
     }
 
