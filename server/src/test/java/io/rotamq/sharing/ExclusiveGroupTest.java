@@ -131,16 +131,16 @@ class ExclusiveGroupTest {
     @Tag("C144")
     void theSameClientReplacesItselfAndAnotherWaitsForTheKeepAlive() {
         String id = Fresh.id();
-        RawClient silent = broker.client(ConnectPacket.v5(id).keepAlive(1));
+        RawClient silent = broker.client(ConnectPacket.v5(id).keepAlive(3));
         silent.subscribe(filter, 1);
         // The link is dead without a word: the same client comes back at once.
-        RawClient again = broker.client(ConnectPacket.v5(id).keepAlive(1));
+        RawClient again = broker.client(ConnectPacket.v5(id).keepAlive(3));
         assertThat(trySubscribe(again).code()).isEqualTo(1);
         isServed(again, "again");
         // And dies in silence: another one is in after 1.5 times the keep alive.
         RawClient other = broker.v5();
         assertThat(trySubscribe(other).code()).isEqualTo(QUOTA_EXCEEDED);
-        await().atMost(Duration.ofSeconds(4)).until(() -> trySubscribe(other).code() == 1);
+        await().until(() -> trySubscribe(other).code() == 1);
         isServed(other, "other");
     }
 

@@ -31,13 +31,14 @@ final class Load {
         run(duration, () -> {});
     }
 
-    /** The same with something that the thread of the test does meanwhile. */
+    /** The same with something that the test does meanwhile; the load lasts until that is done. */
     void run(Duration duration, Runnable meanwhile) {
-        int count = (int) duration.toMillis();
+        AtomicInteger count = new AtomicInteger(Integer.MAX_VALUE);
         CompletableFuture<Void> sent = new CompletableFuture<>();
         try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
-            timer.scheduleAtFixedRate(() -> round(count, sent), 0, 10, TimeUnit.MILLISECONDS);
+            timer.scheduleAtFixedRate(() -> round(count.get(), sent), 0, 10, TimeUnit.MILLISECONDS);
             meanwhile.run();
+            count.set((int) duration.toMillis());
             sent.orTimeout(duration.toSeconds() + 30, TimeUnit.SECONDS).join();
             timer.shutdownNow();
         }
