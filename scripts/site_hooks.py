@@ -21,7 +21,7 @@ INDEX_ROW = re.compile(r"\| *\[(.+?)]\(([^)#]+)\)")
 
 def on_config(config: MkDocsConfig) -> None:
     others = sorted(page.name for page in ROOT.glob("*.md") if page.name != "README.md")
-    config.nav = [{"RotaMQ": "README.md"}, {"Contents": INDEX}, *index_sections(), {"Project": others}]
+    config.nav = [{"Overview": "README.md"}, {"Contents": INDEX}, *index_sections(), {"Project": others}]
     config.watch = [str(page) for page in ROOT.glob("*.md")]
 
 
