@@ -27,8 +27,8 @@ class TutorialTest {
     private static final Pattern REPEATABLE =
             Pattern.compile(
                     "(rows\\(\\).*\n"
-                        + ")?rows\n"
-                        + "|rotamq groups (list|jobs .*|dead-letters .* --errors)\n");
+                            + ")?rows\n"
+                            + "|rotamq groups (list|jobs .*|dead-letters .* --errors)\n");
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;

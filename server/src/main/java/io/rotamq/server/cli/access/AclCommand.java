@@ -169,7 +169,7 @@ public final class AclCommand extends RemoteCommand.WithUsage {
             name = "remove",
             description =
                     "Removes an access rule. Sessions lose the subscriptions and queued messages"
-                        + " that only it allowed.")
+                            + " that only it allowed.")
     int remove(
             @Mixin JsonOptions api,
             @Parameters(

@@ -19,7 +19,7 @@ import tools.jackson.databind.JsonNode;
         headerHeading = "Example:%n  rotamq groups set billing --retry-for 3d --max-rate 100/s%n%n",
         description = {
             "Sets options of the named group, plain or durable, or a sharing rule for the groups"
-                + " that match --share and --filter.",
+                    + " that match --share and --filter.",
             "A change applies to the next message, on all nodes, and is stored. Options that it"
                     + " does not name keep their values."
         })
@@ -71,7 +71,7 @@ final class SetGroupCommand extends GroupsCommand.JsonApiCommand {
                 paramLabel = "PATTERN",
                 description =
                         "The share names that the sharing rule applies to; * stands for any"
-                            + " characters.")
+                                + " characters.")
         private @Nullable String share;
 
         @Option(

@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
         name = "sharing",
         description =
                 "Shows and changes four options of all groups or of one. groups show, set and reset"
-                    + " do the same for every option.",
+                        + " do the same for every option.",
         addMethodSubcommands = false)
 final class SharingCommand extends RemoteCommand {
     private static final List<GroupOption<?>> MAIN_OPTIONS =

@@ -123,9 +123,9 @@ public record ClusterSettings(
                     ValueTypes.text(),
                     "",
                     "This node's unique name: up to 64 letters, digits, dots, dashes and"
-                        + " underscores. A group's workers on other nodes are ordered by their"
-                        + " node's name. With `cluster.peers`, the default is the peer that has"
-                        + " this host's name or address, or else the host's name.");
+                            + " underscores. A group's workers on other nodes are ordered by their"
+                            + " node's name. With `cluster.peers`, the default is the peer that has"
+                            + " this host's name or address, or else the host's name.");
     static final Setting<String> PREFIX =
             Setting.of(
                     "cluster.prefix",

@@ -250,9 +250,9 @@ public record SecuritySettings(
                     new EntryListType(ACL_ENTRY),
                     "",
                     "Who may publish and subscribe to which topics. The first access rule that"
-                        + " applies decides. Without rules everything is allowed; with rules,"
-                        + " anything that none allows is denied. The rules of `rotamq acl add`"
-                        + " follow these.");
+                            + " applies decides. Without rules everything is allowed; with rules,"
+                            + " anything that none allows is denied. The rules of `rotamq acl add`"
+                            + " follow these.");
 
     public static final Section SECTION =
             new Section(

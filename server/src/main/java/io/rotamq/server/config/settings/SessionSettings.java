@@ -67,8 +67,8 @@ public record SessionSettings(
                     NumericTypes.integer(1, 65_535),
                     "100",
                     "The maximum number of unacknowledged QoS 1 and 2 deliveries per client, unless"
-                        + " its Receive Maximum is lower. This is also the window of a group's"
-                        + " worker.");
+                            + " its Receive Maximum is lower. This is also the window of a group's"
+                            + " worker.");
     public static final Setting<OrAuto<Integer>> MAX_QUEUED_MESSAGES =
             Setting.of(
                     "session.max-queued-messages",
