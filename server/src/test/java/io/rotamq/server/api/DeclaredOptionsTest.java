@@ -96,7 +96,7 @@ class DeclaredOptionsTest {
     @Test
     void aSummaryIsTheFirstSentenceAsPlainTextAndTheMeaningOfZero() {
         assertThat(OptionHelp.summary(GroupOption.STRATEGY))
-                .isEqualTo("How a group picks a member.");
+                .isEqualTo("How a group picks a worker.");
         assertThat(List.of(GroupOption.MAX_ATTEMPTS, GroupOption.ACK_TIMEOUT))
                 .map(OptionHelp::summary)
                 .allMatch(summary -> summary.matches("[^.`]+\\. 0: no limit\\."));
