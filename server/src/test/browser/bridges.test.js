@@ -37,7 +37,7 @@ test("does not show the queue of a bridge that is down as a connected client", a
   await open("overview");
   await eventually(() => stat("Connections"), "0");
   await open("clients", { search: "backup" });
-  assert.deepEqual([await column("State"), await column("Address")], [["Queue of a bridge"], ["–"]]);
+  await eventually(async () => [await column("State"), await column("Address")], [["Queue of a bridge"], ["–"]]);
   for (const [view, query] of [["client", { id: "$bridge/backup" }], ["subscriptions"]]) {
     await open(view, query);
     await see("sensors/#");

@@ -51,7 +51,7 @@ test("shows leaders, then a killed node and the missing replicas", async () => {
   await see("under-replicated", card("Raft groups"));
   // etcd forgets the node, and another adopts its sessions; it must stay missed.
   await eventually(() => column("Peer"), ["N2"]);
-  assert.equal(await stat("Nodes"), "2 of 3");
+  await eventually(() => stat("Nodes"), "2 of 3");
   await see(/down\s*since \d{4}-/, card("Nodes"));
   await eventually(
     () => column("Memory", card("Resources")),

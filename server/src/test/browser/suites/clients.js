@@ -28,7 +28,7 @@ test("finds a client by its user, and shows its traffic, its refusal and why it 
 
   await link("meter-7").click();
   await see("Its SUBSCRIBE was refused");
-  assert.equal(await stat("Published"), "1");
+  await eventually(() => stat("Published"), "1");
   assert.equal(await property("Login"), "A user name that nothing checked");
   assert.ok(Math.abs(Date.now() - Date.parse(await property("Connected"))) < 600_000);
   meter.stream.destroy();

@@ -29,7 +29,7 @@ async function findMessagesOfOneDevice() {
   await field("Key").fill("pump-2");
   await button("Find").click();
   await see("Found 3 messages in all");
-  assert.deepEqual(await column("Payload", results), ["pump-2 off", "pump-2 high", "pump-2 low"]);
+  await eventually(() => column("Payload", results), ["pump-2 off", "pump-2 high", "pump-2 low"]);
   await checkLayout("search");
 
   // A time as the page shows it, east of UTC, selects the same instant.
@@ -80,7 +80,7 @@ test("finds a device's messages and a hung worker, redrives, and changes the typ
   await eventually(() => column("Payload", card("Dead letters")), ["pump-6 garbled"]);
   await eventually(() => first.filter((job) => job === "pump-5 garbled").length, 2);
   await tab("Overview").click();
-  assert.equal(await stat("Dead letters"), "1");
+  await eventually(() => stat("Dead letters"), "1");
   await tab("Options").click();
 
   const second = await startWorker(t, "second", () => 0);

@@ -78,7 +78,7 @@ test("shows failing jobs with their errors, finds one by key or id, skips one an
   await eventually(() => column("Key"), ["ann"]);
   await row("ann").getByRole("button").first().click();
   const id = await property("Id", dialog);
-  assert.deepEqual(await column("Worker", dialog), ["invoicer"]);
+  await eventually(() => column("Worker", dialog), ["invoicer"]);
   await see(OUTAGE, dialog);
   assert.equal(await dialog.locator("pre").textContent(), INDENTED);
   await checkLayout("job");
@@ -124,7 +124,7 @@ test("groups dead letters by error, newest first; searches them, and redrives on
   await link("Show the dead letters").click();
   const [errors, letters] = [card("By error"), card("Dead letters")];
   await eventually(() => column("Payload", letters), ["order of gus", "order of fay", "order of eve", PAYLOAD]);
-  assert.deepEqual(await column("Count", errors), ["2", "1", "1"]);
+  await eventually(() => column("Count", errors), ["2", "1", "1"]);
   await see(causes.fay, errors);
   assert.equal(await page.locator("main i, main b").count(), 0);
   await checkLayout("dead-letters");

@@ -77,12 +77,12 @@ test("names nodes that did not reply, and shows replication lag and a growing ba
   t.after(() => page.unrouteAll());
   await open("cluster");
   await see("No reply from n3");
-  assert.equal(await stat("Under-replicated"), "1");
-  assert.deepEqual([await column("Leader"), await column("Lag (entries)")], [["n1"], ["42"]]);
+  await eventually(() => stat("Under-replicated"), "1");
+  await eventually(async () => [await column("Leader"), await column("Lag (entries)")], [["n1"], ["42"]]);
   const growing = { items: [{ share: "mail", filter: "outbox", from: 10, to: 4000 }] };
   await page.route("**/api/v1/history/growing", (route) => route.fulfill({ json: growing }));
   await open("overview");
-  assert.deepEqual((await column("Problem")).slice(0, 2), ["No reply", "Under-replicated"]);
+  await eventually(async () => (await column("Problem")).slice(0, 2), ["No reply", "Under-replicated"]);
   await see("grew from 10 to 4,000", card("Needs attention"));
 });
 

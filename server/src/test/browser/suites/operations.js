@@ -34,7 +34,7 @@ test("disconnects a client, purges its group and deletes its session, each after
   assert.equal((await api("GET", "/group?share=mail&filter=outbox")).waiting.messages, 3);
   await confirm("Purge backlog");
   await eventually(() => column("Total", card("Drops by reason")), ["3"]);
-  assert.equal(await stat("Backlog"), "0");
+  await eventually(() => stat("Backlog"), "0");
 
   await link("mailer").click();
   await confirm("Delete session");

@@ -37,7 +37,7 @@ test("creates a durable group; shows its backlog, blocked keys and dead letters;
 
   await open("groups", { search: "billing" });
   await eventually(() => column("Dead letters"), ["1"]);
-  assert.deepEqual([await column("Type"), await column("Backlog")], [["key_shareddurable"], ["2"]]);
+  await eventually(async () => [await column("Type"), await column("Backlog")], [["key_shareddurable"], ["2"]]);
   await open("streams");
   await checkLayout("streams");
   await page.getByLabel("Search streams").fill("invoices");
@@ -81,7 +81,7 @@ test("lists the keys that wait for a number, and skips a gap", async () => {
   await eventually(() => column("Missing"), ["2–3"]);
   await see("<b>m1", card("Waiting keys"));
   await see("has rejected 0 late, 0 conflicting and 1 unreadable messages");
-  assert.deepEqual([await stat("Repeats dropped"), await stat("Parked")], ["1", "2"]);
+  await eventually(async () => [await stat("Repeats dropped"), await stat("Parked")], ["1", "2"]);
   await checkLayout("stream-gaps");
 
   await confirm("Skip gap");

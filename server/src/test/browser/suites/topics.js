@@ -16,7 +16,7 @@ test("the topic tree shows retained and live topics with their rates, and follow
   await button("plant").click();
   await button("line-2").click();
   await button("temp").click();
-  assert.deepEqual(await column("Topic", tree), ["plant", "<b>name", "line-2", "temp"]);
+  await eventually(() => column("Topic", tree), ["plant", "<b>name", "line-2", "temp"]);
   await see("<b>North", tree);
   assert.equal(await tree.locator("b").count(), 0);
   const value = () => card("Selected topic").locator("pre").textContent();
@@ -40,7 +40,7 @@ test("the topic tree counts what it has no room for, and refuses a bad filter", 
   await fleet.publishAsync(`eu/fleet/${"x".repeat(600)}`, "", { qos: 1 });
   await open("topics", { filter: "+/fleet/#", open: "eu#eu/fleet#" });
   await see("Other topics", tree);
-  assert.deepEqual(await column("Messages", tree), ["1", "1", "1"]);
+  await eventually(() => column("Messages", tree), ["1", "1", "1"]);
   await field("Topic filter").fill("a/#/b");
   await page.keyboard.press("Enter");
   await see("an MQTT topic filter", page.locator(".notice.bad"));

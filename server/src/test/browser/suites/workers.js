@@ -71,7 +71,7 @@ test("shows three workers sharing a feed, the redispatch after a kill, and a cha
   await eventually(shares, ([idle, busy]) => idle === 0 && busy > 90);
   assert.equal((await api("GET", `/sharing?${new URLSearchParams(GROUP)}`))["initial-pick"], "hash_clientid");
   await open("settings");
-  assert.deepEqual(await column("Strategy"), ["sticky"]);
+  await eventually(() => column("Strategy"), ["sticky"]);
   await checkLayout("settings");
   assert.equal((await api("GET", "/sharing")).strategy, "round_robin_per_group");
   feed.stop();
@@ -99,8 +99,8 @@ test("traces and explains a duplicate", async (t) => {
 
   await link("Explain").click();
   await eventually(() => column("Filter", card("Delivery 1")), filters.slice(0, 2));
-  assert.deepEqual(await column("Identifier", card("Delivery 1")), ["7", "7"]);
-  assert.deepEqual(await column("Outcome", card(`Group ${filters[2]}`)), ["chosen"]);
+  await eventually(() => column("Identifier", card("Delivery 1")), ["7", "7"]);
+  await eventually(() => column("Outcome", card(`Group ${filters[2]}`)), ["chosen"]);
   assert.doesNotMatch(await page.locator("main").textContent(), /generation/i);
   await checkLayout("explain");
   await field("Topic").fill("factory/device08/temperature");
