@@ -29,6 +29,9 @@
     <module>replication</module>
     <module>worker</module>
     <module>tools</module>
+    <module>common</module>
+    <module>bridge</module>
+    <module>commands</module>
     <module>server</module>
     <module>bench</module>
   </modules>
@@ -204,6 +207,21 @@
       <dependency>
         <groupId>io.rotamq</groupId>
         <artifactId>rotamq-tools</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.rotamq</groupId>
+        <artifactId>rotamq-common</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.rotamq</groupId>
+        <artifactId>rotamq-bridge</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.rotamq</groupId>
+        <artifactId>rotamq-commands</artifactId>
         <version>${project.version}</version>
       </dependency>
 

@@ -12,7 +12,7 @@
 
   <artifactId>rotamq-server</artifactId>
   <name>RotaMQ server</name>
-  <description>The process: listeners, configuration, command line, health and metrics</description>
+  <description>The process: listeners, admin API, dashboard, start and stop</description>
 
   <properties>
     <!-- The AOT cache costs some seconds of each package; -Daot=plain does without. -->
@@ -84,10 +84,6 @@
       <artifactId>netty-codec-haproxy</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.snakeyaml</groupId>
-      <artifactId>snakeyaml-engine</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.jctools</groupId>
       <artifactId>jctools-core</artifactId>
     </dependency>
@@ -118,6 +114,18 @@
     <dependency>
       <groupId>io.rotamq</groupId>
       <artifactId>rotamq-tools</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.rotamq</groupId>
+      <artifactId>rotamq-common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.rotamq</groupId>
+      <artifactId>rotamq-bridge</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.rotamq</groupId>
+      <artifactId>rotamq-commands</artifactId>
     </dependency>
     <dependency>
       <!-- A disk whose power is cut. -->

@@ -2,13 +2,13 @@ package io.rotamq.server.admin;
 
 import io.helidon.webserver.http.Handler;
 import io.rotamq.server.api.ApiModule;
+import io.rotamq.server.api.MetricsSource;
 import io.rotamq.server.api.Route;
 import io.rotamq.server.api.publish.HttpPublishHandler;
 import io.rotamq.server.api.resource.BackupHandler;
 import io.rotamq.server.api.resource.ClusterHandler;
 import io.rotamq.server.backup.ArchiveHandler;
 import io.rotamq.server.metrics.MetricsHandler;
-import io.rotamq.server.metrics.MetricsSource;
 import io.rotamq.server.status.Phase;
 import java.util.ArrayList;
 import java.util.List;

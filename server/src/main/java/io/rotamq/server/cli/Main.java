@@ -6,19 +6,27 @@ import io.rotamq.server.cli.access.AclCommand;
 import io.rotamq.server.cli.access.CertCommand;
 import io.rotamq.server.cli.access.UsersCommand;
 import io.rotamq.server.cli.bridge.BridgesCommand;
+import io.rotamq.server.cli.client.ClientsCommand;
 import io.rotamq.server.cli.completion.CompletionCommand;
 import io.rotamq.server.cli.connection.ContextCommand;
 import io.rotamq.server.cli.connection.RunnerContext;
 import io.rotamq.server.cli.delayed.DelayedCommand;
-import io.rotamq.server.cli.inspect.DoctorCommand;
+import io.rotamq.server.cli.group.GroupsCommand;
+import io.rotamq.server.cli.group.SharingCommand;
+import io.rotamq.server.cli.inspect.ExplainCommand;
 import io.rotamq.server.cli.inspect.OpenApiCommand;
-import io.rotamq.server.cli.inspect.SubscribeCommand;
-import io.rotamq.server.cli.remote.RemoteCommands;
+import io.rotamq.server.cli.inspect.TraceCommand;
+import io.rotamq.server.cli.message.PublishCommand;
+import io.rotamq.server.cli.message.RetainedCommand;
+import io.rotamq.server.cli.message.SubscribeCommand;
+import io.rotamq.server.cli.status.ClusterCommand;
 import io.rotamq.server.cli.status.StatusCommand;
+import io.rotamq.server.cli.stream.StreamsCommand;
 import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.cli.terminal.PasswordPrompt;
 import io.rotamq.server.config.parser.Suggestions;
+import io.rotamq.server.folder.InitCommand;
 import io.rotamq.tools.bench.BenchCommand;
 import io.rotamq.tools.gate.GateCommand;
 import io.rotamq.tools.qualify.QualifyCommand;
@@ -183,13 +191,17 @@ public final class Main implements Callable<Integer> {
         commands.put("acl", () -> AclCommand.commandLine(context));
         commands.put("cert", () -> CertCommand.commandLine(context));
         commands.put("passwd", () -> new PasswdCommand(context));
-        commands.putAll(RemoteCommands.byName(context, subcommand));
-        commands.computeIfPresent(
-                "cluster",
-                (_, remote) ->
-                        () ->
-                                ((CommandLine) remote.get())
-                                        .addSubcommand(new RecoverCommand(context)));
+        commands.put("token", () -> TokenCommand.commandLine(context));
+        commands.put("groups", () -> GroupsCommand.commandLine(context, subcommand));
+        commands.put("sharing", () -> SharingCommand.commandLine(context));
+        commands.put("clients", () -> ClientsCommand.commandLine(context));
+        commands.put("retained", () -> RetainedCommand.commandLine(context));
+        commands.put("publish", () -> new PublishCommand(context));
+        commands.put("streams", () -> StreamsCommand.commandLine(context, subcommand));
+        commands.put("cluster", () -> ClusterCommand.commandLine(context, new InitCommand(context), new RecoverCommand(context)));
+        commands.put("explain", () -> new ExplainCommand(context));
+        commands.put("trace", () -> new TraceCommand(context));
+        commands.put("backup", () -> new BackupCommand(context));
         commands.put("status", () -> new StatusCommand(context));
         commands.put("bridges", () -> BridgesCommand.commandLine(context));
         commands.put("openapi", () -> new OpenApiCommand(context));

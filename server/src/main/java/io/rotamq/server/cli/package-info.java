@@ -1,4 +1,4 @@
-/** The command line {@code rotamq}: its arguments, its output and its exit statuses. */
+/** The program {@code rotamq}, and those of its commands that run the broker or work on its files. The others are in the module {@code commands}. */
 @Internal
 @NullMarked
 package io.rotamq.server.cli;

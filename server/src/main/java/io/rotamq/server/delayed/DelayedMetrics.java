@@ -3,8 +3,8 @@ package io.rotamq.server.delayed;
 import io.rotamq.core.stream.DelayedStore;
 import io.rotamq.core.stream.delay.DelayedReply;
 import io.rotamq.mqtt.Internal;
-import io.rotamq.server.metrics.MetricsSink;
-import io.rotamq.server.metrics.MetricsSource;
+import io.rotamq.server.api.MetricsSink;
+import io.rotamq.server.api.MetricsSource;
 
 /** The delayed messages of the whole cluster, as their leader last reported them. */
 @Internal

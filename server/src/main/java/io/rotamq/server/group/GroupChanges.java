@@ -6,7 +6,7 @@ import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.api.resource.Refusals;
+import io.rotamq.server.api.Refusals;
 import io.rotamq.server.config.lint.DeadLetterProblems;
 import io.rotamq.server.config.lint.Problem;
 import io.rotamq.server.config.parser.ConfigurationException;

@@ -11,7 +11,7 @@ import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.api.resource.Refusals;
+import io.rotamq.server.api.Refusals;
 import io.rotamq.server.config.parser.Suggestions;
 import io.rotamq.server.deadletter.DeadLetterService;
 import io.rotamq.server.sharing.Sharing;

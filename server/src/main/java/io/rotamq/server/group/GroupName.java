@@ -5,7 +5,7 @@ import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.api.resource.Refusals;
+import io.rotamq.server.api.Refusals;
 import java.util.Objects;
 
 /** Identifies a share group, which need not exist. */

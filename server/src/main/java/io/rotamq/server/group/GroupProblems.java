@@ -7,7 +7,7 @@ import io.rotamq.core.stream.model.JobStatus;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.topic.TopicName;
-import io.rotamq.server.api.resource.Refusals;
+import io.rotamq.server.api.Refusals;
 import io.rotamq.server.config.lint.DeadLetterProblems;
 import io.rotamq.server.config.lint.Problem;
 import io.rotamq.server.config.sharing.SharingRule;

@@ -7,7 +7,7 @@ import io.rotamq.core.share.GroupSnapshot;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiJson;
 import io.rotamq.server.api.Futures;
-import io.rotamq.server.api.resource.Refusals;
+import io.rotamq.server.api.Refusals;
 import io.rotamq.server.api.resource.SessionReader;
 import java.util.HashMap;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.Futures;
 import io.rotamq.server.api.NodeQuery;
 import io.rotamq.server.api.Nodes;
-import io.rotamq.server.api.resource.Refusals;
+import io.rotamq.server.api.Refusals;
 import java.time.Duration;
 import java.util.List;
 

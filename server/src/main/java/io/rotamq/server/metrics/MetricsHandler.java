@@ -6,6 +6,8 @@ import io.helidon.webserver.http.Handler;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.rotamq.server.api.MetricsSink;
+import io.rotamq.server.api.MetricsSource;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;

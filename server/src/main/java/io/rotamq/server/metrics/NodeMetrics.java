@@ -9,7 +9,9 @@ import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.Operation;
 import io.rotamq.mqtt.ReasonCode;
-import io.rotamq.server.status.HealthCheck;
+import io.rotamq.server.api.HealthCheck;
+import io.rotamq.server.api.MetricsSink;
+import io.rotamq.server.api.MetricsSource;
 import java.util.Arrays;
 import java.util.Locale;
 

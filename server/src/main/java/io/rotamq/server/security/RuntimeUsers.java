@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class RuntimeUsers implements Passwords {
-    public static final int MAX_NAME_LENGTH = 256;
-
     /** Safe in a shell, a URL and a CSV file. */
     private static final String ALPHABET =
             "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
@@ -42,24 +40,6 @@ public final class RuntimeUsers implements Passwords {
         this.file = file;
         this.records = records;
         this.cache = previous == null ? new ConcurrentHashMap<>() : previous.cache;
-    }
-
-    /** Why that cannot be a user's name. */
-    public static Optional<String> nameProblem(String name) {
-        if (name.isEmpty() || name.length() > MAX_NAME_LENGTH) {
-            return Optional.of("a name has 1 to " + MAX_NAME_LENGTH + " characters");
-        }
-        if (name.codePoints().anyMatch(RuntimeUsers::isInvisible)) {
-            return Optional.of("a name has no control or invisible characters");
-        }
-        return name.equals(Tokens.strip(name))
-                ? Optional.empty()
-                : Optional.of("a name neither begins nor ends with a space");
-    }
-
-    private static boolean isInvisible(int codePoint) {
-        int type = Character.getType(codePoint);
-        return type == Character.CONTROL || type == Character.FORMAT || type == Character.SURROGATE;
     }
 
     public static String newSecret() {

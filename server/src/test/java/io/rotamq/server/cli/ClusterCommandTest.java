@@ -1,5 +1,6 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.server.Broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
@@ -7,7 +8,6 @@ import io.rotamq.core.port.EventLog;
 import io.rotamq.server.admin.AdminServer;
 import io.rotamq.server.admin.NoGroups;
 import io.rotamq.server.admin.NoPublisher;
-import io.rotamq.server.cli.remote.RemoteCommands;
 import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.config.settings.AdminAccess;
 import io.rotamq.server.config.settings.Listener;
@@ -95,9 +95,7 @@ class ClusterCommandTest {
                         new PrintWriter(out, true),
                         new PrintWriter(new StringWriter(), true),
                         prompt -> null);
-        CommandLine root = new CommandLine(CommandLine.Model.CommandSpec.create());
-        RemoteCommands.byName(context, "").values().forEach(each -> root.addSubcommand(each.get()));
-        return root.execute("cluster", "status", "--admin", "http://127.0.0.1:" + port);
+        return new Main(Broker::start).run(context, "cluster", "status", "--admin", "http://127.0.0.1:" + port);
     }
 
     @Test

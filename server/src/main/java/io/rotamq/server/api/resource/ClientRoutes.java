@@ -18,6 +18,7 @@ import io.rotamq.server.api.ApiRequest;
 import io.rotamq.server.api.Futures;
 import io.rotamq.server.api.NodeQuery;
 import io.rotamq.server.api.Nodes;
+import io.rotamq.server.api.Refusals;
 import io.rotamq.server.api.Route;
 import io.rotamq.server.api.paging.Page;
 import io.rotamq.server.api.paging.PageCollector;

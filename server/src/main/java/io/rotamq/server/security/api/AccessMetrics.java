@@ -1,8 +1,8 @@
 package io.rotamq.server.security.api;
 
+import io.rotamq.server.api.MetricsSink;
+import io.rotamq.server.api.MetricsSource;
 import io.rotamq.server.clock.SteadyClock;
-import io.rotamq.server.metrics.MetricsSink;
-import io.rotamq.server.metrics.MetricsSource;
 import io.rotamq.server.security.ReloadableSecurity;
 import io.rotamq.server.security.acl.Acl;
 import io.rotamq.server.security.ban.Bans;

@@ -1,5 +1,6 @@
 package io.rotamq.server.security.api;
 
+import io.rotamq.server.text.UserNames;
 import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiRequest;
 import io.rotamq.server.security.RuntimeUsers;
@@ -91,7 +92,7 @@ record UserRequest(
     }
 
     static String checked(String name) throws ApiException {
-        Optional<String> problem = RuntimeUsers.nameProblem(name);
+        Optional<String> problem = UserNames.problem(name);
         if (problem.isPresent()) {
             throw ApiException.badRequest("\"" + Tokens.abbreviate(name) + "\": " + problem.get());
         }

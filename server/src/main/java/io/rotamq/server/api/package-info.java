@@ -1,7 +1,0 @@
-/** What a feature needs to add routes to the admin API and to query all nodes. */
-@Internal
-@NullMarked
-package io.rotamq.server.api;
-
-import io.rotamq.mqtt.Internal;
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,148 @@
+package io.rotamq.server.cli;
+
+import io.rotamq.mqtt.Internal;
+import io.rotamq.server.api.ApiJson;
+import io.rotamq.server.cli.remote.RemoteCommand;
+import io.rotamq.server.cli.terminal.CommandContext;
+import io.rotamq.server.cli.terminal.ExitStatus;
+import io.rotamq.server.config.Assignment;
+import io.rotamq.server.config.ConfigurationReader;
+import io.rotamq.server.config.LoadedConfiguration;
+import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.server.doctor.Finding;
+import io.rotamq.server.doctor.MachineChecks;
+import io.rotamq.server.doctor.ProgramChecks;
+import io.rotamq.server.folder.ClusterFolder;
+import io.rotamq.server.text.FileErrors;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** {@code rotamq doctor}. */
+@Internal
+@Command(
+        name = "doctor",
+        description = {
+            "Checks a running broker or cluster, or with FOLDER this machine before a start.",
+            "Covers ports, names, clocks, certificates, disks, file limits, versions and replicas,"
+                    + " and names the fix of each problem. Exits with 1 after an error."
+        })
+public final class DoctorCommand extends RemoteCommand implements Callable<Integer> {
+    @Mixin private JsonOptions api = new JsonOptions();
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "FOLDER",
+            description = "A folder with a rotamq.yaml, or a configuration file.")
+    private @Nullable Path folder;
+
+    @Option(names = "--data", paramLabel = "DIR", description = "With FOLDER: as for start.")
+    private @Nullable String data;
+
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "With FOLDER: as for start.")
+    private List<String> settings = new ArrayList<>();
+
+    private final ObjectNode report = ApiJson.MAPPER.createObjectNode();
+    private final ArrayNode findings = report.putArray("findings");
+
+    public DoctorCommand(CommandContext context) {
+        super(context);
+    }
+
+    @Override
+    public Integer call() {
+        int status = folder == null ? checkRunning() : checkFolder(folder);
+        if (status != ExitStatus.OK) {
+            return status;
+        }
+        print(
+                report,
+                api.json,
+                _ ->
+                        printLine(
+                                "Errors: %d, warnings: %d"
+                                        .formatted(count("error"), count("warning"))));
+        return count("error") > 0 ? ExitStatus.FAILED : ExitStatus.OK;
+    }
+
+    private int checkRunning() {
+        if (data != null || !settings.isEmpty()) {
+            context.printError("--set and --data need a FOLDER, as in rotamq doctor conf");
+            return ExitStatus.USAGE;
+        }
+        int status =
+                run(
+                        api.admin,
+                        broker ->
+                                broker.get("/api/v1/doctor", Map.of())
+                                        .path("findings")
+                                        .forEach(this::add));
+        if (status == ExitStatus.FAILED) {
+            context.printError("to check a node that does not run, use rotamq doctor FOLDER");
+        }
+        return status;
+    }
+
+    private int checkFolder(Path path) {
+        Path file = Files.isDirectory(path) ? path.resolve(ClusterFolder.CONFIGURATION) : path;
+        if (!Files.exists(file)) {
+            context.printError(file + " does not exist; rotamq cluster init writes such a folder");
+            return ExitStatus.USAGE;
+        }
+        try {
+            List<Assignment> assignments = new ArrayList<>();
+            if (data != null) {
+                assignments.add(Assignment.data(data));
+            }
+            settings.forEach(text -> assignments.add(Assignment.set(text)));
+            LoadedConfiguration loaded =
+                    ConfigurationReader.read(file, context.environment(), assignments);
+            MachineChecks.beforeStart(loaded, this::add);
+            ProgramChecks.run(loaded.configuration(), this::add);
+        } catch (ConfigurationException e) {
+            String fix = "correct this, and run the doctor again for the other checks";
+            add(new Finding("error", "settings", null, FileErrors.describe(e), fix));
+        }
+        return ExitStatus.OK;
+    }
+
+    private void add(Finding finding) {
+        add(ApiJson.MAPPER.<JsonNode>valueToTree(finding));
+    }
+
+    private void add(JsonNode finding) {
+        findings.add(finding);
+        if (api.json) {
+            return;
+        }
+        String node = finding.hasNonNull("node") ? finding.path("node").asString() + ": " : "";
+        String level = finding.path("level").asString();
+        printLine(
+                "%-8s %-13s %s%s"
+                        .formatted(
+                                level.equals("ok") ? level : level.toUpperCase(Locale.ROOT),
+                                finding.path("check").asString(),
+                                node,
+                                finding.path("text").asString()));
+        if (finding.hasNonNull("fix")) {
+            printLine(" ".repeat(23) + "Fix: " + finding.path("fix").asString());
+        }
+        context.out().flush();
+    }
+
+    private long count(String level) {
+        return findings.findValuesAsString("level").stream().filter(level::equals).count();
+    }
+}
