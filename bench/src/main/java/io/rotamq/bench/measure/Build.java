@@ -53,8 +53,13 @@ public record Build(
         return new Cluster(name, etcd, nodes);
     }
 
+    /** Starts a cluster as {@code rotamq cluster init} makes it. */
+    public Cluster clusterFromFolder(String... settings) throws IOException {
+        return new Cluster(name, null, prepareFromFolder(settings)).start();
+    }
+
     /** Creates a cluster folder, and prepares its nodes N1, N2 and N3, which run their own etcd. */
-    public List<Node> prepareFromFolder() throws IOException {
+    public List<Node> prepareFromFolder(String... settings) throws IOException {
         Folder folder =
                 Folder.create(
                         workspace,
@@ -64,7 +69,7 @@ public record Build(
                                 .toList());
         List<Node> nodes = new ArrayList<>();
         for (String node : NODES) {
-            nodes.add(prepare(node, folder.settingsFor(node)));
+            nodes.add(prepare(node, Commands.of(folder.settingsFor(node), List.of(settings))));
         }
         return nodes;
     }

@@ -8,6 +8,7 @@ public record Column(String title, ToDoubleFunction<Sample> figure) {
     public static final Column CPU = new Column("CPU", Sample::cpu);
     public static final Column JIT =
             new Column("Compiler, % of CPU", run -> run.usage().jitPercent());
+    public static final Column WAKE_UPS = new Column("Wake-ups", Sample::wakeUps);
     public static final Column ALLOCATED = new Column("Allocated, B", Sample::allocated);
     public static final Column CLIENT_CPU =
             new Column("Clients' CPU", run -> run.result().cost().ownCpuMicros());

@@ -154,7 +154,8 @@ public final class PairedRuns {
         try {
             Result result = harness.attempt(side.node(), side.load(), listener);
             return new Sample(
-                    result, new Usage(readings.getLast() - readings.getFirst(), 0, Double.NaN, 0));
+                    result,
+                    new Usage(readings.getLast() - readings.getFirst(), 0, Double.NaN, 0, 0));
         } finally {
             turns.forceTermination(); // after a failure, the others must not wait for this run
         }

@@ -29,6 +29,11 @@ public record Sample(Result result, Usage usage) {
         return usage.cpuSeconds() * 1e6 / operations();
     }
 
+    /** Wake-ups of the broker's threads per operation. */
+    public double wakeUps() {
+        return usage.wakeUps() / (double) operations();
+    }
+
     /** Heap bytes allocated per operation. */
     public double allocated() {
         return usage.allocatedBytes() / operations();

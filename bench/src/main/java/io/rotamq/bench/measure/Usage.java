@@ -6,6 +6,9 @@ import io.rotamq.tools.bench.load.ProcessUsage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -14,10 +17,17 @@ import java.util.stream.Stream;
  * @param cpuSeconds of all threads, including the JIT compiler's and the garbage collector's
  * @param jitSeconds the part of {@code cpuSeconds} that the JIT compiler took
  * @param allocatedBytes NaN unless the target is one RotaMQ node
+ * @param wakeUps voluntary context switches, which repeat from run to run better than CPU does
  */
 public record Usage(
-        double cpuSeconds, double jitSeconds, double allocatedBytes, long writtenBytes) {
+        double cpuSeconds,
+        double jitSeconds,
+        double allocatedBytes,
+        long writtenBytes,
+        long wakeUps) {
     private static final double TICKS_PER_SECOND = 100;
+    private static final Pattern SWITCHES =
+            Pattern.compile("\\nvoluntary_ctxt_switches:\\s+(\\d+)");
 
     /** The totals since the processes started. */
     public static Usage before(Target target) throws IOException {
@@ -31,7 +41,8 @@ public record Usage(
                 now.cpuSeconds - before.cpuSeconds,
                 now.jitSeconds - before.jitSeconds,
                 allocated(target) - before.allocatedBytes,
-                now.writtenBytes - before.writtenBytes);
+                now.writtenBytes - before.writtenBytes,
+                now.wakeUps - before.wakeUps);
     }
 
     public double jitPercent() {
@@ -45,13 +56,27 @@ public record Usage(
     private static Usage read(Target target, double allocated) throws IOException {
         double jit = 0;
         long written = 0;
-        for (long pid : target.pids()) {
-            try (Stream<Path> threads = Files.list(Path.of("/proc/" + pid, "task"))) {
-                jit += threads.mapToDouble(Usage::compilerSeconds).sum();
+        long wakeUps = 0;
+        List<Long> pids = target.pids();
+        for (long pid : pids) {
+            try (Stream<Path> listed = Files.list(Path.of("/proc/" + pid, "task"))) {
+                List<Path> threads = listed.toList();
+                jit += threads.stream().mapToDouble(Usage::compilerSeconds).sum();
+                wakeUps += threads.stream().mapToLong(Usage::wakeUps).sum();
             }
             written += ProcessUsage.procField(pid, "io", "write_bytes");
         }
-        return new Usage(ProcessUsage.of(target.pids()).cpuSeconds(), jit, allocated, written);
+        return new Usage(ProcessUsage.of(pids).cpuSeconds(), jit, allocated, written, wakeUps);
+    }
+
+    /** Linux keeps this per thread only, so a thread that ends takes its count with it. */
+    private static long wakeUps(Path thread) {
+        try {
+            Matcher switches = SWITCHES.matcher(Files.readString(thread.resolve("status")));
+            return switches.find() ? Long.parseLong(switches.group(1)) : 0;
+        } catch (IOException _) {
+            return 0; // the thread has ended
+        }
     }
 
     private static double compilerSeconds(Path thread) {

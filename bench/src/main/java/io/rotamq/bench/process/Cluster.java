@@ -6,10 +6,18 @@ import io.rotamq.tools.client.BrokerAddress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Nodes and their etcd. Clients connect to the first node unless told otherwise. */
-public record Cluster(String name, EtcdProcess etcd, List<Node> nodes) implements Target {
+/**
+ * Nodes and their etcd. Clients connect to the first node unless told otherwise.
+ *
+ * @param external null if the nodes run etcd themselves, which then counts as their cost
+ */
+public record Cluster(String name, @Nullable EtcdProcess external, List<Node> nodes)
+        implements Target {
     /** Starts all nodes at once and waits until the cluster has settled. */
     public Cluster start() throws IOException {
         for (Node node : nodes) {
@@ -23,7 +31,13 @@ public record Cluster(String name, EtcdProcess etcd, List<Node> nodes) implement
     /** Kills the nodes and their etcd. */
     public void kill() {
         nodes.forEach(Node::kill);
-        etcd.kill();
+        if (external != null) {
+            external.kill();
+        }
+    }
+
+    public EtcdProcess etcd() {
+        return Objects.requireNonNull(external, "the nodes run their own etcd");
     }
 
     public void awaitSettled() {
@@ -63,6 +77,10 @@ public record Cluster(String name, EtcdProcess etcd, List<Node> nodes) implement
 
     @Override
     public List<Long> pids() {
-        return nodes.stream().map(node -> node.process().pid()).toList();
+        return nodes.stream()
+                .map(node -> node.process().handle())
+                .flatMap(node -> Stream.concat(Stream.of(node), node.descendants()))
+                .map(ProcessHandle::pid)
+                .toList();
     }
 }

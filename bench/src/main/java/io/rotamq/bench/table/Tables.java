@@ -58,7 +58,7 @@ final class Tables implements Iterable<String> {
 
         add("speed", new SpeedTable(), USUAL);
         add("warm-up", new WarmUpTable(), Plan.of(21, 4));
-        add("idle-cluster", new IdleClusterTable(), Plan.of(45, 5));
+        add("idle-cluster", new IdleClusterTable(), Plan.of(90, 5));
         add("tls", new TlsTable(), USUAL);
         add("connections", new ConnectionsTable(), USUAL);
         add("limits", AccessTables::limits, USUAL);

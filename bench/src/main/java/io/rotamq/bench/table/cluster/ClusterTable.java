@@ -16,7 +16,7 @@ public final class ClusterTable implements Table {
     public void measure(Harness harness) throws IOException {
         List<Cluster> clusters = new ArrayList<>();
         for (Build build : harness.builds()) {
-            clusters.add(build.cluster());
+            clusters.add(build.clusterFromFolder("cluster.replicas=1"));
             clusters.getLast()
                     .nodes()
                     .getFirst()
@@ -32,6 +32,7 @@ public final class ClusterTable implements Table {
                         Column.RATE,
                         Column.CPU,
                         Column.JIT,
+                        Column.WAKE_UPS,
                         Column.ACK_P50,
                         Column.ACK_P99);
 

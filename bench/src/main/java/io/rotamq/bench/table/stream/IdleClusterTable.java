@@ -1,8 +1,10 @@
 package io.rotamq.bench.table.stream;
 
+import io.rotamq.bench.measure.Build;
 import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Table;
-import io.rotamq.bench.process.Node;
+import io.rotamq.bench.measure.Usage;
+import io.rotamq.bench.process.Cluster;
 import io.rotamq.launcher.Wait;
 import io.rotamq.tools.bench.load.ProcessUsage;
 import java.io.IOException;
@@ -15,46 +17,44 @@ public final class IdleClusterTable implements Table {
 
     @Override
     public void measure(Harness harness) throws IOException {
-        harness.header("Stream", "Per node, % of a core", "Of which etcd");
-        List<Node> nodes = harness.build().prepareFromFolder();
-        for (Node node : nodes) {
-            node.launch();
+        harness.header(
+                "Stream",
+                "Broker",
+                "Per node, % of a core",
+                "Of which etcd",
+                "Wake-ups per node, /s",
+                "Resident per broker, MiB");
+        for (Build build : harness.builds()) {
+            Cluster cluster = build.clusterFromFolder();
+            String load = StreamSetup.declare(cluster, "t", PARTITIONS, "key_shared");
+            harness.run(cluster, load + " --messages " + harness.scaled(10_000), Harness.SILENT);
+            row(harness, "One slot", cluster);
+            if (harness.wants("Six slots")) {
+                StreamSetup.spread(cluster, "t", PARTITIONS);
+                row(harness, "Six slots", cluster);
+            }
+            cluster.kill();
         }
-        nodes.forEach(Node::awaitReady);
-        Node first = nodes.getFirst();
-        harness.run(
-                first,
-                StreamSetup.declare(first, "t", PARTITIONS, "key_shared")
-                        + " --messages "
-                        + harness.scaled(10_000),
-                Harness.SILENT);
-        row(harness, "One slot", nodes);
-        if (harness.wants("Six slots")) {
-            StreamSetup.spread(first, "t", PARTITIONS);
-            row(harness, "Six slots", nodes);
-        }
-        nodes.forEach(Node::kill);
     }
 
-    private static void row(Harness harness, String label, List<Node> nodes) throws IOException {
-        harness.progress(label + ": idle");
+    private static void row(Harness harness, String label, Cluster cluster) throws IOException {
+        harness.progress(cluster.name() + ", " + label + ": idle");
         Wait.pause(Duration.ofMillis(Math.round(1_000 * harness.warmupSeconds())));
-        List<Long> brokers = nodes.stream().map(node -> node.process().pid()).toList();
-        List<Long> etcd =
-                nodes.stream()
-                        .flatMap(node -> node.process().handle().descendants())
-                        .map(ProcessHandle::pid)
-                        .toList();
+        List<Long> brokers = cluster.nodes().stream().map(node -> node.process().pid()).toList();
         long start = System.nanoTime();
-        double brokersBefore = cpuSeconds(brokers);
-        double etcdBefore = cpuSeconds(etcd);
+        Usage before = Usage.before(cluster);
+        ProcessUsage brokersBefore = ProcessUsage.of(brokers);
         Wait.pause(Duration.ofMillis(Math.round(1_000 * harness.runSeconds() * harness.runs())));
-        double percent = 100 / Wait.secondsSince(start) / nodes.size();
-        double ofEtcd = (cpuSeconds(etcd) - etcdBefore) * percent;
-        harness.row(label, (cpuSeconds(brokers) - brokersBefore) * percent + ofEtcd, ofEtcd);
-    }
-
-    private static double cpuSeconds(List<Long> pids) {
-        return ProcessUsage.of(pids).cpuSeconds();
+        Usage all = Usage.since(before, cluster);
+        ProcessUsage brokersAfter = ProcessUsage.of(brokers);
+        double nodeSeconds = Wait.secondsSince(start) * brokers.size();
+        double ofBrokers = brokersAfter.cpuSeconds() - brokersBefore.cpuSeconds();
+        harness.row(
+                label,
+                cluster.name(),
+                100 * all.cpuSeconds() / nodeSeconds,
+                100 * (all.cpuSeconds() - ofBrokers) / nodeSeconds,
+                all.wakeUps() / nodeSeconds,
+                brokersAfter.residentBytes() / (double) (1 << 20) / brokers.size());
     }
 }

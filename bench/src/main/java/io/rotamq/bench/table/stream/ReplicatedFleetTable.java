@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicatedFleetTable implements Table {
 
-    private static final List<Integer> RATES = List.of(300, 3_000);
+    private static final List<Integer> RATES = List.of(300, 3_000, 30);
     private static final int PARTITIONS = 6;
 
     /** A slow load warms up for this many times the usual period. */
@@ -41,12 +41,13 @@ public final class ReplicatedFleetTable implements Table {
                 "Broker",
                 "Cores",
                 "Of which the compiler",
+                "Wake-ups per message",
                 "PUBACK p50, ms",
                 "PUBACK p99, ms");
         for (Build build : harness.builds()) {
             for (String workload : List.of("Stream", "Session")) {
                 if (wants(harness, workload)) {
-                    Cluster cluster = build.cluster("cluster.replicas=3");
+                    Cluster cluster = build.clusterFromFolder();
                     String load =
                             workload.equals("Session")
                                     ? SESSION
@@ -106,6 +107,7 @@ public final class ReplicatedFleetTable implements Table {
                     broker.name(),
                     cores.all,
                     cores.compiler,
+                    cores.wakeUps / rate,
                     result.ackLatencyMs().p50(),
                     result.ackLatencyMs().p99());
         }
@@ -121,7 +123,14 @@ public final class ReplicatedFleetTable implements Table {
             cores.entering(Phase.MEASURING);
             Wait.pause(Duration.ofMillis(Math.round(1_000 * seconds)));
             cores.entering(Phase.MEASURED);
-            harness.row(label, cluster.name(), cores.all, cores.compiler, Double.NaN, Double.NaN);
+            harness.row(
+                    label,
+                    cluster.name(),
+                    cores.all,
+                    cores.compiler,
+                    Double.NaN,
+                    Double.NaN,
+                    Double.NaN);
         }
     }
 
@@ -132,6 +141,9 @@ public final class ReplicatedFleetTable implements Table {
         private long startedAt;
         double all;
         double compiler;
+
+        /** Per second. */
+        double wakeUps;
 
         CoreMeter(Target target) {
             this.target = target;
@@ -147,6 +159,7 @@ public final class ReplicatedFleetTable implements Table {
                 double seconds = Wait.secondsSince(startedAt);
                 all = used.cpuSeconds() / seconds;
                 compiler = used.jitSeconds() / seconds;
+                wakeUps = used.wakeUps() / seconds;
             }
         }
     }
