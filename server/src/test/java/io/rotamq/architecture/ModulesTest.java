@@ -16,9 +16,7 @@ import io.rotamq.core.durable.Luggage;
 import io.rotamq.mqtt.Internal;
 import org.junit.jupiter.api.Test;
 
-/**
- * {@code {mqtt, formats} <- core <- {storage <- replication, cluster} <- server}, and nothing else.
- */
+/** What each module may know, beyond the order of modules that Maven enforces. */
 class ModulesTest {
     /** What the module cluster is there to hide. */
     private static final String[] ITS_LIBRARIES = {
@@ -123,6 +121,7 @@ class ModulesTest {
                                         "io.rotamq.core.port",
                                         "java..",
                                         "org.jspecify..",
+                                        "com.sun.management",
                                         "org.rocksdb..",
                                         "software.amazon.awssdk..",
                                         "org.slf4j..")

@@ -7,9 +7,9 @@ import java.time.Duration;
  * CPU on every replica, almost regardless of its size. Times are of {@link System#nanoTime}. Not
  * thread-safe.
  *
- * <p>Pauses begin when clients share a commit, and go on while they gather more writes. Clients
- * that send each message when the last is acknowledged all write early in a pause, so it would only
- * slow them.
+ * <p>A pause trades latency for CPU, so it is only as long as the machine is busy. Pauses begin
+ * when clients share a commit, and go on while they gather more writes. Clients that send each
+ * message when the last is acknowledged all write early in a pause, so it would only slow them.
  */
 final class CommitPacer {
 
@@ -40,6 +40,12 @@ final class CommitPacer {
     /** The pause as a multiple of the commit's duration, which rises as the machine gets busy. */
     private static final int PAUSE_FACTOR = 4;
 
+    /** Up to this share of busy processors there is no pause. */
+    static final double LOW_LOAD = 0.3;
+
+    /** From this share on, a pause has its whole length. */
+    static final double HIGH_LOAD = 0.6;
+
     private final boolean enabled;
     private long endedAt = System.nanoTime();
     private long deferredUntil = endedAt;
@@ -66,6 +72,10 @@ final class CommitPacer {
 
     CommitPacer(boolean enabled) {
         this.enabled = enabled;
+    }
+
+    boolean isEnabled() {
+        return enabled;
     }
 
     /** Notes a queued write; returns whether it makes the queue due earlier. */
@@ -95,15 +105,20 @@ final class CommitPacer {
         queued = new Group();
     }
 
-    /** Their commit has ended. */
-    void end(long startedAt, long now) {
+    /**
+     * Their commit has ended.
+     *
+     * @param load the share of the machine's processors that is busy
+     */
+    void end(long startedAt, long now, double load) {
         endedAt = now;
         if (committing.waiters > 0) {
             deferredUntil = now + MAX_DEFERRAL;
             adapt(committing.waiters > 1);
         }
         long limit = committing.isFull() ? MAX_PAUSE_AFTER_FULL : MAX_PAUSE;
-        pause = pausesLeft > 0 ? Math.min(limit, PAUSE_FACTOR * (now - startedAt)) : 0;
+        long whole = pausesLeft > 0 ? Math.min(limit, PAUSE_FACTOR * (now - startedAt)) : 0;
+        pause = Math.round(whole * Math.clamp((load - LOW_LOAD) / (HIGH_LOAD - LOW_LOAD), 0, 1));
     }
 
     private void adapt(boolean shared) {

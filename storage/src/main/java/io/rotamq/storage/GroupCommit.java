@@ -1,6 +1,7 @@
 package io.rotamq.storage;
 
 import io.rotamq.core.port.Store.Failure;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,6 +21,9 @@ final class GroupCommit {
     private static final Logger LOG = LoggerFactory.getLogger(GroupCommit.class);
 
     private static final Failure CLOSED = new Failure(Failure.Cause.CLOSED, "the store is closed");
+
+    /** An idle store looks at the disk this often; one that commits, before its commits. */
+    private static final Duration IDLE_CHECK = Duration.ofMillis(500);
 
     private final BatchWriter writer;
     private final StoreHealth health;
@@ -219,7 +223,7 @@ final class GroupCommit {
 
     private void await() {
         try {
-            long left = StoreHealth.CHECK_INTERVAL.toNanos();
+            long left = IDLE_CHECK.toNanos();
             while (queue.isEmpty() && !closing && left > 0) {
                 left = notEmpty.awaitNanos(left);
             }
@@ -308,9 +312,11 @@ final class GroupCommit {
     }
 
     private void release(long bytes, long start, long end) {
+        double load =
+                pacer.isEnabled() ? CpuLoad.at(end) : 0; // it may read files, so not under the lock
         lock.lock();
         try {
-            pacer.end(start, end);
+            pacer.end(start, end, load);
             queuedBytes.addAndGet(-bytes);
             notFull.signalAll();
         } finally {

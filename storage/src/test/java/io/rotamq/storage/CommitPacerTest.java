@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CommitPacerTest {
@@ -13,6 +14,7 @@ class CommitPacerTest {
     private static final long ROUND_TRIP = MILLISECOND;
 
     private CommitPacer pacer = new CommitPacer(true);
+    private double load = CommitPacer.HIGH_LOAD;
     private long now = System.nanoTime() + MILLISECOND;
 
     private void commit(int waiters, long duration) {
@@ -20,7 +22,7 @@ class CommitPacerTest {
         now += pacer.delay(now);
         pacer.begin();
         now += duration;
-        pacer.end(now - duration, now);
+        pacer.end(now - duration, now, load);
     }
 
     /** The delay of a client's write. */
@@ -133,6 +135,16 @@ class CommitPacerTest {
 
         assertThat(pacer.add(1, 1, false, now)).isTrue();
         assertThat(pacer.delay(now)).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "0.3, 0", "0.45, 5", "0.6, 10", "1, 10"})
+    void aPauseIsAsLongAsTheMachineIsBusy(double busy, long millis) {
+        load = busy;
+
+        commit(2, COMMIT);
+
+        assertThat(write()).isEqualTo(millis * MILLISECOND);
     }
 
     @Test
