@@ -183,7 +183,8 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
     void tick(long now, LinkTiming timing) {
         if (now - lastReceived > silenceNanos) {
             end("it is silent");
-        } else if (now - lastHeartbeatSent >= timing.heartbeat().toNanos()) {
+        } else if (now - lastHeartbeatSent >= timing.heartbeat().toNanos() * 5 / 4) {
+            // Only if the echoes, which come once a period, have stopped.
             sendHeartbeat(now, 0);
         }
     }

@@ -46,9 +46,4 @@ public record LinkTiming(
                 breakerFailures,
                 breakerDelay);
     }
-
-    /** The interval at which time-outs are checked. */
-    Duration tick() {
-        return heartbeat.dividedBy(3);
-    }
 }

@@ -58,7 +58,6 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
     private final Runnable wakeUp = this::wake;
     private final long startedAt = System.nanoTime();
     private long lastReceived = startedAt;
-    private long lastHeartbeatSent = startedAt;
 
     /** When the latest heartbeat that the peer has echoed was sent. */
     private volatile long lastEchoed;
@@ -220,7 +219,7 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
         }
     }
 
-    /** Detects time-outs and sends heartbeats. */
+    /** Detects time-outs and sends a heartbeat. */
     void tick(long now, LinkTiming timing) {
         if (!established) {
             if (now - startedAt > timing.patience().toNanos()) {
@@ -228,11 +227,8 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
             }
         } else if (now - lastReceived > timing.silence().toNanos()) {
             end("it is silent");
-        } else if (!complete
-                && now - lastHeartbeatSent >= timing.heartbeat().toNanos()
-                && call.isReady()) {
+        } else if (!complete && call.isReady()) {
             // Skipped while gRPC's buffer is full: the buffered data shows that this node is alive.
-            lastHeartbeatSent = now;
             call.sendMessage(new Heartbeat(now == 0 ? 1 : now, 0).encode());
         }
     }

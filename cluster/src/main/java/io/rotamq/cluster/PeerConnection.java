@@ -219,8 +219,10 @@ final class PeerConnection {
             return;
         }
         LinkTiming timing = settings.timing();
-        loop.schedule(this::tick, timing.tick().toNanos(), TimeUnit.NANOSECONDS);
         long now = System.nanoTime();
+        // At multiples of the period, so that one wake-up serves all peers.
+        long period = timing.heartbeat().toNanos();
+        loop.schedule(this::tick, period - Math.floorMod(now, period), TimeUnit.NANOSECONDS);
         OutgoingStream out = outgoing;
         if (out != null) {
             out.tick(now, timing);

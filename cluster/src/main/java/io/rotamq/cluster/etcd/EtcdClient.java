@@ -36,9 +36,15 @@ public final class EtcdClient implements Registry, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("io.rotamq.cluster.EtcdRegistry");
 
     /** etcd counts as unreachable after this long without a successful request. */
-    private static final long UNREACHABLE_AFTER = TimeUnit.MILLISECONDS.toNanos(1500);
+    private static final long UNREACHABLE_AFTER = TimeUnit.MILLISECONDS.toNanos(2200);
 
-    private static final long TICK_MILLIS = 50;
+    /**
+     * The lease's renewal, the heartbeat and the watch's probe all leave on a tick, so that they
+     * wake this node and etcd once. A short lease needs more frequent ticks.
+     */
+    private static final Duration LONGEST_TICK = Duration.ofMillis(500);
+
+    private static final long CLOSE_POLL_MILLIS = 20;
     private static final long MAXIMUM_BACKOFF_MILLIS = 1000;
     private static final long WARNING_INTERVAL = TimeUnit.SECONDS.toNanos(30);
     private static final String SPACE_REMEDY =
@@ -77,7 +83,6 @@ public final class EtcdClient implements Registry, AutoCloseable {
     private int attempts;
     private int next;
     private boolean current;
-    private long closeBy;
     private long warnedAt;
 
     // Written by the loop, read by any thread.
@@ -109,7 +114,8 @@ public final class EtcdClient implements Registry, AutoCloseable {
                         keys.fence(UUID.randomUUID().toString()),
                         counters,
                         new SessionEvents());
-        loop.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        long tick = Math.min(LONGEST_TICK.toNanos(), EtcdLease.interval(settings.leaseSeconds()));
+        loop.scheduleWithFixedDelay(this::tick, tick, tick, TimeUnit.NANOSECONDS);
     }
 
     @Override
@@ -247,9 +253,6 @@ public final class EtcdClient implements Registry, AutoCloseable {
             if (session == null || !session.isOpen()) {
                 expire(now - settings.callTimeout().toNanos());
             }
-            if (closeBy != 0 && (writes.isEmpty() || now - closeBy >= 0)) {
-                finish();
-            }
         } catch (RuntimeException e) {
             // Top of the loop: an exception would cancel all later ticks.
             LOG.error("The registry's periodic work failed", e);
@@ -361,7 +364,7 @@ public final class EtcdClient implements Registry, AutoCloseable {
         loop.execute(
                 () -> {
                     drainRequests();
-                    closeBy = System.nanoTime() + settings.callTimeout().toNanos();
+                    finishBy(System.nanoTime() + settings.callTimeout().toNanos());
                 });
         try {
             long timeout = 3 * settings.callTimeout().toMillis();
@@ -387,8 +390,11 @@ public final class EtcdClient implements Registry, AutoCloseable {
         loop.awaitTermination(1, TimeUnit.SECONDS);
     }
 
-    private void finish() {
-        closeBy = 0;
+    private void finishBy(long deadline) {
+        if (!writes.isEmpty() && System.nanoTime() - deadline < 0) {
+            loop.schedule(() -> finishBy(deadline), CLOSE_POLL_MILLIS, TimeUnit.MILLISECONDS);
+            return;
+        }
         EtcdSession active = session;
         if (active == null || !active.isOpen()) {
             end();

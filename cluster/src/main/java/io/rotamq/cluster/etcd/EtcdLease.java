@@ -34,8 +34,12 @@ final class EtcdLease implements StreamObserver<LeaseKeepAliveResponse> {
         this.session = session;
         this.seconds = seconds;
         this.id = id;
-        // A stall may begin just before a renewal, and then has only the rest of the lease.
-        interval = TimeUnit.SECONDS.toNanos(seconds) / 6;
+        interval = interval(seconds);
+    }
+
+    /** A stall may begin just before a renewal, and then has only the rest of the lease. */
+    static long interval(int seconds) {
+        return TimeUnit.SECONDS.toNanos(seconds) / 6;
     }
 
     long id() {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * scratch, so no partial state is ever resumed. Confined to the registry's thread.
  */
 final class EtcdSession implements EtcdWrites.Sender {
-    private static final long HEARTBEAT = TimeUnit.MILLISECONDS.toNanos(300);
+    private static final long HEARTBEAT = TimeUnit.SECONDS.toNanos(1);
     private static final long PROBE_INTERVAL = TimeUnit.SECONDS.toNanos(1);
     private static final ByteString PROBE_SUFFIX = ByteString.copyFromUtf8("-probe");
 

@@ -86,6 +86,10 @@ public record EtcdProgram(Path path, String version, int minor) {
     static ProcessBuilder builder(List<String> command) {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().keySet().retainAll(List.of("PATH", "LD_LIBRARY_PATH", "GOMAXPROCS"));
+        // Go wakes an idle thread for each goroutine that it could run, and this etcd has little to
+        // do.
+        int half = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+        builder.environment().putIfAbsent("GOMAXPROCS", Integer.toString(half));
         if (System.getProperty("os.arch", "").equals("aarch64")) {
             builder.environment().put("ETCD_UNSUPPORTED_ARCH", "arm64"); // for 3.4
         }
@@ -119,6 +123,10 @@ public record EtcdProgram(Path path, String version, int minor) {
                                                 ? "new"
                                                 : "existing"),
                                 "--pre-vote=true",
+                                // Fewer timers. Elections still begin after a second, and a write
+                                // is in the synced log before the backend.
+                                "--heartbeat-interval=200",
+                                "--backend-batch-interval=500ms",
                                 // It would refuse a learner while any member is down.
                                 "--strict-reconfig-check=false",
                                 // Addresses are translated and reassigned; the CA signs only nodes.

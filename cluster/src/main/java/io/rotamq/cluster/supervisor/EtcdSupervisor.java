@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class EtcdSupervisor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EtcdSupervisor.class);
-    private static final Duration CALM_PERIOD = Duration.ofSeconds(1);
+    private static final Duration CALM_PERIOD = Duration.ofSeconds(2);
     private static final Duration BUSY_PERIOD = Duration.ofMillis(250);
     private static final Duration WARNING_PERIOD = Duration.ofSeconds(10);
 

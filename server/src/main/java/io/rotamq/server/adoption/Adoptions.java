@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,10 @@ import org.slf4j.LoggerFactory;
 public final class Adoptions implements MetricsSource, HealthCheck, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Adoptions.class);
     private static final long POLL_MILLIS = 100;
+
+    /** While no node is lost. */
+    private static final long IDLE_POLL_MILLIS = 400;
+
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration STOP_WAIT = Duration.ofSeconds(5);
 
@@ -75,9 +80,7 @@ public final class Adoptions implements MetricsSource, HealthCheck, AutoCloseabl
     }
 
     public void start() {
-        var _ =
-                poller.scheduleWithFixedDelay(
-                        this::pollSafely, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        poller.execute(this::pollSafely);
     }
 
     private void pollSafely() {
@@ -87,6 +90,15 @@ public final class Adoptions implements MetricsSource, HealthCheck, AutoCloseabl
             // The edge of the polling loop, which an exception would end.
             LOG.error("Cannot look for nodes to adopt", e);
         }
+        try {
+            var _ = poller.schedule(this::pollSafely, nextPollMillis(), TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException _) {
+            LOG.debug("No more nodes are adopted: this one stops");
+        }
+    }
+
+    private synchronized long nextPollMillis() {
+        return lost.isEmpty() ? IDLE_POLL_MILLIS : POLL_MILLIS;
     }
 
     synchronized void poll(long now) {
