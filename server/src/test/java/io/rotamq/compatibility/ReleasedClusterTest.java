@@ -29,9 +29,9 @@ class ReleasedClusterTest {
     @MethodSource("releases")
     void dataDirectoriesOpenWholeWithTheReleasesRecordsInEtcd(Release release) throws Exception {
         release.unpack("replicated.zip", directory);
-        try (EtcdProcess etcd = SampleCluster.restoreEtcd(directory);
-                SampleCluster cluster = new SampleCluster(directory)) {
-            cluster.start(etcd, HOST);
+        try (SampleCluster cluster =
+                new SampleCluster(directory, SampleCluster.restoreEtcd(directory))) {
+            cluster.startAt(HOST);
 
             cluster.assertWhole("retained/kept", "retained/after-backup");
             release.assertNothingLost("replication.txt", cluster.probe());
@@ -66,7 +66,7 @@ class ReleasedClusterTest {
     @EnumSource(mode = EXCLUDE, names = "FIRST")
     void dataDirectoriesMoveWholeToAClusterFolder(Release release) throws Exception {
         release.unpack("replicated.zip", directory);
-        try (SampleCluster cluster = new SampleCluster(directory)) {
+        try (SampleCluster cluster = new SampleCluster(directory, null)) {
             cluster.startFromFolder();
 
             cluster.assertWhole("retained/kept", "retained/after-backup");
@@ -78,9 +78,9 @@ class ReleasedClusterTest {
     @EnumSource(mode = EXCLUDE, names = "FIRST")
     void aStreamIsWholeAfterItIsGatheredIntoOneSlot(Release release) throws Exception {
         release.unpack("replicated.zip", directory);
-        try (EtcdProcess etcd = SampleCluster.restoreEtcd(directory);
-                SampleCluster cluster = new SampleCluster(directory)) {
-            cluster.start(etcd, HOST);
+        try (SampleCluster cluster =
+                new SampleCluster(directory, SampleCluster.restoreEtcd(directory))) {
+            cluster.startAt(HOST);
 
             assertThat(cluster.gatherStream()).containsPattern("SLOT\\n(.* 0\\n){3}");
 
@@ -111,16 +111,15 @@ class ReleasedClusterTest {
 
     private void assertFolderWhole() throws Exception {
         try (SampleFolder cluster = new SampleFolder(directory)) {
-            cluster.start();
+            cluster.startAll();
 
             cluster.assertWhole();
         }
     }
 
     private void assertWholeWithAnEmptyEtcd(String... retained) throws Exception {
-        try (EtcdProcess etcd = EtcdProcess.start(directory);
-                SampleCluster cluster = new SampleCluster(directory)) {
-            cluster.start(etcd, HOST);
+        try (SampleCluster cluster = new SampleCluster(directory, EtcdProcess.start(directory))) {
+            cluster.startAt(HOST);
 
             cluster.assertWhole(retained);
         }

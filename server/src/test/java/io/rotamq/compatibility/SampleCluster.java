@@ -9,9 +9,12 @@ import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.launcher.FreePort;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.server.cli.CliProcess;
+import io.rotamq.testkit.BrokerProcess;
+import io.rotamq.testkit.ClusterNode;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
+import io.rotamq.testkit.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,12 +23,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Three nodes with three replicas of everything: {@link SampleStreams}, {@link SampleState} on the
  * first node, and an offline session with a queued message on each.
  */
-final class SampleCluster implements AutoCloseable {
+final class SampleCluster extends TestCluster {
     static final List<String> NODES = List.of("n1", "n2", "n3");
 
     /** No test listens here, so the addresses in a fixture lead nowhere when it is opened. */
@@ -42,11 +46,16 @@ final class SampleCluster implements AutoCloseable {
             DELETE /api/v1/cluster/nodes/none
             """;
 
-    private final Path directory;
+    /** Three cold nodes check slow password hashes beside other tests. */
+    static final List<String> PATIENT =
+            List.of("cluster.etcd.lease-ttl=10s", "limits.connect-timeout=60s");
+
     private final List<CliProcess> nodes = new ArrayList<>();
 
-    SampleCluster(Path directory) {
-        this.directory = directory;
+    /** With this etcd, which ends with the cluster; without one, for {@link #startFromFolder}. */
+    SampleCluster(Path directory, @Nullable EtcdProcess etcd) {
+        super(directory, etcd, PATIENT);
+        settings.remove(BrokerProcess.ADMINISTERED);
     }
 
     /**
@@ -58,12 +67,11 @@ final class SampleCluster implements AutoCloseable {
     static List<String> write(Path directory, Path surface) throws Exception {
         SampleState.writeUsers(directory);
         Files.createDirectory(directory.resolve("cold"));
-        try (EtcdProcess etcd = EtcdProcess.start(directory)) {
-            try (SampleCluster cluster = new SampleCluster(directory)) {
-                cluster.start(etcd, RECORDING_HOST);
-                cluster.fill(surface);
-            }
-            String endpoint = "--endpoints=" + etcd.endpoint();
+        try (SampleCluster cluster = new SampleCluster(directory, startEtcd(directory))) {
+            cluster.startAt(RECORDING_HOST);
+            cluster.fill(surface);
+            cluster.running().forEach(ClusterNode::close);
+            String endpoint = "--endpoints=" + cluster.etcd.endpoint();
             await().atMost(Duration.ofSeconds(60))
                     .until(
                             () ->
@@ -84,24 +92,18 @@ final class SampleCluster implements AutoCloseable {
     }
 
     /** Starts all nodes at once, and waits until each group has all its replicas. */
-    void start(EtcdProcess etcd, String host) throws IOException {
+    void startAt(String host) throws IOException {
+        settings.addAll(
+                List.of(
+                        "cluster.replicas=3",
+                        "cluster.replication.slots=3",
+                        "cluster.link.host=" + host));
         for (String name : NODES) {
-            String[] options =
-                    SampleStreams.options(
-                            "--data=" + name,
-                            "--set=cluster.enabled=true",
-                            "--set=cluster.node=" + name,
-                            "--set=cluster.replicas=3",
-                            "--set=cluster.replication.slots=3",
-                            "--set=cluster.link.host=" + host,
-                            "--set=cluster.link.port=" + FreePort.take(),
-                            "--set=cluster.etcd.lease-ttl=10s",
-                            // Three cold nodes check slow password hashes beside other tests.
-                            "--set=limits.connect-timeout=60s",
-                            "--set=cluster.etcd.endpoints=" + etcd.endpoint());
-            nodes.add(CliProcess.broker(directory, List.of(), options));
+            add(new CommandNode(this, name, directory, SampleStreams.options()))
+                    .settings
+                    .add("cluster.link.port=" + FreePort.take());
         }
-        awaitSettled();
+        startAll();
     }
 
     /** As the manual moves a cluster: the same names and data, and no etcd but the nodes' own. */
@@ -111,24 +113,31 @@ final class SampleCluster implements AutoCloseable {
                         .map(name -> name + "=127.0.0.1:" + FreePort.takeRange(Peer.PORTS))
                         .collect(Collectors.joining(","));
         Cli.output("cluster", "init", "--peers", peers, "--output", directory + "/conf");
+        settings.addAll(
+                List.of(
+                        "tls.enabled=false",
+                        "admin.host=127.0.0.1",
+                        "admin.tls.enabled=false",
+                        "admin.tokens-file="));
         for (String name : NODES) {
-            String[] options =
-                    SampleStreams.options(
-                            "--config=conf/rotamq.yaml",
-                            "--data=" + name,
-                            "--set=cluster.node=" + name,
-                            "--set=cluster.etcd.lease-ttl=10s",
-                            "--set=limits.connect-timeout=60s",
-                            "--set=tls.enabled=false",
-                            "--set=admin.host=127.0.0.1",
-                            "--set=admin.tls.enabled=false",
-                            "--set=admin.tokens-file=");
-            nodes.add(CliProcess.broker(directory, List.of(), options));
+            add(new CommandNode(
+                            this,
+                            name,
+                            directory,
+                            SampleStreams.options("--config=conf/rotamq.yaml")))
+                    .settings
+                    .add("cluster.node=" + name);
         }
-        awaitSettled();
+        startAll();
     }
 
-    private void awaitSettled() throws IOException {
+    private void startAll() throws IOException {
+        start(NODES.toArray(String[]::new));
+        running().forEach(node -> nodes.add(((CommandNode) node).command()));
+        awaitLinkedAndReady();
+    }
+
+    private void awaitLinkedAndReady() throws IOException {
         for (CliProcess node : nodes) {
             try (SurfaceProbe probe = new SurfaceProbe(node.adminUrl(), directory)) {
                 probe.awaitMatch("/cluster", "(\"reachable\":true.*){2}\"settled\":true");
@@ -139,7 +148,7 @@ final class SampleCluster implements AutoCloseable {
 
     private void fill(Path surface) throws Exception {
         new SampleStreams(nodes.get(1), directory).fill();
-        awaitSettled();
+        awaitLinkedAndReady();
         for (int i = 0; i < NODES.size(); i++) {
             RawClient device = nodes.get(i).client(persistent("device-" + NODES.get(i)));
             device.subscribe("commands", 2);
@@ -189,10 +198,5 @@ final class SampleCluster implements AutoCloseable {
 
     private RawClient publisher() throws IOException {
         return nodes.getLast().client(SampleState.login(ConnectPacket.v5("commander")));
-    }
-
-    @Override
-    public void close() {
-        nodes.forEach(CliProcess::close);
     }
 }

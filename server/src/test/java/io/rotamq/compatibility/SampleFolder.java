@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.server.cli.Cli;
 import io.rotamq.server.cli.CliProcess;
+import io.rotamq.testkit.BrokerProcess;
+import io.rotamq.testkit.ClusterNode;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
+import io.rotamq.testkit.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +25,7 @@ import tools.jackson.databind.JsonNode;
  * A cluster from {@code rotamq cluster init}, with its own etcd: {@link SampleAccess}, {@link
  * SampleRows}, {@link SampleBridge}, and a stream whose partitions have moved to other slots.
  */
-final class SampleFolder implements AutoCloseable {
+final class SampleFolder extends TestCluster {
     /** etcd's data holds these addresses. Other tests take their ports from another range. */
     private static final String PEERS = "n1=127.0.0.1:11703,n2=127.0.0.1:11713,n3=127.0.0.1:11723";
 
@@ -35,13 +38,13 @@ final class SampleFolder implements AutoCloseable {
     private static final List<String> KEYS =
             IntStream.range(0, 12).mapToObj(key -> "moved/" + key).toList();
 
-    private final Path directory;
     private final SampleBridge bridge;
     private final List<SampleBroker> nodes = new ArrayList<>();
-    private final List<CliProcess> processes = new ArrayList<>();
 
     SampleFolder(Path directory) throws IOException {
-        this.directory = directory;
+        super(directory, null, SampleCluster.PATIENT);
+        settings.remove(BrokerProcess.ADMINISTERED);
+        settings.addAll(List.of("tls.host=127.0.0.1", "admin.host=127.0.0.1"));
         this.bridge = new SampleBridge(directory);
     }
 
@@ -51,7 +54,7 @@ final class SampleFolder implements AutoCloseable {
         Files.writeString(directory.resolve(TOKEN), valueAfter("admin token:", printed));
         Files.writeString(directory.resolve(PASSWORD), valueAfter("password:", printed));
         try (SampleFolder cluster = new SampleFolder(directory)) {
-            cluster.start();
+            cluster.startAll();
             cluster.fill();
         }
         List<String> files = new ArrayList<>(NODES);
@@ -61,24 +64,18 @@ final class SampleFolder implements AutoCloseable {
     }
 
     /** Starts all nodes at once, and waits until each group has all its replicas. */
-    void start() throws IOException {
+    void startAll() throws IOException {
         Files.writeString(
                 directory.resolve("conf/bridged.yaml"),
                 Files.readString(directory.resolve("conf/rotamq.yaml")) + bridge.configuration());
         for (String name : NODES) {
-            processes.add(
-                    CliProcess.broker(
-                            directory,
-                            List.of(),
-                            "--config=conf/bridged.yaml",
-                            "--data=" + name,
-                            "--set=cluster.node=" + name,
-                            "--set=cluster.etcd.lease-ttl=10s",
-                            "--set=limits.connect-timeout=60s",
-                            "--set=tls.host=127.0.0.1",
-                            "--set=admin.host=127.0.0.1"));
+            add(new CommandNode(this, name, directory, "--config=conf/bridged.yaml"))
+                    .settings
+                    .add("cluster.node=" + name);
         }
-        for (CliProcess process : processes) {
+        start(NODES.toArray(String[]::new));
+        for (ClusterNode node : running()) {
+            CliProcess process = ((CommandNode) node).command();
             List<String> flags =
                     List.of(
                             "--admin=https://127.0.0.1:" + process.port("admin"),
@@ -89,7 +86,9 @@ final class SampleFolder implements AutoCloseable {
         awaitSettled();
     }
 
-    private void awaitSettled() {
+    /** The admin port has TLS and a token of its own. */
+    @Override
+    public void awaitSettled() {
         for (SampleBroker node : nodes) {
             await().untilAsserted(
                             () ->
@@ -117,7 +116,9 @@ final class SampleFolder implements AutoCloseable {
     /** Consumes the state, each part through another node than it was written through. */
     void assertWhole() throws IOException {
         String password = Files.readString(directory.resolve(PASSWORD));
-        processes.getFirst().client(ConnectPacket.v5("app").credentials("app", password));
+        ((CommandNode) node("n1"))
+                .command()
+                .client(ConnectPacket.v5("app").credentials("app", password));
         new SampleAccess(nodes.get(1), directory).assertWhole();
         List<String> recorded = Files.readAllLines(directory.resolve(SLOTS));
         await().untilAsserted(() -> assertThat(slots()).isEqualTo(recorded));
@@ -156,7 +157,7 @@ final class SampleFolder implements AutoCloseable {
 
     @Override
     public void close() {
-        processes.forEach(CliProcess::close);
+        super.close();
         bridge.close();
     }
 }

@@ -49,7 +49,7 @@ public class ClusterNode {
     }
 
     /** The admin port is set first, since other threads use it as soon as the node is running. */
-    void startWith(String[] all) {
+    protected void startWith(String[] all) {
         if (!hasOwnProcess) {
             TestBroker started = TestBroker.durable(owner.data(name), all);
             admin = started.admin();
