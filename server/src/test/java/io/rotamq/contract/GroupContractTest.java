@@ -96,9 +96,8 @@ class GroupContractTest extends GroupContract {
 
     @TestFactory
     List<DynamicTest> aLateAcknowledgementCompletesAJobThatNoOtherMemberHasTaken() {
-        // The others take the job back at once, and send it again under a new identifier.
         return forEach(
-                type -> type.isDurable() ? type.strategy().equals("shared") : !type.isKeyShared(),
+                GroupType::awaitsLateAnswers,
                 group -> {
                     group.create("ack-timeout", "1s", "retry-delay", "1m");
                     group.watchDeadLetters();
@@ -126,7 +125,7 @@ class GroupContractTest extends GroupContract {
     @TestFactory
     List<DynamicTest> unansweredJobsCannotHoldTheWindowForGood() {
         return forEach(
-                GroupType::letsOthersOvertake,
+                type -> type.isTimed() && type.letsOthersOvertake(),
                 group -> {
                     group.create("ack-timeout", "1s", "max-inflight", 32);
                     Worker worker =

@@ -39,6 +39,13 @@ enum GroupType {
         return FullCheck.IS_ON || this == PLAIN_ROUND_ROBIN_PER_GROUP || this == DURABLE_KEY_SHARED;
     }
 
+    /**
+     * Of the timed types. The others take a job back at once, and resend it under a new identifier.
+     */
+    boolean awaitsLateAnswers() {
+        return this == DURABLE_SHARED || (isTimed() && !isDurable() && !isKeyShared());
+    }
+
     boolean isDurable() {
         return name().startsWith("DURABLE_");
     }

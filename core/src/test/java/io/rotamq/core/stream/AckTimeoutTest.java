@@ -42,7 +42,7 @@ class AckTimeoutTest {
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("groups")
     void timeBehindEarlierJobsDoesNotCount(String kind, Enum<?> type) {
-        declare(type, 1);
+        declare(type, options(1));
         StreamClient worker = connect();
         world.publish(1, StreamWorld.keys(JOBS));
 
@@ -70,9 +70,66 @@ class AckTimeoutTest {
         assertOnlyTheBadJobIsGivenUp(type, false);
     }
 
+    /** The other types take the job back at once, and send it again under a new identifier. */
+    static Stream<Enum<?>> groupsThatAwaitALateAnswer() {
+        return Stream.concat(
+                Stream.of(StrategyName.values()).filter(each -> each != StrategyName.KEY_SHARED),
+                Stream.of(SubscriptionType.SHARED));
+    }
+
+    @ParameterizedTest
+    @MethodSource("groupsThatAwaitALateAnswer")
+    void aLateAcknowledgementCompletesAJobThatNoOtherWorkerHasTaken(Enum<?> type) {
+        declare(type, options(2).with(GroupOption.RETRY_DELAY, 30 * TIMEOUT));
+        StreamClient worker = connect();
+        world.publish(1, "k");
+        Seen job = worker.unanswered.getFirst();
+        world.pass(2 * TIMEOUT);
+        assertThat(worker.closed).isEqualTo(type instanceof StrategyName);
+
+        worker = worker.closed ? connect() : worker;
+        worker.answer(job, true);
+        int seen = worker.payloads().size();
+        world.pass(100 * TIMEOUT);
+
+        assertThat(worker.payloads()).hasSize(seen);
+        assertThat(worker.closed).isFalse();
+        assertThat(world.node.total(Counter.DEAD_LETTERS)).isZero();
+    }
+
+    static Stream<Enum<?>> groupsInWhichOtherKeysOvertake() {
+        return Stream.of(
+                StrategyName.ROUND_ROBIN,
+                StrategyName.ROUND_ROBIN_PER_GROUP,
+                StrategyName.RANDOM,
+                StrategyName.LOCAL,
+                StrategyName.LEAST_INFLIGHT,
+                StrategyName.KEY_SHARED,
+                SubscriptionType.SHARED,
+                SubscriptionType.KEY_SHARED);
+    }
+
+    @ParameterizedTest(name = "{index} {0}")
+    @MethodSource("groupsInWhichOtherKeysOvertake")
+    void unansweredJobsCannotHoldTheWindowForGood(Enum<?> type) {
+        declare(type, options(10).with(GroupOption.MAX_INFLIGHT, JOBS / 2));
+        StreamClient worker = connect();
+        world.publish(1, StreamWorld.keys(JOBS));
+        world.publish(1, "good");
+
+        boolean done = false;
+        for (long passed = 0; !done && passed < 30 * TIMEOUT; passed += 100) {
+            worker = worker.closed ? connect() : worker;
+            done = worker.payloads().contains("good:0");
+            world.pass(100);
+        }
+
+        assertThat(done).isTrue();
+    }
+
     /** A worker that hangs answers nothing after the bad job, until it has reconnected. */
     private void assertOnlyTheBadJobIsGivenUp(Enum<?> type, boolean hangs) {
-        declare(type, 2);
+        declare(type, options(2));
         StreamClient worker = connect();
         world.publish(1, StreamWorld.keys(JOBS));
 
@@ -97,11 +154,13 @@ class AckTimeoutTest {
                 .contains("dead-letter-reason=ack_timeout", "dead-letter-attempts=2");
     }
 
-    private void declare(Enum<?> type, int attempts) {
-        GroupOptions options =
-                GroupOptions.DEFAULTS
-                        .with(GroupOption.ACK_TIMEOUT, TIMEOUT)
-                        .with(GroupOption.MAX_ATTEMPTS, attempts);
+    private static GroupOptions options(int attempts) {
+        return GroupOptions.DEFAULTS
+                .with(GroupOption.ACK_TIMEOUT, TIMEOUT)
+                .with(GroupOption.MAX_ATTEMPTS, attempts);
+    }
+
+    private void declare(Enum<?> type, GroupOptions options) {
         world.node.deadLetterStore().enable(1 << 20);
         if (type instanceof StrategyName strategy) {
             GroupOptions plain =
