@@ -105,7 +105,7 @@ components:
           type: string
           description: >-
             disk_quota, offline_grace, configured, key_limit, offline, offline_share_full, stalled, not_persistent,
-            migrating, paging_off, older_node or disk_full
+            migrating, paging_off or disk_full
         explanation: {type: string}
     ClientState:
       type: object

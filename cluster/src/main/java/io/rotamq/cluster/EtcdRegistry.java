@@ -2,17 +2,22 @@ package io.rotamq.cluster;
 
 import io.rotamq.cluster.etcd.EtcdClient;
 import io.rotamq.cluster.etcd.EtcdCounters;
+import io.rotamq.cluster.etcd.EtcdListing;
 import io.rotamq.cluster.etcd.EtcdOptions;
 import io.rotamq.cluster.etcd.EtcdOptions.Endpoint;
 import io.rotamq.cluster.tls.ReloadingSslContext;
 import io.rotamq.core.registry.Registry;
+import io.rotamq.mqtt.Internal;
 import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link Registry} on etcd: sets up an {@link EtcdClient} and its TLS from the settings. */
 public final class EtcdRegistry implements Registry, AutoCloseable {
     private final EtcdCounters counters = new EtcdCounters();
     private final @Nullable ReloadingSslContext tls;
+    private final EtcdOptions options;
     private final EtcdClient client;
 
     /**
@@ -21,7 +26,7 @@ public final class EtcdRegistry implements Registry, AutoCloseable {
      * @throws IllegalArgumentException if the TLS files are unusable
      */
     public EtcdRegistry(EtcdSettings settings) {
-        EtcdOptions options = settings.options();
+        options = settings.options();
         tls =
                 options.endpoints().stream().anyMatch(Endpoint::encrypted)
                         ? tls(settings.tls())
@@ -47,6 +52,12 @@ public final class EtcdRegistry implements Registry, AutoCloseable {
      */
     public Runnable prepareReload() throws IOException {
         return tls == null ? () -> {} : tls.prepareReload();
+    }
+
+    /** As {@link EtcdListing#read}. It may be called before {@link #watch}. */
+    @Internal
+    public Optional<List<Entry>> list(String beginning) {
+        return EtcdListing.read(options, tls, beginning);
     }
 
     @Override

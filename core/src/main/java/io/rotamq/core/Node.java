@@ -27,7 +27,6 @@ import io.rotamq.core.presence.ShardPresence;
 import io.rotamq.core.publish.SysTopics;
 import io.rotamq.core.recovery.BacklogRecovery;
 import io.rotamq.core.recovery.Recovery;
-import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.rule.RuleStore;
 import io.rotamq.core.rule.Rulebook;
 import io.rotamq.core.share.Group;
@@ -93,7 +92,6 @@ public final class Node {
         this.cluster = clusterPorts == null ? null : new Cluster(clusterPorts, port);
         if (cluster != null) {
             shared.routes().announceTo(cluster.announcer());
-            checkPagingSupport();
         }
         this.streams = new Streams(port, seed);
         this.deadLetterStore = new DeadLetterStore(streams);
@@ -341,17 +339,6 @@ public final class Node {
     /** The disk space of queues and backlogs. */
     public PageBudget pageBudget() {
         return shared.pages();
-    }
-
-    /** Lets queues store only what every node could take over. */
-    void checkPagingSupport() {
-        if (cluster != null) {
-            int level = cluster.membership().isComplete() ? NodeRecord.FEATURE_LEVEL : 0;
-            while (level > 0 && !cluster.nodesBelow(level).isEmpty()) {
-                level--;
-            }
-            shared.pages().understoodByAll(level);
-        }
     }
 
     /** Bytes of all sessions, excluding their messages. */

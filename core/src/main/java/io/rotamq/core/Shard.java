@@ -9,7 +9,6 @@ import io.rotamq.core.connection.SubscribeHandler;
 import io.rotamq.core.deadletter.DeadLetterPublisher;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.explain.Explainer;
-import io.rotamq.core.job.ConnectionJobs;
 import io.rotamq.core.lifecycle.SessionAuthorization;
 import io.rotamq.core.lifecycle.SessionFactory;
 import io.rotamq.core.lifecycle.SessionLifecycle;
@@ -155,7 +154,6 @@ public final class Shard {
 
     private Connections newConnections(Ports ports) {
         Authorizer authorizer = ports.authorizer();
-        Cluster cluster = node.cluster();
         return new Connections(
                 loop,
                 lifecycle,
@@ -165,11 +163,7 @@ public final class Shard {
                         lifecycle,
                         ports.authenticator(),
                         authorizer,
-                        shared.routes(),
-                        () ->
-                                cluster == null
-                                        || cluster.nodesBelow(ConnectionJobs.FEATURE_LEVEL)
-                                                .isEmpty()),
+                        shared.routes()),
                 new SubscribeHandler(
                         loop, shared.routes(), node.streams(), shared.retained(), node.cluster()),
                 pipeline,
@@ -239,7 +233,6 @@ public final class Shard {
             storage.tick();
             if (index == 0) {
                 node.backlogRecovery().tick(now);
-                node.checkPagingSupport();
                 node.reclaimer().tick();
                 node.tracer().refresh();
                 node.streams().delayed().refresh();

@@ -85,15 +85,9 @@ final class ShardPort implements LocalShard, GroupPort {
     }
 
     @Override
-    public boolean allNodesKeepDelays() {
-        Cluster cluster = node.cluster();
-        return cluster == null || cluster.nodesBelow(2).isEmpty();
-    }
-
-    @Override
     public void storeDelay(MessageRef ref, Message message, long due) {
         MessageStore store = messageStore();
-        if (store != null && allNodesKeepDelays()) {
+        if (store != null) {
             int failures = shared.routes().failures().failures(ref.group(), message);
             new BacklogRecord(ref.group(), ref.stored().id(), false, due, failures)
                     .put(store.journal().record());

@@ -75,7 +75,7 @@ record AccessWiring(
                 new UserRoutes(changes, security),
                 new AclRoutes(changes, security),
                 new CertificateRoutes(changes, security, configuration),
-                new BanRoutes(bans, store, nodes, node.cluster() != null));
+                new BanRoutes(bans, store));
     }
 
     @Override

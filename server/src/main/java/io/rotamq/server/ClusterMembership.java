@@ -1,12 +1,7 @@
 package io.rotamq.server;
 
 import io.rotamq.cluster.EtcdRegistry;
-import io.rotamq.cluster.EtcdSettings;
 import io.rotamq.cluster.GrpcLink;
-import io.rotamq.cluster.LinkIdentity;
-import io.rotamq.cluster.LinkSettings;
-import io.rotamq.cluster.LinkTiming;
-import io.rotamq.cluster.LinkTls;
 import io.rotamq.cluster.PeerStatus;
 import io.rotamq.cluster.RegistryStatistics;
 import io.rotamq.cluster.supervisor.EtcdSupervisor;
@@ -31,7 +26,6 @@ import io.rotamq.server.replication.ClusterReplication;
 import io.rotamq.server.replication.ReplicationMetrics;
 import io.rotamq.server.status.Membership;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,9 +48,7 @@ import org.slf4j.LoggerFactory;
 /** Opens and closes this node's etcd registry and cluster link, and reports their status. */
 final class ClusterMembership implements Membership, MetricsSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterMembership.class);
-    private static final Duration ETCD_CALL = Duration.ofSeconds(2);
     private static final Duration ETCD_START = Duration.ofSeconds(15);
-    private static final int LINK_THREADS = 1;
 
     private final EtcdRegistry registry;
     private final GrpcLink link;
@@ -88,16 +80,20 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
         try {
             link =
                     GrpcLink.open(
-                            link(settings, settings.node(), incarnation, settings.link().port()));
+                            ClusterConfiguration.link(
+                                    settings,
+                                    settings.node(),
+                                    incarnation,
+                                    settings.link().port()));
         } catch (IOException | IllegalArgumentException e) {
             throw new StartException("cluster.link: " + e.getMessage(), e);
         }
         EtcdRegistry registry;
         try {
-            registry = new EtcdRegistry(etcd(settings, settings.prefix()));
-        } catch (IllegalArgumentException e) {
+            registry = openRegistry(settings);
+        } catch (StartException e) {
             link.close();
-            throw new StartException("cluster.etcd: " + e.getMessage(), e);
+            throw e;
         }
         String advertised = settings.link().advertise();
         String address =
@@ -117,7 +113,7 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
                         software,
                         replication == null ? registry : replication.guard(registry),
                         link,
-                        core(settings));
+                        ClusterConfiguration.core(settings));
         ClusterMembership membership = new ClusterMembership(registry, link, ports);
         membership.replication = replication;
         membership.services = NodeServices.of(configuration);
@@ -125,6 +121,24 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
             membership.services.etcd().ifPresent(own -> own.awaitFirstQuorum(ETCD_START));
         }
         return membership;
+    }
+
+    private static EtcdRegistry openRegistry(ClusterSettings settings) throws StartException {
+        EtcdRegistry registry;
+        try {
+            registry = new EtcdRegistry(ClusterConfiguration.etcd(settings, settings.prefix()));
+        } catch (IllegalArgumentException e) {
+            throw new StartException("cluster.etcd: " + e.getMessage(), e);
+        }
+        try {
+            if (!settings.peers().supervisedEtcd()) { // older releases cannot run one
+                OlderPeers.refuse(registry, settings.etcd().leaseTtl());
+            }
+        } catch (StartException e) {
+            registry.close();
+            throw e;
+        }
+        return registry;
     }
 
     private static void awaitAdmission(Configuration configuration) throws StartException {
@@ -143,7 +157,7 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
         String linkHost = linkAddress.substring(0, linkAddress.lastIndexOf(':'));
         return new ClusterReplication(
                 settings,
-                etcd(settings, settings.prefix() + ClusterReplication.PREFIX),
+                ClusterConfiguration.etcd(settings, settings.prefix() + ClusterReplication.PREFIX),
                 port ->
                         configured.isEmpty()
                                 ? linkHost + ":" + port
@@ -162,7 +176,8 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
         long incarnation = SteadyClock.SYSTEM.wallMillis();
         GrpcLink link = openAdoptedLink(settings, name, incarnation);
         try {
-            EtcdRegistry registry = new EtcdRegistry(etcd(settings, settings.prefix()));
+            EtcdRegistry registry =
+                    new EtcdRegistry(ClusterConfiguration.etcd(settings, settings.prefix()));
             String address =
                     adopter.address().substring(0, adopter.address().lastIndexOf(':') + 1)
                             + link.port();
@@ -176,7 +191,7 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
                             adopter.software(),
                             registry,
                             link,
-                            core(settings),
+                            ClusterConfiguration.core(settings),
                             adopter.node()));
         } catch (IllegalArgumentException e) {
             link.close();
@@ -189,7 +204,7 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
         int first = settings.replication().adoptionPort();
         for (int port = first; ; port++) {
             try {
-                return GrpcLink.open(link(settings, name, incarnation, port));
+                return GrpcLink.open(ClusterConfiguration.link(settings, name, incarnation, port));
             } catch (IOException e) {
                 if (first == 0 || port - first + 1 >= settings.replication().replicas()) {
                     throw new IOException("cluster.adoption.port: " + e.getMessage(), e);
@@ -214,53 +229,6 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
         Fencing fencing = new Fencing(store, ports.registry());
         ports = ports.replicated(fencing.registry(), ports.adopter());
         return fencing.store();
-    }
-
-    private static io.rotamq.core.cluster.ClusterSettings core(ClusterSettings settings) {
-        ClusterSettings.Timeouts patience = settings.timeouts();
-        return new io.rotamq.core.cluster.ClusterSettings(
-                patience.answer().toMillis(),
-                patience.acknowledgement().toMillis(),
-                patience.peer().toMillis(),
-                patience.agreement().toMillis(),
-                patience.takeover().toMillis(),
-                settings.link().queue());
-    }
-
-    private static LinkSettings link(
-            ClusterSettings settings, String node, long incarnation, int port) {
-        ClusterSettings.Link link = settings.link();
-        Path ca = link.ca();
-        Path certificate = link.certificate();
-        Path key = link.privateKey();
-        return new LinkSettings(
-                new LinkIdentity(settings.prefix(), node, incarnation),
-                link.host(),
-                port,
-                link.queue(),
-                LINK_THREADS,
-                LinkTiming.DEFAULT.withSilence(link.timeout()),
-                ca == null || certificate == null || key == null
-                        ? null
-                        : new LinkTls(ca, certificate, key, link.privateKeyPassword()));
-    }
-
-    private static EtcdSettings etcd(ClusterSettings settings, String prefix) {
-        ClusterSettings.Etcd etcd = settings.etcd();
-        boolean encrypted = etcd.ca() != null || etcd.certificate() != null;
-        return new EtcdSettings(
-                etcd.endpoints(),
-                encrypted
-                        ? new EtcdSettings.Tls(
-                                etcd.ca(),
-                                etcd.certificate(),
-                                etcd.privateKey(),
-                                etcd.privateKeyPassword())
-                        : null,
-                etcd.user().isEmpty() ? null : new EtcdSettings.Login(etcd.user(), etcd.password()),
-                prefix,
-                (int) etcd.leaseTtl().toSeconds(),
-                ETCD_CALL);
     }
 
     /** Validates the link's and etcd's certificates; the result puts them in use. */
@@ -380,6 +348,10 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
         List<String> unreachable = names(now, peer -> !peer.reachable());
         if (!unreachable.isEmpty()) {
             problems.add("no link to " + String.join(", ", unreachable));
+        }
+        List<String> older = names(now, peer -> peer.record().isTooOld());
+        if (!older.isEmpty()) {
+            problems.add(OlderPeers.problem(older));
         }
         List<String> beyond = names(now, ClusterSnapshot.PeerSnapshot::beyond);
         if (!beyond.isEmpty()) {

@@ -1,4 +1,7 @@
-/** What a feature needs to add routes, metrics and health checks to the admin API, and to query all nodes. */
+/**
+ * What a feature needs to add routes, metrics and health checks to the admin API, and to query all
+ * nodes.
+ */
 @Internal
 @NullMarked
 package io.rotamq.server.api;

@@ -3,7 +3,6 @@ package io.rotamq.core.cluster;
 import io.rotamq.core.cluster.membership.Peer;
 import io.rotamq.core.cluster.membership.Peers;
 import io.rotamq.core.link.Channels;
-import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.retry.FailureCounts;
 import io.rotamq.core.retry.FailureCounts.Attempts;
 import java.nio.ByteBuffer;
@@ -37,14 +36,12 @@ final class AttemptAnnouncer implements Channels.Listener {
     private void announce(Attempts attempts) {
         byte[] body = encode(attempts, SIZE).array();
         for (Peer peer : peers.all()) {
-            NodeRecord record = peer.record();
-            if (record != null && record.featureLevel() >= 1 && peer.isReachable()) {
+            if (peer.isReachable()) {
                 channels.send(peer.name(), Channels.ATTEMPTS, body);
             }
         }
     }
 
-    /** An earlier release reads only the count. */
     private void announceDelay(String node, Attempts attempts, long due) {
         channels.send(
                 node, Channels.ATTEMPTS, encode(attempts, SIZE + Long.BYTES).putLong(due).array());

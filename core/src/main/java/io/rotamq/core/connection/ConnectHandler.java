@@ -29,7 +29,6 @@ import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ConnectProperties;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Will;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,15 +53,14 @@ public final class ConnectHandler {
             SessionLifecycle sessions,
             Authenticator authenticator,
             Authorizer authorizer,
-            Routes routes,
-            BooleanSupplier settles) {
+            Routes routes) {
         this.loop = loop;
         this.directory = directory;
         this.sessions = sessions;
         this.authenticator = authenticator;
         this.authorizer = authorizer;
         this.refusals = new ConnectRefusals(loop);
-        this.policy = new ConnectPolicy(loop.settings(), routes, settles);
+        this.policy = new ConnectPolicy(loop.settings(), routes);
     }
 
     SpentRates spentRates() {

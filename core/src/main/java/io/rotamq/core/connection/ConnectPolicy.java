@@ -20,7 +20,6 @@ import io.rotamq.mqtt.Will;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -42,13 +41,7 @@ final class ConnectPolicy {
     private final CoreSettings settings;
     private final Routes routes;
 
-    private final BooleanSupplier settles;
-
-    /**
-     * @param settles whether every node that may lead a partition knows explicit settlement
-     */
-    ConnectPolicy(CoreSettings settings, Routes routes, BooleanSupplier settles) {
-        this.settles = settles;
+    ConnectPolicy(CoreSettings settings, Routes routes) {
         this.routes = routes;
         this.settings = settings;
     }
@@ -194,15 +187,14 @@ final class ConnectPolicy {
 
     /** Whether the connection settles explicitly on every group, plain or durable. */
     boolean settlesAll(Connect connect) {
-        return connect.properties().userProperties().contains(EXPLICIT) && settles.getAsBoolean();
+        return connect.properties().userProperties().contains(EXPLICIT);
     }
 
     private Details features(Connect connect, Session session) {
-        Details always = settles.getAsBoolean() ? FEATURES : Details.NONE;
         if (connect.properties().userProperties().isEmpty()) {
-            return always;
+            return FEATURES;
         }
-        List<UserProperty> features = new ArrayList<>(always.userProperties());
+        List<UserProperty> features = new ArrayList<>(FEATURES.userProperties());
         if (settlesAll(connect)) {
             features.add(ALL_GROUPS);
         }

@@ -34,9 +34,6 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
     private static final String NEEDS_ACKNOWLEDGEMENTS =
             "the group keeps order by acknowledgements (key_shared): subscribe with QoS 1 or 2";
 
-    /** From this feature level on, nodes read a choice in the records of members. */
-    private static final int FEATURE_LEVEL = 2;
-
     /** The kind of the group. A stream has checked the request of its consumers. */
     enum Kind {
         PLAIN,
@@ -184,7 +181,7 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
         boolean ofType = !asked.isTypeMetBy(settings);
         boolean named = rules.names(ofType ? GroupOption.STRATEGY : GroupOption.KEY);
         if (chooses && !named) {
-            return "choosing a type or key needs a newer RotaMQ on every node; upgrade "
+            return "choosing a JSON key needs a newer RotaMQ on every node; upgrade "
                     + String.join(", ", olderNodes(asked));
         }
         String inForce =
@@ -202,11 +199,9 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
     }
 
     private List<String> olderNodes(ChoiceRequest.Asked asked) {
-        int level =
-                asked.key() instanceof RoutingKey.Json
-                        ? RoutingKey.Json.FEATURE_LEVEL
-                        : FEATURE_LEVEL;
-        return cluster == null ? List.of() : cluster.nodesBelow(level);
+        return cluster != null && asked.key() instanceof RoutingKey.Json
+                ? cluster.nodesBelow(RoutingKey.Json.FEATURE_LEVEL)
+                : List.of();
     }
 
     private static boolean isExclusive(Kind kind, GroupSettings settings) {

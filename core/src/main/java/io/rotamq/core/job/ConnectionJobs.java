@@ -29,9 +29,6 @@ public final class ConnectionJobs {
     /** The user property that tells a stream from earlier ones of its name. */
     public static final String STREAM_ID = "stream-id";
 
-    /** A partition's leader below this feature level ignores extensions. */
-    public static final int FEATURE_LEVEL = 1;
-
     /** The answer to a settlement that names no job of its connection. */
     public static final Refusal NO_SUCH_JOB =
             new Refusal(

@@ -130,7 +130,7 @@ public final class ExpirySweep implements Pager.Read {
     }
 
     private boolean mayDelete() {
-        return pager.budget().isUnderstood(PageBudget.HOLES_LEVEL) && !queue.host.isFrozen();
+        return !queue.host.isFrozen();
     }
 
     /** Reads the next part that may have expired messages, or ends the sweep. */

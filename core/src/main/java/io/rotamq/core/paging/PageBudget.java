@@ -11,12 +11,6 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 @Internal
 public final class PageBudget {
-    /** The {@linkplain io.rotamq.core.registry.NodeRecord#featureLevel feature level} of paging. */
-    static final int PAGING_LEVEL = 1;
-
-    /** That of segments with holes. */
-    static final int HOLES_LEVEL = 2;
-
     /** A queue may hold one part in this many of the memory budget before it pages. */
     private static final int MEMORY_SHARE = 16;
 
@@ -28,7 +22,6 @@ public final class PageBudget {
     private final AtomicLong used = new AtomicLong();
     private final AtomicLong messages = new AtomicLong();
     private final AtomicLong offline = new AtomicLong();
-    private volatile int featureLevel = Integer.MAX_VALUE;
     private volatile long limit;
 
     public PageBudget(CoreSettings.Paging settings, MemoryBudget memory) {
@@ -58,18 +51,6 @@ public final class PageBudget {
     public void addOffline(long bytes) {
         if (bytes != 0) {
             offline.addAndGet(bytes);
-        }
-    }
-
-    /** Whether every node could adopt or receive what that feature level stores. */
-    boolean isUnderstood(int level) {
-        return featureLevel >= level;
-    }
-
-    /** Sets the lowest feature level in the cluster. */
-    public void understoodByAll(int level) {
-        if (featureLevel != level) {
-            featureLevel = level;
         }
     }
 

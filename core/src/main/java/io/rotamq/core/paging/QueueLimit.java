@@ -47,7 +47,6 @@ public record QueueLimit(
         NOT_PERSISTENT("it belongs to no persistent session"),
         MIGRATING("the session is moving to another node"),
         PAGING_OFF("storage is disabled, or storage.queues.max-bytes is 0"),
-        OLDER_NODE("not every node is known to support queues on disk"),
         DISK_FULL("storage.queues.max-bytes is used up");
 
         private final String explanation;

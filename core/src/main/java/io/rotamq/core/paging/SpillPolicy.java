@@ -40,9 +40,6 @@ public final class SpillPolicy {
         if (!persistent) {
             return Reason.NOT_PERSISTENT;
         }
-        if (!budget.isUnderstood(PageBudget.PAGING_LEVEL)) {
-            return Reason.OLDER_NODE;
-        }
         return hasRoom(budget, overdraft) ? null : Reason.DISK_FULL;
     }
 
@@ -96,8 +93,7 @@ public final class SpillPolicy {
             return Reason.OFFLINE;
         }
         if (client == Client.IN_GRACE) {
-            // The other nodes are unknown for a moment after a start, which must not cost messages.
-            if (budget == null || (obstacle != null && obstacle != Reason.OLDER_NODE)) {
+            if (budget == null || obstacle != null) {
                 return obstacle == null ? Reason.PAGING_OFF : obstacle;
             }
             return budget.offline() < budget.limit() / 2

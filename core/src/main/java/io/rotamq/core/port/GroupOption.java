@@ -91,7 +91,6 @@ public record GroupOption<T>(
                             """);
     public static final GroupOption<Boolean> CLIENT_OPTIONS =
             option("client-options", PLAIN, new OptionType.Flag(), true)
-                    .since(2)
                     .declare(
                             "Workers choose",
                             """
@@ -219,7 +218,6 @@ public record GroupOption<T>(
                             """);
     public static final GroupOption<OnReject> ON_REJECT =
             option("on-reject", BOTH, new OneOf<>(OnReject.class), OnReject.DISCARD)
-                    .since(1)
                     .declare(
                             "On rejection",
                             """
@@ -228,7 +226,6 @@ public record GroupOption<T>(
                             """);
     public static final GroupOption<Long> RETRY_DELAY =
             option("retry-delay", BOTH, new Millis(HOUR), 100L)
-                    .since(1)
                     .declare(
                             "Retry delay",
                             """
@@ -237,7 +234,6 @@ public record GroupOption<T>(
                             """);
     public static final GroupOption<Integer> MAX_INFLIGHT =
             option("max-inflight", BOTH, new Count(0, 65_535), 0)
-                    .since(1)
                     .declare(
                             "Jobs per worker",
                             """
@@ -269,7 +265,6 @@ public record GroupOption<T>(
                             "What happens to a key that no connected worker's filter matches.");
     public static final GroupOption<Settle> SETTLE =
             option("settle", DURABLE, new OneOf<>(Settle.class), Settle.PUBACK)
-                    .since(1)
                     .declare(
                             "Settlement",
                             """
@@ -278,7 +273,6 @@ public record GroupOption<T>(
                             """);
     public static final GroupOption<Boolean> PAUSED =
             option("paused", CONVERTED, new OptionType.Flag(), false)
-                    .since(1)
                     .declare(
                             "Paused",
                             """

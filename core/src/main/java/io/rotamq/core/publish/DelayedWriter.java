@@ -41,10 +41,7 @@ final class DelayedWriter {
                     ? Refused.DELAY_MALFORMED
                     : Refused.DELAY_RESERVED;
         }
-        if (!store.isEnabled()) {
-            return Refused.DELAY_WITHOUT_STORAGE;
-        }
-        return store.isUnderstoodByAll() ? null : Refused.DELAY_WITH_OLDER_NODES;
+        return store.isEnabled() ? null : Refused.DELAY_WITHOUT_STORAGE;
     }
 
     boolean isCongested() {

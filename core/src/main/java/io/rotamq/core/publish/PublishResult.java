@@ -121,8 +121,6 @@ public sealed interface PublishResult {
                 DropReason.NOT_DELAYED,
                 "a delayed message cannot go to a topic of the broker, or be delayed again"),
         DELAY_WITHOUT_STORAGE(DropReason.NOT_DELAYED, "delays need storage.enabled: true"),
-        DELAY_WITH_OLDER_NODES(
-                DropReason.NOT_DELAYED, "delays need every node of the cluster to be upgraded"),
         DELAY_CONGESTED(DropReason.STORAGE, "too many delayed messages await their commit"),
         DELAY_FULL(DropReason.STREAM_LIMIT, "delayed.max-messages or delayed.max-bytes is reached");
 
@@ -142,8 +140,7 @@ public sealed interface PublishResult {
         public ReasonCode code() {
             return switch (this) {
                 case DELAY_MALFORMED, DELAY_RESERVED -> ReasonCode.TOPIC_NAME_INVALID;
-                case DELAY_WITHOUT_STORAGE, DELAY_WITH_OLDER_NODES ->
-                        ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
+                case DELAY_WITHOUT_STORAGE -> ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
                 default -> ReasonCode.QUOTA_EXCEEDED;
             };
         }

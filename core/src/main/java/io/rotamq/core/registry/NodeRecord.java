@@ -21,6 +21,9 @@ public record NodeRecord(
     /** The feature level of this release. What a level adds is used once all nodes have it. */
     public static final int FEATURE_LEVEL = 3;
 
+    /** That of the previous release, the oldest that a running cluster may mix with. */
+    private static final int OLDEST_PEER_LEVEL = 2;
+
     public NodeRecord(
             long incarnation, String address, int protocol, String software, String adopter) {
         this(incarnation, address, protocol, software, adopter, 0);
@@ -33,6 +36,11 @@ public record NodeRecord(
     /** Whether it only hands over a dead process's state, and serves no clients. */
     public boolean isAdopted() {
         return !adopter.isEmpty();
+    }
+
+    /** Whether its release is so old that it would misread what this one sends and stores. */
+    public boolean isTooOld() {
+        return featureLevel < OLDEST_PEER_LEVEL;
     }
 
     public static NodeRecord parse(String text) {

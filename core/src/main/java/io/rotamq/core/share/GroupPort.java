@@ -57,11 +57,6 @@ public interface GroupPort {
         return null;
     }
 
-    /** False while a node of an earlier release could get a message or adopt this store. */
-    default boolean allNodesKeepDelays() {
-        return false;
-    }
-
     /** Stores the end of a delay, by the wall clock, with the message's backlog record. */
     default void storeDelay(MessageRef ref, Message message, long due) {}
 

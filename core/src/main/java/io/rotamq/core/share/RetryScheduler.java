@@ -97,7 +97,6 @@ final class RetryScheduler {
         if (group.backlog.policy().keyOwner() != null
                 && !retry.publishing
                 && !isGivenUp(group.settings(), retry.failure)
-                && port.allNodesKeepDelays()
                 && keepRest(group, retry)) {
             requeue(group, retry);
         }

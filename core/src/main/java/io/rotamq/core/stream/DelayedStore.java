@@ -70,11 +70,6 @@ public final class DelayedStore implements DelayedQueue.Host {
         return streams.isOpen();
     }
 
-    /** An older leader would store the messages, and never release them. */
-    public boolean isUnderstoodByAll() {
-        return streams.backend().allNodesHave(DelayedStream.FEATURE_LEVEL);
-    }
-
     /** The size of what this node has accepted, and the leader has not answered. */
     public AtomicLong uncommittedBytes() {
         return uncommittedBytes;

@@ -73,11 +73,7 @@ public final class Streams {
     public Streams(StreamHost host, long seed) {
         this.host = host;
         this.seed = seed;
-        this.imports =
-                new BacklogImports(
-                        host,
-                        (change, then) -> change(change::apply, then),
-                        level -> backend().allNodesHave(level));
+        this.imports = new BacklogImports(host, (change, then) -> change(change::apply, then));
     }
 
     /** What a store holds of streams. */

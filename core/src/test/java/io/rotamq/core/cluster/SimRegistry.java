@@ -365,12 +365,15 @@ public final class SimRegistry implements Registry {
 
     /** Adds the record of a node that never links. */
     public void registerOlderNode(int featureLevel) {
-        String key = new RegistryKey.OfNode("old").text();
+        put(
+                new RegistryKey.OfNode("old").text(),
+                new NodeRecord(1, "old:1", 2, "test", "", featureLevel).toString());
+    }
+
+    /** Writes a record as another release would have. */
+    public void put(String key, String value) {
         write(
-                Registry.Write.put(
-                        key,
-                        new NodeRecord(1, "old:1", 2, "test", "", featureLevel).toString(),
-                        false),
+                Registry.Write.put(key, value, false),
                 new Registry.Answer() {
                     @Override
                     public void written(long revision) {}

@@ -137,15 +137,6 @@ class ClusterPagingTest {
     }
 
     @Test
-    void noHolesAreStoredWhileANodeCouldNotReadThem() {
-        registerOlderNode(1);
-
-        fallBehindExpiringMessages();
-
-        assertThat(paged("n1")).isGreaterThan(3 * COUNT);
-    }
-
-    @Test
     void newerMessagesWaitBehindThePagesOfTwoPreviousOwners() {
         fallBehind(2);
         beginMove("n2");
@@ -314,24 +305,5 @@ class ClusterPagingTest {
 
         assertThat(paged("n3")).isGreaterThan(COUNT - 2 * PagingRig.RESIDENT);
         assertThat(drain(worker)).isEqualTo(range(1, COUNT + 20));
-    }
-
-    @Test
-    void nothingBeginsToPageWhileAnOlderNodeIsRegistered() {
-        registerOlderNode(0);
-        ClusterClient slow = connect("n1", "slow");
-        world.settle();
-        slow.subscribe("t", 1).stuck();
-        world.pass(2_500);
-
-        publish("n1", "t", 1, 1, COUNT);
-
-        assertThat(world.total(Counter.PAGED_OUT)).isZero();
-        assertThat(drain(slow)).isEqualTo(range(1, COUNT));
-    }
-
-    private void registerOlderNode(int featureLevel) {
-        world.box("n3").registry.registerOlderNode(featureLevel);
-        world.pass(1_100);
     }
 }

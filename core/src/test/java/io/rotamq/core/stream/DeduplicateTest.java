@@ -2,7 +2,6 @@ package io.rotamq.core.stream;
 
 import static io.rotamq.core.stream.GateRig.MINUTE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.Log;
@@ -15,7 +14,6 @@ import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.Publish;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -204,17 +202,6 @@ class DeduplicateTest {
 
         assertThat(stored()).containsExactly("a:1", "a:2");
         assertThat(rig.figure(GateFigure.REPEATS)).isEqualTo(2);
-    }
-
-    @Test
-    void isRefusedWhileAnOlderNodeIsRegistered() {
-        StreamCluster cluster = new StreamCluster(new Random(1));
-        cluster.instances.get("n3").registry.registerOlderNode(1);
-        cluster.pass(500);
-
-        assertThatThrownBy(() -> new GateRig(cluster).declare(1, GateRig.ids(MINUTE), null))
-                .hasMessageContaining("deduplicate and sequence need a newer RotaMQ on every node");
-        assertThat(cluster.node.streams().catalog().streams()).isEmpty();
     }
 
     @Test

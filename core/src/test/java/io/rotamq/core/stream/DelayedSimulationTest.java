@@ -108,20 +108,6 @@ class DelayedSimulationTest {
         return reply;
     }
 
-    @Test
-    void refusesDelaysWhileAnOlderNodeIsRegistered() {
-        StreamCluster world = new Cluster(new Random(1));
-        StreamClient publisher = world.connect("publisher", 1, 0);
-        world.instances.get("n3").registry.registerOlderNode(1);
-        world.pass(500);
-
-        publisher.publish("$delayed/20/a", "job", 1, -1);
-        world.pass(500);
-
-        assertThat(publisher.refusals).singleElement().asString().contains("upgraded");
-        assertThat(world.node.streams().catalog().streams()).isEmpty();
-    }
-
     private static final class Cluster extends StreamCluster {
         Cluster(Random random) {
             super(random);

@@ -6,9 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rotamq.core.cluster.SimRegistries;
 import io.rotamq.core.port.MemoryStore;
 import io.rotamq.core.port.RoutingKey;
-import io.rotamq.core.registry.NodeRecord;
-import io.rotamq.core.registry.Registry;
-import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.catalog.CatalogVersion;
@@ -68,22 +65,15 @@ class SlotMoveTest {
     }
 
     @Test
-    void keepsTheFormulaBesideAnOlderNodeAndGathersThatStreamAfterTheUpgrade() {
-        registerOlderNode(new NodeRecord(1, "old:1", 2, "test", "", 1).toString());
-        List<String> refusals = new ArrayList<>();
-        begin(catalog -> catalog.with(definition()), refusals);
-        world.pass(500);
-        begin(MovingCluster.spread(STREAM, 1), refusals);
-        world.pass(500);
-        assertThat(refusals)
-                .containsExactly(
-                        "stream orders: slots needs a newer RotaMQ on every node; upgrade old");
+    void aStreamOfAnEarlierReleaseKeepsTheFormulaUntilItIsGathered() throws StreamException {
+        CatalogVersion stored = CatalogVersion.NONE.apply(catalog -> catalog.with(definition()), 1);
+        world.instances.get("n3").registry.put(CatalogVersion.KEY, stored.encode());
+        world.pass(2_000);
         assertThat(world.node.streams().catalog().streams())
                 .allMatch(each -> each.slots().equals(SlotMap.NONE));
         assertThat(slots(STREAM)).hasSize(2);
         world.publish(3, KEYS);
 
-        registerOlderNode(null);
         world.change(MovingCluster.spread(STREAM, 1));
         world.await(world::isInPlace);
 
@@ -396,26 +386,6 @@ class SlotMoveTest {
                 .allMatch(each -> each.start() == 0)
                 .hasSize(2);
         assertThat(slots(STREAM)).containsExactly(0, 1);
-    }
-
-    private void registerOlderNode(@Nullable String record) {
-        world.instances
-                .get("n3")
-                .registry
-                .write(
-                        new Registry.Write(
-                                new RegistryKey.OfNode("old").text(), record, Registry.ANY, false),
-                        new Registry.Answer() {
-                            @Override
-                            public void written(long revision) {}
-
-                            @Override
-                            public void conflicted(Registry.Entry present) {}
-
-                            @Override
-                            public void failed(String reason) {}
-                        });
-        world.pass(100);
     }
 
     private static StreamDefinition definition() {

@@ -198,7 +198,11 @@ public final class Main implements Callable<Integer> {
         commands.put("retained", () -> RetainedCommand.commandLine(context));
         commands.put("publish", () -> new PublishCommand(context));
         commands.put("streams", () -> StreamsCommand.commandLine(context, subcommand));
-        commands.put("cluster", () -> ClusterCommand.commandLine(context, new InitCommand(context), new RecoverCommand(context)));
+        commands.put(
+                "cluster",
+                () ->
+                        ClusterCommand.commandLine(
+                                context, new InitCommand(context), new RecoverCommand(context)));
         commands.put("explain", () -> new ExplainCommand(context));
         commands.put("trace", () -> new TraceCommand(context));
         commands.put("backup", () -> new BackupCommand(context));

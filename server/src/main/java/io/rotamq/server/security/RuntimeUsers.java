@@ -6,10 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.server.security.record.AccessRecord;
 import io.rotamq.server.security.record.AccessRecords;
-import io.rotamq.server.text.Tokens;
 import java.security.SecureRandom;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.rotamq.server.cli;
 
-import io.rotamq.server.Broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.rotamq.core.port.EventLog;
+import io.rotamq.server.Broker;
 import io.rotamq.server.admin.AdminServer;
 import io.rotamq.server.admin.NoGroups;
 import io.rotamq.server.admin.NoPublisher;
@@ -31,7 +31,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import picocli.CommandLine;
 
 /** {@code rotamq cluster status} and what it asks. */
 @Timeout(60)
@@ -95,7 +94,8 @@ class ClusterCommandTest {
                         new PrintWriter(out, true),
                         new PrintWriter(new StringWriter(), true),
                         prompt -> null);
-        return new Main(Broker::start).run(context, "cluster", "status", "--admin", "http://127.0.0.1:" + port);
+        return new Main(Broker::start)
+                .run(context, "cluster", "status", "--admin", "http://127.0.0.1:" + port);
     }
 
     @Test

@@ -1,4 +1,7 @@
-/** The commands that send and show messages: {@code publish}, {@code subscribe} and {@code retained}. */
+/**
+ * The commands that send and show messages: {@code publish}, {@code subscribe} and {@code
+ * retained}.
+ */
 @Internal
 @NullMarked
 package io.rotamq.server.cli.message;

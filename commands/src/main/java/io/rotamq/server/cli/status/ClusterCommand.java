@@ -31,7 +31,8 @@ public final class ClusterCommand extends RemoteCommand.WithUsage {
 
     /** {@code init} and {@code recover} work on the broker's files, so its module has them. */
     public static CommandLine commandLine(CommandContext context, Object init, Object recover) {
-        return new ClusterCommand(context).withSubcommands(init, "status", new Remove(context), recover);
+        return new ClusterCommand(context)
+                .withSubcommands(init, "status", new Remove(context), recover);
     }
 
     @Command(

@@ -78,7 +78,7 @@ public final class RemoteRoutes {
                 link.disconnect(peer.name());
             }
             if (!before.equals(record)) {
-                link.connect(peer.name(), record.incarnation(), record.address());
+                connect(peer, record);
             }
             return false;
         }
@@ -90,8 +90,15 @@ public final class RemoteRoutes {
             peers.spread();
             peers.ranked().forEach(this::reposition);
         }
-        link.connect(peer.name(), record.incarnation(), record.address());
+        connect(peer, record);
         return true;
+    }
+
+    /** A node that is too old cannot be made to stop, so it is treated as one that is cut off. */
+    private void connect(Peer peer, NodeRecord record) {
+        if (!record.isTooOld()) {
+            link.connect(peer.name(), record.incarnation(), record.address());
+        }
     }
 
     /** Re-adds a peer's members at the positions that follow from its new rank. */

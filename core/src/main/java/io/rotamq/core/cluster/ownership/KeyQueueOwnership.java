@@ -375,8 +375,7 @@ public final class KeyQueueOwnership {
         endHandOver(state);
         state.queued.inferIfUnrecorded(membership);
         RemoteSession remote =
-                RemoteSession.ofKeyQueues(
-                        owner, state.group, message -> state.queued.seniority(message, owner));
+                RemoteSession.ofKeyQueues(owner, state.group, state.queued::seniority);
         owner.keyQueues().put(state.group.toString(), remote);
         state.remoteOwner = remote;
         pause(state);

@@ -2,11 +2,9 @@ package io.rotamq.core.cluster.ownership;
 
 import io.rotamq.core.cluster.forward.LocalShard;
 import io.rotamq.core.cluster.membership.Membership;
-import io.rotamq.core.cluster.membership.Peer;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.KeyQueueRecord;
 import io.rotamq.core.link.Frame;
-import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.registry.RendezvousHash;
 import io.rotamq.core.share.Generations;
 import io.rotamq.core.share.Group;
@@ -25,9 +23,6 @@ import org.jspecify.annotations.Nullable;
  * messages count as one generation. That is stored, for a restart or an adoption.
  */
 final class QueuedMessages {
-    /** From this feature level on, a seniority names a generation. */
-    private static final int FEATURE_LEVEL = 2;
-
     /** Greater than every arrival number. */
     private static final long ALL_ARRIVALS = 1L << 58;
 
@@ -148,8 +143,8 @@ final class QueuedMessages {
         }
     }
 
-    /** The message's {@linkplain Frame.Lane#seniority priority} in the key queues of that owner. */
-    long seniority(Message message, Peer owner) {
+    /** The message's {@linkplain Frame.Lane#seniority priority} in the key queues. */
+    long seniority(Message message) {
         long arrival = message.arrival();
         long generation = Math.max(Generations.of(arrival), Math.max(whole, arrival < 0 ? 1 : 0));
         if (generation == Generations.NONE) {
@@ -159,11 +154,6 @@ final class QueuedMessages {
             return Frame.Lane.RETURNED - 1;
         }
         highestSent = Math.max(highestSent, generation);
-        NodeRecord record = owner.record();
-        if (record == null || record.featureLevel() >= FEATURE_LEVEL) {
-            return -Generations.start(generation);
-        }
-        // An earlier release sorts by it.
-        return Generations.of(arrival) == Generations.NONE ? ALL_ARRIVALS - arrival : -arrival;
+        return -Generations.start(generation);
     }
 }

@@ -37,7 +37,6 @@ public record MixedCluster(IntFunction<List<String>> nodesBelow) {
             require(RoutingKey.Json.FEATURE_LEVEL, next, "a key of the form json:FIELD needs");
         }
         if (next.gate().isOn() && (old == null || !old.gate().equals(next.gate()))) {
-            require(GateOptions.FEATURE_LEVEL, next, "deduplicate and sequence need");
             GateOptions.Sequence sequence = next.gate().sequence();
             if (sequence != null && sequence.modulus() > 0) {
                 require(GateOptions.Sequence.MODULUS_LEVEL, next, "sequence.modulus needs");

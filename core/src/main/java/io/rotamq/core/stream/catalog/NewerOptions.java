@@ -13,9 +13,6 @@ import java.util.function.IntFunction;
 /** Keeps a durable group from getting an option that some node of the cluster would ignore. */
 @Internal
 public final class NewerOptions {
-    /** Options of lower levels were released without this check. */
-    private static final int FIRST_LEVEL = 3;
-
     private NewerOptions() {}
 
     /** Throws if the change sets such an option, given the nodes that lack a feature level. */
@@ -30,8 +27,7 @@ public final class NewerOptions {
                             .orElse(GroupOptions.DEFAULTS);
             for (GroupOption<?> option : GroupOption.OF_SUBSCRIPTIONS) {
                 boolean set =
-                        option.featureLevel() >= FIRST_LEVEL
-                                && !subscription.options().isDefault(option)
+                        !subscription.options().isDefault(option)
                                 && !subscription.get(option).equals(old.get(option));
                 List<String> older = set ? nodesBelow.apply(option.featureLevel()) : List.of();
                 if (!older.isEmpty()) {

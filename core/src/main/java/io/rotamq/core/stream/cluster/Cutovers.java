@@ -14,7 +14,7 @@ import java.util.Map;
 /**
  * Agrees on each {@link Cutover} of a stream with the other nodes. A node cuts exactly once all
  * have flushed, and releases once all have cut. Any doubt makes it cut early instead, which is
- * always safe; a node of an earlier release does so by itself. Owned by the stream's shard.
+ * always safe. Owned by the stream's shard.
  */
 final class Cutovers {
     private static final long CUT_MILLIS = Cutover.FLUSH_MILLIS + 1_000;

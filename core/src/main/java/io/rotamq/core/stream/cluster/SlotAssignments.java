@@ -1,6 +1,5 @@
 package io.rotamq.core.stream.cluster;
 
-import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.replica.Slots;
 import io.rotamq.core.stream.CatalogRecord;
@@ -27,32 +26,22 @@ final class SlotAssignments {
 
     private final Slots slots;
     private final ClusterCatalog catalog;
-    private final Cluster cluster;
     private final Supplier<Set<String>> nodes;
     private final EventLoop loop;
     private boolean due;
     private long nextPlan;
 
     SlotAssignments(
-            Slots slots,
-            ClusterCatalog catalog,
-            Cluster cluster,
-            Supplier<Set<String>> nodes,
-            EventLoop loop) {
+            Slots slots, ClusterCatalog catalog, Supplier<Set<String>> nodes, EventLoop loop) {
         this.slots = slots;
         this.catalog = catalog;
-        this.cluster = cluster;
         this.nodes = nodes;
         this.loop = loop;
     }
 
     /** Any thread. */
     SlotPlanner planner() {
-        return new SlotPlanner(
-                slots.count(),
-                slots.limit(),
-                nodes.get().size(),
-                cluster.nodesBelow(SlotMap.FEATURE_LEVEL));
+        return new SlotPlanner(slots.count(), slots.limit(), nodes.get().size());
     }
 
     /** A hint; any thread. */
@@ -80,12 +69,12 @@ final class SlotAssignments {
                         streams.stream().anyMatch(each -> each.slots().places().isEmpty())));
     }
 
-    /** Plans what had to wait: for earlier moves, for the slots' count or for an upgrade. */
+    /** Plans what had to wait: for earlier moves, or for the slots' count. */
     void tick() {
         if (due && loop.now() >= nextPlan) {
             nextPlan = loop.now() + PLAN_MILLIS;
             SlotPlanner planner = planner();
-            if (planner.count() > 0 && planner.olderNodes().isEmpty()) {
+            if (planner.count() > 0) {
                 update(streams -> planner.plan(streams, streams), () -> {});
             }
         }

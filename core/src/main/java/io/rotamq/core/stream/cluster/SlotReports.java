@@ -36,10 +36,7 @@ final class SlotReports {
     /** Any thread. */
     SlotStatus status(StreamDefinition stream) {
         SlotPlanner planner = slots.planner();
-        int useful =
-                planner.olderNodes().isEmpty()
-                        ? Math.min(stream.partitions(), Math.min(planner.nodes(), planner.limit()))
-                        : 0;
+        int useful = Math.min(stream.partitions(), Math.min(planner.nodes(), planner.limit()));
         return new SlotStatus(
                 SlotPlanner.places(stream, planner.count()),
                 Map.copyOf(copied),

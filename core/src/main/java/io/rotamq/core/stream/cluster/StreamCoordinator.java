@@ -70,7 +70,7 @@ final class StreamCoordinator implements PeerSessions.Listener {
         catalog = new ClusterCatalog(ports.registry(), store, loop, this::adopt);
         registry = new RegistryView(loop, catalog, waits::poll);
         slots = new SlotLeaderships(replicated, loop, streams.values());
-        assignments = new SlotAssignments(replicated, catalog, cluster, registry::nodes, loop);
+        assignments = new SlotAssignments(replicated, catalog, registry::nodes, loop);
         running =
                 new RunningStreams(
                         facade,

@@ -34,9 +34,6 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class BacklogImport {
-    /** The feature level from which a node imports, and skips records as they say. */
-    static final int FEATURE_LEVEL = 2;
-
     private static final long POLL_MILLIS = 20;
     private static final long GATE_POLL_MILLIS = 1;
 

@@ -10,7 +10,6 @@ import io.rotamq.core.stream.model.SubscriptionDefinition.Backlog;
 import io.rotamq.mqtt.Internal;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which subscriptions import a backlog, and keeps this node's imports. Any thread. */
@@ -18,16 +17,11 @@ import org.jspecify.annotations.Nullable;
 public final class BacklogImports {
     private final GroupHost host;
     private final ImportCatalog catalog;
-    private final IntPredicate allNodesHave;
     private final Map<Long, BacklogImport> running = new ConcurrentHashMap<>();
 
-    /**
-     * @param allNodesHave asked about a feature level
-     */
-    public BacklogImports(GroupHost host, ImportCatalog catalog, IntPredicate allNodesHave) {
+    public BacklogImports(GroupHost host, ImportCatalog catalog) {
         this.host = host;
         this.catalog = catalog;
-        this.allNodesHave = allNodesHave;
     }
 
     /** Carries the state of imports over to the next catalog, and marks the new ones. */
@@ -62,8 +56,7 @@ public final class BacklogImports {
     /** One that replays a stream would get the backlog behind newer records. */
     private boolean continuesPlainGroup(SubscriptionDefinition added, boolean newStream) {
         return (newStream || added.start() instanceof Position.Latest)
-                && host.routes().group(added.group()) != null
-                && allNodesHave.test(BacklogImport.FEATURE_LEVEL);
+                && host.routes().group(added.group()) != null;
     }
 
     /**

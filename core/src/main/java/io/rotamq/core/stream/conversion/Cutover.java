@@ -206,9 +206,8 @@ public final class Cutover {
                                     .event(
                                             INEXACT,
                                             LogSubject.of("group", each.group().toString()),
-                                            "earlier publishes were not confirmed in time, or a"
-                                                    + " node is of an older release; those of this"
-                                                    + " moment may be delivered twice"));
+                                            "earlier publishes were not confirmed in time; those of"
+                                                    + " this moment may be delivered twice"));
         }
         cut.complete();
     }

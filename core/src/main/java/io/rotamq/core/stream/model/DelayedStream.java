@@ -17,9 +17,6 @@ public final class DelayedStream {
     public static final String NAME = "rotamq-delayed";
     public static final TopicName TOPIC = TopicName.of("$SYS/delayed");
 
-    /** The feature level from which a node can lead it. */
-    public static final int FEATURE_LEVEL = 2;
-
     static final TopicFilter FILTER = Objects.requireNonNull(TopicFilter.parse(TOPIC.toString()));
 
     private DelayedStream() {}

@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 public record GateOptions(@Nullable Deduplicate deduplicate, @Nullable Sequence sequence) {
     public static final GateOptions NONE = new GateOptions(null, null);
 
-    /** An older leader would store every message as it comes. */
-    public static final int FEATURE_LEVEL = 2;
-
     /** The client identifier under which messages are published to the rejected topic. */
     public static final String REJECTING_CLIENT = "$rejected";
 

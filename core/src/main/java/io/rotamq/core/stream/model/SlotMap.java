@@ -18,8 +18,6 @@ import java.util.stream.Collectors;
 @Internal
 public record SlotMap(int wanted, List<Place> places) {
     public static final SlotMap NONE = new SlotMap(0, List.of());
-    public static final int FEATURE_LEVEL = 2;
-
     private static final String WANTED = "slots";
     private static final String PLACES = "slot-map";
 

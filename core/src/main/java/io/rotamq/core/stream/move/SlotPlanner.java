@@ -22,9 +22,8 @@ import java.util.stream.IntStream;
  *
  * @param count see {@link io.rotamq.core.replica.Slots#count}
  * @param limit how many slots the cluster may have
- * @param olderNodes those that cannot read a slot map
  */
-public record SlotPlanner(int count, int limit, int nodes, List<String> olderNodes) {
+public record SlotPlanner(int count, int limit, int nodes) {
     /** The first node of a cluster declares its file's streams before the others have joined. */
     private static final int MIN_NODES = 3;
 
@@ -60,7 +59,7 @@ public record SlotPlanner(int count, int limit, int nodes, List<String> olderNod
             if (stream.slots().wanted() != (old == null ? 0 : old.slots().wanted())) {
                 check(stream);
             }
-            if (olderNodes.isEmpty() && (old == null || isDue(stream))) {
+            if (old == null || isDue(stream)) {
                 List<Place> places = old == null ? place(stream, planned) : move(stream, planned);
                 planned = planned.with(stream.with(new SlotMap(stream.slots().wanted(), places)));
             }
@@ -69,11 +68,6 @@ public record SlotPlanner(int count, int limit, int nodes, List<String> olderNod
     }
 
     private void check(StreamDefinition stream) throws StreamException {
-        if (!olderNodes.isEmpty()) {
-            throw StreamException.conflict(
-                    "stream %s: slots needs a newer RotaMQ on every node; upgrade %s"
-                            .formatted(stream.name(), String.join(", ", olderNodes)));
-        }
         if (stream.slots().wanted() > limit) {
             throw StreamException.conflict(
                     "stream %s: slots: %d is more than the cluster's %d; raise cluster.replication.slots"

@@ -44,9 +44,6 @@ public final class AccessChanges {
 
     /** Returns the answer, once the change is in force and stored. */
     synchronized ObjectNode make(ApiRequest request, Decision decision) throws ApiException {
-        if (!store.olderNodes().isEmpty()) {
-            throw ApiException.conflict("nothing was changed: " + olderNodes());
-        }
         store.synchronize();
         Change change = new Change(request.caller().name());
         decision.decide(change);
@@ -57,18 +54,6 @@ public final class AccessChanges {
         return change.answer
                 .putPOJO("unreachable", unreachable)
                 .putPOJO("warnings", change.warnings);
-    }
-
-    /** For a list, which is not in force on a node of an earlier release. */
-    List<String> warnings() {
-        return store.olderNodes().isEmpty() || store.records().size() == 0
-                ? List.of()
-                : List.of(olderNodes());
-    }
-
-    private String olderNodes() {
-        return "runtime users, rules and certificates need a newer RotaMQ on every node; upgrade "
-                + String.join(", ", store.olderNodes());
     }
 
     /** Adds {@code source}, and who changed the entry when; the record is null for a file's. */

@@ -67,7 +67,7 @@ public final class AclRoutes implements ApiModule {
             items.add(view(acl, i + 1).put("problem", warnings.of(i).orElse(null)));
         }
         return answer.put("otherwise", acl.denies() ? "deny" : "allow")
-                .putPOJO("warnings", changes.warnings());
+                .putPOJO("warnings", List.of());
     }
 
     static ObjectNode view(Acl acl, int number) {

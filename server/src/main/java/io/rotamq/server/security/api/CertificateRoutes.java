@@ -98,7 +98,7 @@ public final class CertificateRoutes implements ApiModule {
                 .put("next-cursor", page.nextCursor())
                 .put("can-issue", authority != null)
                 .putPOJO("unreachable", List.of())
-                .putPOJO("warnings", changes.warnings());
+                .putPOJO("warnings", List.of());
     }
 
     private static ObjectNode view(IssuedCertificate certificate) {

@@ -79,7 +79,7 @@ public final class UserRoutes implements ApiModule {
                 .put("names-verified", settings.verifiesUsers())
                 .put("anonymous-allowed", settings.acceptsAnonymous())
                 .putPOJO("unreachable", List.of())
-                .putPOJO("warnings", changes.warnings());
+                .putPOJO("warnings", List.of());
     }
 
     private ObjectNode view(String name, Set<String> ofFile) {

@@ -5,7 +5,6 @@ import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.ApiJson;
 import io.rotamq.server.api.ApiModule;
 import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.api.Nodes;
 import io.rotamq.server.api.Route;
 import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.config.parser.NumericTypes;
@@ -32,15 +31,13 @@ public final class BanRoutes implements ApiModule {
 
     private final Bans bans;
     private final AccessStore store;
-    private final OlderNodeExchange olderNodes;
 
     record Listed(List<ObjectNode> items, List<String> unreachable) {}
 
     @Internal
-    public BanRoutes(Bans bans, AccessStore store, Nodes nodes, boolean clustered) {
+    public BanRoutes(Bans bans, AccessStore store) {
         this.bans = bans;
         this.store = store;
-        this.olderNodes = new OlderNodeExchange(bans, store, nodes, clustered);
     }
 
     @Override
@@ -56,13 +53,8 @@ public final class BanRoutes implements ApiModule {
         return "/openapi/bans.yaml";
     }
 
-    @Override
-    public void close() {
-        olderNodes.close();
-    }
-
     private Listed list() throws ApiException {
-        List<String> unreachable = store.withDownNodes(synchronize());
+        List<String> unreachable = store.withDownNodes(store.synchronize());
         return new Listed(
                 bans.all().reversed().stream()
                         .filter(Bans::isInForce)
@@ -80,7 +72,7 @@ public final class BanRoutes implements ApiModule {
             throw ApiRequest.invalid("reason", reason, "up to " + MAX_REASON + " characters");
         }
         long until = until(fields.getOrDefault("duration", ""));
-        synchronize();
+        store.synchronize();
         if (bans.all().stream()
                         .filter(
                                 ban ->
@@ -97,7 +89,7 @@ public final class BanRoutes implements ApiModule {
     private ObjectNode lift(ApiRequest request) throws ApiException {
         String kind = kind(request.required("kind"));
         String value = value(kind, request.required("value"));
-        synchronize();
+        store.synchronize();
         Ban ban = bans.find(Ban.key(kind, value));
         if (ban == null || !Bans.isInForce(ban)) {
             throw new ApiException(
@@ -116,15 +108,7 @@ public final class BanRoutes implements ApiModule {
 
     /** Returns the nodes that did not confirm it. */
     private List<String> change(Ban ban, ApiRequest request) throws ApiException {
-        List<String> unreachable = store.change(List.of(ban.toRecord(request.caller().name())));
-        return store.olderNodes().isEmpty()
-                ? unreachable
-                : store.withDownNodes(olderNodes.push(ban));
-    }
-
-    /** Takes what other nodes know; returns those that did not answer. */
-    private List<String> synchronize() throws ApiException {
-        return store.olderNodes().isEmpty() ? store.synchronize() : olderNodes.pull();
+        return store.change(List.of(ban.toRecord(request.caller().name())));
     }
 
     private static String kind(String text) throws ApiException {

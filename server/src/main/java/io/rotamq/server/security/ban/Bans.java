@@ -83,7 +83,7 @@ public final class Bans {
             if (stored == null || stored.bans() == null) {
                 throw new IOException(problem);
             }
-            merge(stored.bans());
+            records.merge(stored.bans().stream().map(ban -> ban.toRecord("")).toList());
         } catch (JacksonException e) {
             throw new IOException(problem, e);
         }
@@ -146,11 +146,6 @@ public final class Bans {
     @Nullable Ban find(String key) {
         AccessRecord record = records.find(AccessRecord.BAN, key);
         return record == null ? null : Ban.of(record);
-    }
-
-    /** Takes the changes of an earlier release that are later than its own. */
-    void merge(List<Ban> changes) {
-        records.merge(changes.stream().map(ban -> ban.toRecord("")).toList());
     }
 
     @Internal

@@ -182,11 +182,6 @@ public final class AccessStore implements AutoCloseable {
         return stored == null && cluster == null;
     }
 
-    /** The nodes of an earlier release, which know bans but no other records. */
-    public List<String> olderNodes() {
-        return cluster == null ? List.of() : cluster.nodesBelow(PeerExchange.FEATURE_LEVEL);
-    }
-
     /** Refuses to add that many records if they could exhaust the heap. */
     public void requireRoomFor(int count) throws ApiException {
         long limit = Math.min(MAX_RECORDS, Runtime.getRuntime().maxMemory() / HEAP_PER_RECORD);

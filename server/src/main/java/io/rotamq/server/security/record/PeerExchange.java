@@ -27,9 +27,6 @@ import org.slf4j.LoggerFactory;
  * fetches the buckets that differ. Thread-safe.
  */
 final class PeerExchange implements Channels.Listener {
-    /** The feature level of the nodes that take part. */
-    static final int FEATURE_LEVEL = 2;
-
     private static final Logger LOG = LoggerFactory.getLogger(PeerExchange.class);
     private static final Duration COMPARE = Duration.ofSeconds(1);
     private static final Duration TRANSFER = Duration.ofSeconds(5);
@@ -90,10 +87,9 @@ final class PeerExchange implements Channels.Listener {
         return cluster.isViewComplete() ? peers().stream().filter(this::takesPart).toList() : null;
     }
 
-    /** An older node, or the adopter of a dead one, would never answer. */
+    /** The adopter of a dead node would never answer. */
     private boolean takesPart(String peer) {
-        return !cluster.replicated().adopters().containsKey(peer)
-                && !cluster.nodesBelow(FEATURE_LEVEL).contains(peer);
+        return !cluster.replicated().adopters().containsKey(peer);
     }
 
     private boolean send(String peer, byte[] bytes) {
