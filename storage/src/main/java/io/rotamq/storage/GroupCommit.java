@@ -312,8 +312,8 @@ final class GroupCommit {
     }
 
     private void release(long bytes, long start, long end) {
-        double load =
-                pacer.isEnabled() ? CpuLoad.at(end) : 0; // it may read files, so not under the lock
+        // It may read files, so not under the lock.
+        double load = pacer.isEnabled() ? CpuLoad.at(end) : 0;
         lock.lock();
         try {
             pacer.end(start, end, load);

@@ -86,8 +86,7 @@ public record EtcdProgram(Path path, String version, int minor) {
     static ProcessBuilder builder(List<String> command) {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().keySet().retainAll(List.of("PATH", "LD_LIBRARY_PATH", "GOMAXPROCS"));
-        // Go wakes an idle thread for each goroutine that it could run, and this etcd has little to
-        // do.
+        // Go wakes an idle thread for each goroutine that it could run, and this etcd is quiet.
         int half = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
         builder.environment().putIfAbsent("GOMAXPROCS", Integer.toString(half));
         if (System.getProperty("os.arch", "").equals("aarch64")) {

@@ -39,22 +39,10 @@ record GroupMerger(Answers<JsonNode> answers, String local) {
         return view;
     }
 
-    /** A node of an earlier release reports only its backlog. */
     GroupFigures load(GroupName name) {
-        return parts(answer -> answer.path(name.toString()))
-                .map(
-                        part ->
-                                part.has("load")
-                                        ? ApiJson.MAPPER.treeToValue(
-                                                part.path("load"), GroupFigures.class)
-                                        : new GroupFigures(
-                                                part.at("/summary/waiting/messages").asLong(0),
-                                                0,
-                                                0,
-                                                0,
-                                                null,
-                                                -1,
-                                                0))
+        return parts(answer -> answer.path(name.toString()).path("load"))
+                .filter(JsonNode::isObject)
+                .map(part -> ApiJson.MAPPER.treeToValue(part, GroupFigures.class))
                 .reduce(GroupFigures.NONE, GroupFigures::plus);
     }
 

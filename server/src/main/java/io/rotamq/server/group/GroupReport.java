@@ -244,7 +244,6 @@ final class GroupReport {
                 group.status() == null
                         ? view.path("state").asString("").equals("standby")
                         : durable != null && durable.standby();
-        // A node of an earlier release reports none of this.
         long inFlight = view.path("in-flight").asLong(0);
         double running = view.path("longest-running-seconds").asDouble(0);
         if (durable != null && durable.running() > 0) {

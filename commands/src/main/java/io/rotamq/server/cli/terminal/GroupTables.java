@@ -218,11 +218,12 @@ public final class GroupTables {
         } else {
             facts.add(
                     "backlog",
-                    "%s messages, %s bytes, in %s queues, the longest %s"
+                    "%s messages, %s bytes, in %s %s, the longest %s"
                             .formatted(
                                     text(waiting, "messages"),
                                     text(waiting, "bytes"),
                                     text(waiting, "lines"),
+                                    waiting.path("lines").asInt(0) == 1 ? "queue" : "queues",
                                     text(waiting, "longest-line")));
         }
         JsonNode disk = group.path("disk");

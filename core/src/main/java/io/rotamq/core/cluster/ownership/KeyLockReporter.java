@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Reports key locks, and their ends, to the node that owns a group's key queues. Owned by the
  * group's owner shard.
  *
- * <p>An early report ends with an empty frame that is not the last. An owner of an earlier release
- * takes that for a part of the final report, and goes on waiting.
+ * <p>An early report ends with an empty frame that is not the last.
  */
 final class KeyLockReporter {
     /** The most key locks reported in one frame. */
