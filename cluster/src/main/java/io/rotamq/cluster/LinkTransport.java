@@ -9,16 +9,21 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.rotamq.cluster.tls.ReloadingSslContext;
 import io.rotamq.cluster.wire.Hello;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +38,11 @@ final class LinkTransport {
     private static final int CONNECT_MILLIS = 1000;
     private static final long KEEPALIVE_SECONDS = 10;
 
+    /** Any process that connects can name a node, so the names that are remembered are limited. */
+    private static final int ASSIGNED_LIMIT = 1024;
+
+    private final boolean epoll = Epoll.isAvailable();
+    private final Map<String, EventLoop> assigned = new HashMap<>();
     private final LinkSettings settings;
     private final EventLoopGroup group;
     private final List<EventLoop> loops = new ArrayList<>();
@@ -61,20 +71,24 @@ final class LinkTransport {
                                 tls.certificate(),
                                 tls.privateKey(),
                                 tls.password());
-        // Netty recycles its buffer objects only on threads that it made.
         this.group =
                 new MultiThreadIoEventLoopGroup(
                         settings.threads(),
-                        new DefaultThreadFactory("rotamq-link"),
-                        NioIoHandler.newFactory());
+                        new LinkThreadFactory(),
+                        epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
         for (int i = 0; i < settings.threads(); i++) {
             loops.add(group.next());
         }
     }
 
-    /** The thread that serves a peer; always the same for a name. */
-    EventLoop loop(String node) {
-        return loops.get(Math.floorMod(node.hashCode(), loops.size()));
+    /**
+     * The thread that serves a peer; always the same for a name. Peers take the threads in turn.
+     */
+    synchronized EventLoop loop(String node) {
+        if (assigned.size() < ASSIGNED_LIMIT) {
+            assigned.putIfAbsent(node, loops.get(assigned.size() % loops.size()));
+        }
+        return assigned.getOrDefault(node, loops.get(Math.floorMod(node.hashCode(), loops.size())));
     }
 
     Server listen(ServerCallHandler<byte[], byte[]> handler) throws IOException {
@@ -83,7 +97,10 @@ final class LinkTransport {
                                 new InetSocketAddress(settings.host(), settings.port()))
                         .bossEventLoopGroup(group)
                         .workerEventLoopGroup(group)
-                        .channelType(NioServerSocketChannel.class)
+                        .channelType(
+                                epoll
+                                        ? EpollServerSocketChannel.class
+                                        : NioServerSocketChannel.class)
                         .withChildOption(ChannelOption.TCP_NODELAY, true)
                         .directExecutor()
                         .maxInboundMessageSize(LARGEST_BATCH)
@@ -103,7 +120,7 @@ final class LinkTransport {
         NettyChannelBuilder builder =
                 NettyChannelBuilder.forAddress(host, port)
                         .eventLoopGroup(loop)
-                        .channelType(NioSocketChannel.class)
+                        .channelType(epoll ? EpollSocketChannel.class : NioSocketChannel.class)
                         .withOption(ChannelOption.TCP_NODELAY, true)
                         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                         .directExecutor()

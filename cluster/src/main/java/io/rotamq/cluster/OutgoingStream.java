@@ -6,9 +6,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.netty.channel.EventLoop;
-import io.netty.channel.SingleThreadEventLoop;
-import io.netty.util.concurrent.FastThreadLocal;
-import io.netty.util.internal.ThreadExecutorMap;
 import io.rotamq.cluster.wire.BadFrameException;
 import io.rotamq.cluster.wire.FrameEncoder;
 import io.rotamq.cluster.wire.FrameSize;
@@ -19,13 +16,9 @@ import io.rotamq.cluster.wire.WireReader;
 import io.rotamq.cluster.wire.WireWriter;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Link.Sent;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jctools.queues.MpscUnboundedArrayQueue;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -281,49 +274,6 @@ final class OutgoingStream extends ClientCall.Listener<byte[]> {
             task.run();
         } else {
             loop.execute(task);
-        }
-    }
-
-    /**
-     * Defers actions to the end of the calling event loop's turn, once each. A link thread that is
-     * woken then finds all frames of the turn, and sends them in one batch.
-     */
-    private static final class EndOfTurn implements Runnable {
-        private static final FastThreadLocal<EndOfTurn> CURRENT =
-                new FastThreadLocal<>() {
-                    @Override
-                    protected EndOfTurn initialValue() {
-                        return new EndOfTurn();
-                    }
-                };
-
-        private final Set<Runnable> actions = new LinkedHashSet<>();
-        private @Nullable Runnable latest;
-
-        /** Runs the action at once if the caller is not a running event loop. */
-        @SuppressWarnings("ReferenceEquality") // a shortcut for the set's look-up
-        static void defer(Runnable action) {
-            if (!(ThreadExecutorMap.currentExecutor() instanceof SingleThreadEventLoop loop)
-                    || loop.isShuttingDown()) {
-                action.run();
-                return;
-            }
-            EndOfTurn turn = CURRENT.get();
-            if (turn.latest == null) {
-                loop.executeAfterEventLoopIteration(turn);
-            }
-            if (turn.latest != action) {
-                turn.latest = action;
-                turn.actions.add(action);
-            }
-        }
-
-        @Override
-        public void run() {
-            List<Runnable> due = List.copyOf(actions);
-            actions.clear();
-            latest = null;
-            due.forEach(Runnable::run);
         }
     }
 }

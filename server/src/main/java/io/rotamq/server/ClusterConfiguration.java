@@ -12,7 +12,6 @@ import java.time.Duration;
 /** Turns the cluster's settings into those of the core, the link and etcd's client. */
 final class ClusterConfiguration {
     private static final Duration ETCD_CALL = Duration.ofSeconds(2);
-    private static final int LINK_THREADS = 1;
 
     private ClusterConfiguration() {}
 
@@ -27,7 +26,8 @@ final class ClusterConfiguration {
                 settings.link().queue());
     }
 
-    static LinkSettings link(ClusterSettings settings, String node, long incarnation, int port) {
+    static LinkSettings link(
+            ClusterSettings settings, String node, long incarnation, int port, int threads) {
         ClusterSettings.Link link = settings.link();
         Path ca = link.ca();
         Path certificate = link.certificate();
@@ -37,7 +37,7 @@ final class ClusterConfiguration {
                 link.host(),
                 port,
                 link.queue(),
-                LINK_THREADS,
+                threads,
                 LinkTiming.DEFAULT.withSilence(link.timeout()),
                 ca == null || certificate == null || key == null
                         ? null

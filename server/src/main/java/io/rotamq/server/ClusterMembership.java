@@ -84,7 +84,8 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
                                     settings,
                                     settings.node(),
                                     incarnation,
-                                    settings.link().port()));
+                                    settings.link().port(),
+                                    Shards.count(configuration)));
         } catch (IOException | IllegalArgumentException e) {
             throw new StartException("cluster.link: " + e.getMessage(), e);
         }
@@ -204,7 +205,8 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
         int first = settings.replication().adoptionPort();
         for (int port = first; ; port++) {
             try {
-                return GrpcLink.open(ClusterConfiguration.link(settings, name, incarnation, port));
+                return GrpcLink.open(
+                        ClusterConfiguration.link(settings, name, incarnation, port, 1));
             } catch (IOException e) {
                 if (first == 0 || port - first + 1 >= settings.replication().replicas()) {
                     throw new IOException("cluster.adoption.port: " + e.getMessage(), e);

@@ -5,6 +5,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SingleThreadEventLoop;
+import io.rotamq.cluster.EndOfTurn;
 import io.rotamq.core.Shard;
 import io.rotamq.mqtt.topic.TopicNames;
 import io.rotamq.server.net.buffer.InboundMemory;
@@ -43,6 +44,7 @@ final class ShardLoop {
     private final ReadCoalescer coalescer = new ReadCoalescer();
 
     private final Runnable run = this::run;
+    private final Runnable wakeNow = this::wakeNow;
     private final Runnable flush = this::flush;
     private final Runnable flushAfterTurn = this::scheduleFlush;
 
@@ -139,6 +141,10 @@ final class ShardLoop {
      * still report commits that no client waits for.
      */
     void wake() {
+        EndOfTurn.deferOnLink(wakeNow);
+    }
+
+    private void wakeNow() {
         try {
             executor.execute(run);
         } catch (RejectedExecutionException e) {
