@@ -44,7 +44,7 @@ final class CommitPacer {
     static final double LOW_LOAD = 0.3;
 
     /** From this share on, a pause has its whole length. */
-    static final double HIGH_LOAD = 0.6;
+    static final double HIGH_LOAD = 0.9;
 
     private final boolean enabled;
     private long endedAt = System.nanoTime();

@@ -1,6 +1,7 @@
 package io.rotamq.storage;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.rotamq.mqtt.Internal;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 
@@ -8,7 +9,8 @@ import java.time.Duration;
  * The busy share of the machine's processors, or of a container's quota. The JDK measures it from
  * one call to the next, so all stores of a process share this one reading. Thread-safe.
  */
-final class CpuLoad {
+@Internal
+public final class CpuLoad {
     private static final long PERIOD = Duration.ofMillis(250).toNanos();
 
     private static long readAt = System.nanoTime() - PERIOD;
@@ -17,7 +19,7 @@ final class CpuLoad {
     private CpuLoad() {}
 
     /** Smoothed over about a second, from 0 to 1; 1 where it cannot be measured. */
-    static synchronized double at(long now) {
+    public static synchronized double at(long now) {
         if (now - readAt >= PERIOD) {
             double weight = Math.min(1, (now - readAt) / (4.0 * PERIOD));
             readAt = now;

@@ -138,7 +138,7 @@ class CommitPacerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 0", "0.3, 0", "0.45, 5", "0.6, 10", "1, 10"})
+    @CsvSource({"0, 0", "0.3, 0", "0.6, 5", "0.9, 10", "1, 10"})
     void aPauseIsAsLongAsTheMachineIsBusy(double busy, long millis) {
         load = busy;
 
