@@ -56,7 +56,7 @@ class DeadLetterSearchTest {
                         "{'all':true,'limit':1,'error':'" + TIMEOUT + "'}");
         assertThat(some.path("remaining").asInt()).isEqualTo(3);
         assertThat(decide(group, "--redrive", "HTTP 400: Bad Reading"))
-                .contains("redriven: 2; 0 left");
+                .contains("redriven: 2; 0 left with that error.");
         worker.acknowledge(worker.delivery());
         assertThat(worker.delivery().text()).isEqualTo("job 3");
         assertThat(decide(group, "--discard", "no such error")).contains("discarded: 0; 0 left");

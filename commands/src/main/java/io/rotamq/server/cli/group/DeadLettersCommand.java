@@ -194,7 +194,9 @@ public final class DeadLettersCommand extends JsonApiCommand {
     @Override
     protected void table(JsonNode answer) {
         if (redrive != null || discard != null) {
-            printLine(summary(answer, redrive != null ? "redriven" : "discarded"));
+            String summary = summary(answer, redrive != null ? "redriven" : "discarded");
+            printLine(
+                    error == null ? summary : summary.replace(" left.", " left with that error."));
         } else if (store) {
             JsonNode letters = answer.path("dead-letters");
             printLine(
