@@ -58,6 +58,7 @@ class FaultyRemoteTest {
             peer.acknowledge(first, 0);
             peer.expectPublish("up/3");
             site.await("/queue/messages", 2);
+            assertThat(site.status().at("/queue/bytes").asLong()).as("in flight").isPositive();
         }
     }
 

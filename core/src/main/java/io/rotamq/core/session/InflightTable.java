@@ -47,6 +47,15 @@ final class InflightTable {
         return bytes;
     }
 
+    /** The total size of the others. It visits every entry. */
+    long unchargedBytes() {
+        long total = 0;
+        for (InflightDelivery o = first; o != null; o = o.next) {
+            total += o.message.size() - chargeOf(o);
+        }
+        return total;
+    }
+
     @Nullable InflightDelivery first() {
         return first;
     }

@@ -8,6 +8,7 @@ import io.rotamq.core.strategy.Message;
 import io.rotamq.core.trace.MatchedSubscription;
 import io.rotamq.core.trace.Tracer;
 import io.rotamq.core.trace.hook.SessionTrace;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Will;
 import java.util.BitSet;
 import java.util.List;
@@ -94,6 +95,12 @@ public final class SessionState {
     /** The current session record; its id is 0 unless the session is durable. */
     public SessionRecord record() {
         return record;
+    }
+
+    /** The size of the small messages in flight, which {@link Session#heldBytes} leaves out. */
+    @Internal
+    public long unchargedBytes() {
+        return inflight.unchargedBytes();
     }
 
     /** The next message to be acknowledged or sent; null if memory holds none. */

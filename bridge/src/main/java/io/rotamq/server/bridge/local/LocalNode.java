@@ -89,7 +89,7 @@ public record LocalNode(Node node, IntFunction<ScheduledExecutorService> executo
         Message oldest = session.state().oldest();
         return new Queue(
                 (long) session.queued() + session.inflight(),
-                session.heldBytes() + session.paged().bytes(),
+                session.heldBytes() + session.state().unchargedBytes() + session.paged().bytes(),
                 oldest == null ? 0 : Math.max(0, oldest.age(SteadyClock.SYSTEM.millis())),
                 entry.client() != null,
                 filters);
