@@ -8,8 +8,6 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.rotamq.cluster.wire.FrameEncoder;
 import io.rotamq.cluster.wire.FrameType;
 import io.rotamq.cluster.wire.Heartbeat;
@@ -35,8 +33,7 @@ class ForeignStreamTest {
     private final Nodes nodes = new Nodes(1 << 20, 1);
     private final RecordingListener ear = new RecordingListener();
     private final GrpcLink node = nodes.open("b", 7);
-    private final MultiThreadIoEventLoopGroup group =
-            new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private LinkTransport transport;
     private ManagedChannel channel;
 
     @BeforeEach
@@ -44,16 +41,15 @@ class ForeignStreamTest {
         node.listen(ear);
         // Nobody is there: this node's own stream does not matter here.
         node.connect("a", 1, "127.0.0.1:1");
-        LinkTransport transport = new LinkTransport(nodes.settings("test", "a", 1, null));
-        channel = transport.connect("127.0.0.1", node.port(), group.next());
-        transport.stop();
+        transport = new LinkTransport(nodes.settings("test", "a", 1, null));
+        channel = transport.connect("127.0.0.1", node.port(), transport.loop("b"));
     }
 
     @AfterEach
     void close() throws IOException {
         channel.shutdownNow();
         nodes.close();
-        group.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+        transport.stop();
     }
 
     /** A stream whose every message is written by hand. */
