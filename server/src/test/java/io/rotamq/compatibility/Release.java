@@ -59,6 +59,19 @@ enum Release {
 
     void unpack(String archive, Path directory) throws IOException {
         Archives.unpack(fixture(archive), directory);
+        try (Stream<Path> files = Files.walk(directory, 2)) {
+            for (Path clock : files.filter(file -> file.endsWith("clock.json")).toList()) {
+                asOfAnotherBoot(clock);
+            }
+        }
+    }
+
+    /**
+     * The machine that wrote the fixture would take any suspension since for a jump of its clock.
+     */
+    private static void asOfAnotherBoot(Path clock) throws IOException {
+        Files.writeString(
+                clock, Files.readString(clock).replace("\"boot\":\"", "\"boot\":\"earlier-"));
     }
 
     private Path fixture(String name) {
