@@ -39,7 +39,7 @@ final class BatchingAppender extends GrpcLogAppender {
     /** Ratis also calls this at each reply and each change of a commit index. */
     @Override
     public void notifyLogAppender() {
-        boolean late = isLate();
+        boolean late = isRunning() && isLate(); // a closed log cannot be asked
         if (!isRunning() || (shouldSendAppendEntries() && !(batching && late))) {
             super.notifyLogAppender();
         }
