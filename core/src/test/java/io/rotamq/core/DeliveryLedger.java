@@ -194,7 +194,10 @@ final class DeliveryLedger {
         }
         int granted = granted(session, delivery);
         simulation.check(
-                delivery.qos() == Math.min(message.qos, granted), "wrong qos: %s", delivery);
+                delivery.qos() == Math.min(message.qos, granted)
+                        || (delivery.qos() == 0 && simulation.wills.maySalvage(message)),
+                "wrong qos: %s",
+                delivery);
         if (obligation.group == null && !obligation.replayed && obligation.identifier == 0) {
             checkIdentifiers(obligation, session, delivery);
         }

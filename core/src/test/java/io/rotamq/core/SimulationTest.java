@@ -37,6 +37,11 @@ class SimulationTest {
         SimulationRun.run(seed, 600);
     }
 
+    @Test
+    void aWillThatFindsNoMemoryArrivesAtQos0() {
+        SimulationRun.run(611, 600);
+    }
+
     /**
      * A retained copy survives the crash that takes the live one; and a member that has
      * unsubscribed and then disconnects gives its messages back, although offline members keep

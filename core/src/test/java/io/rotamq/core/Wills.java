@@ -2,6 +2,7 @@ package io.rotamq.core;
 
 import io.rotamq.core.durable.DeliveryRecord;
 import io.rotamq.core.durable.SessionRecord;
+import io.rotamq.core.port.DropReason;
 import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.HashMap;
@@ -49,6 +50,11 @@ final class Wills {
 
     boolean isWill(Published message) {
         return byNumber.containsKey(message.number);
+    }
+
+    /** A will that was refused for lack of memory, and counted, is still sent at QoS 0. */
+    boolean maySalvage(Published message) {
+        return isWill(message) && simulation.machine.node.dropped(DropReason.MEMORY) > 0;
     }
 
     Will make(Link link, int number, int qos, boolean retain, long delay) {
