@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.ClusterClient;
 import io.rotamq.core.ClusterWorld;
+import io.rotamq.core.migration.snapshot.Deduplicator;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import java.util.ArrayList;
@@ -70,6 +71,11 @@ class PageTransferSimulationTest {
             subscriber.unstuck();
             world.pass(3_000);
             received.addAll(subscriber.news());
+            if (!received.contains(String.valueOf(published))) {
+                // A crash took an owner's word that it has finished; newer messages wait this long.
+                world.pass(Deduplicator.MEMORY);
+                received.addAll(subscriber.news());
+            }
             check();
             return interrupted;
         }
