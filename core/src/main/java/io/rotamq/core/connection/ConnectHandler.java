@@ -259,6 +259,11 @@ public final class ConnectHandler {
                             refusals.refuseForNow(connect, client, reason);
                         }
                     }
+
+                    @Override
+                    public boolean isConnected() {
+                        return !client.isClosed();
+                    }
                 };
         client.bufferInput();
         client.startConnectTimeout(() -> callback.refused(MIGRATING));

@@ -52,6 +52,11 @@ public interface ClusterSessions {
         void acquired();
 
         void refused(String reason);
+
+        /** Whether a client still waits for the outcome. */
+        default boolean isConnected() {
+            return false;
+        }
     }
 
     /** A session's owner record in the registry, as this node holds it. */

@@ -36,6 +36,7 @@ final class Ownership implements Registration {
     private long epoch;
     private boolean lost;
     private @Nullable Runnable onSettled;
+    private @Nullable Will withdrawn;
 
     /** Whether the first change may already have been applied. */
     private boolean inDoubt;
@@ -176,9 +177,24 @@ final class Ownership implements Registration {
         }
     }
 
-    /** Removes the will of a client whose connection was not accepted after all. */
+    /** Removes the will of a client whose connection may not be accepted after all. */
     void withdrawWill() {
+        withdrawn = written.will();
         record(written.expiry(), null);
+    }
+
+    /** Runs {@code then} once a withdrawn will is back in the record, or the record is lost. */
+    void restoreWill(Runnable then) {
+        Will will = withdrawn;
+        withdrawn = null;
+        if (will != null && !isWillTaken()) {
+            record(written.expiry(), will);
+        }
+        if (will == null || steps.isEmpty()) {
+            then.run();
+        } else {
+            onSettled = then;
+        }
     }
 
     @Override

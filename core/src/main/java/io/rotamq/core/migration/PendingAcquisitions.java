@@ -128,6 +128,12 @@ final class PendingAcquisitions {
         return attempt != null && attempt.waiting;
     }
 
+    /** Whether the client that began the acquisition is still connected. */
+    boolean hasClient(String clientId) {
+        Attempt attempt = attempts.get(clientId);
+        return attempt != null && attempt.first != null && attempt.first.isConnected();
+    }
+
     void fail(String clientId, String reason) {
         Objects.requireNonNull(attempts.get(clientId)).failed(reason);
     }

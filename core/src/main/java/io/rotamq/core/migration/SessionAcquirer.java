@@ -2,6 +2,7 @@ package io.rotamq.core.migration;
 
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
+import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;
@@ -116,21 +117,41 @@ final class SessionAcquirer {
                 clean,
                 (request, snapshot) -> {
                     slow.cancel();
-                    if (snapshot != null) {
-                        install(clientId, () -> inbound.load(request, snapshot, false));
-                    } else if (!clean
-                            && mayBeElsewhere(before)
-                            && !router.peers.isSilent(before.node())) {
-                        search(clientId, ownership, router.peers.live().iterator());
-                    } else {
-                        if (before.isPersistent()
-                                && router.isStoredUnreplicated()
-                                && router.peers.isSilent(before.node())) {
-                            inbound.skipped(clientId, new Request(before.node(), 0));
-                        }
-                        install(clientId, () -> {});
-                    }
+                    restoreWill(
+                            clientId,
+                            ownership,
+                            () -> fetched(clientId, ownership, before, clean, request, snapshot));
                 });
+    }
+
+    private void fetched(
+            String clientId,
+            Ownership ownership,
+            OwnerRecord before,
+            boolean clean,
+            Request request,
+            @Nullable SessionSnapshot snapshot) {
+        if (snapshot != null) {
+            install(clientId, () -> inbound.load(request, snapshot, false));
+        } else if (!clean && mayBeElsewhere(before) && !router.peers.isSilent(before.node())) {
+            search(clientId, ownership, router.peers.live().iterator());
+        } else {
+            if (before.isPersistent()
+                    && router.isStoredUnreplicated()
+                    && router.peers.isSilent(before.node())) {
+                inbound.skipped(clientId, new Request(before.node(), 0));
+            }
+            install(clientId, () -> {});
+        }
+    }
+
+    /** The CONNACK waits for a withdrawn will to be recorded again, lest a crash lose it. */
+    private void restoreWill(String clientId, Ownership ownership, Runnable then) {
+        if (owned.acquisitions.hasClient(clientId)) {
+            ownership.restoreWill(then);
+        } else {
+            then.run();
+        }
     }
 
     /** Whether an owner without the session may have crashed while it was fetching it. */
@@ -195,8 +216,11 @@ final class SessionAcquirer {
                 (request, snapshot) -> {
                     slow.cancel();
                     fenceStale(clientId);
+                    Runnable committed = () -> committed(clientId, ownership, before);
                     Runnable commit =
-                            () -> ownership.commit(() -> committed(clientId, ownership, before));
+                            () ->
+                                    restoreWill(
+                                            clientId, ownership, () -> ownership.commit(committed));
                     if (snapshot == null) {
                         loop.afterCommit(commit);
                     } else {

@@ -32,4 +32,10 @@ class NodeLossTest {
     void countsTheRepeatsOfAForwardingThatOutlastsTheNewOwner() {
         assertThat(LifeRun.run(Plan.replicated(1958), 500)).isPositive();
     }
+
+    /** The client has waited for a dead node, and its new one dies just after the CONNACK. */
+    @Test
+    void publishesTheWillOfAClientThatWasAcceptedAfterALongWait() {
+        assertThat(LifeRun.run(Plan.replicated(1530), 500)).isPositive();
+    }
 }
