@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A child process whose output is appended to a log file. */
@@ -124,11 +125,21 @@ public final class Child {
 
     /** Sends a signal, such as CONT, unless it has exited. Waits for a STOP to take effect. */
     public void signal(String name) {
+        signal(name, Stream.of(handle()));
+    }
+
+    /** Like {@link #signal}, as if its whole machine had failed. */
+    public void signalWithDescendants(String name) {
+        signal(name, Stream.concat(Stream.of(handle()), process.descendants()));
+    }
+
+    private void signal(String name, Stream<ProcessHandle> processes) {
         if (!isAlive()) {
             return;
         }
+        String pids = processes.map(each -> " " + each.pid()).collect(Collectors.joining());
         try {
-            Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid()).start();
+            Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + pids).start();
             if (kill.onExit().join().exitValue() != 0 && isAlive()) {
                 throw new IOException("cannot send SIG" + name + " to process " + pid());
             }

@@ -7,11 +7,13 @@ import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Rival;
 import io.rotamq.bench.process.Target;
 import io.rotamq.launcher.Commands;
+import io.rotamq.launcher.Wait;
 import io.rotamq.tools.bench.load.Phase;
 import io.rotamq.tools.bench.load.ProcessUsage;
 import io.rotamq.tools.bench.load.RunListener;
 import io.rotamq.tools.bench.report.MessageResult;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,7 +31,13 @@ final class FleetTable implements Table {
 
     @Override
     public void measure(Harness harness) throws IOException {
-        harness.header("Broker", "CPU", "Resident, MiB", "PUBACK p50, ms", "PUBACK p99, ms");
+        harness.header(
+                "Broker",
+                "CPU",
+                "Resident, MiB",
+                "Before the load, MiB",
+                "PUBACK p50, ms",
+                "PUBACK p99, ms");
         for (Build build : harness.builds()) {
             Node node =
                     new Node(
@@ -53,6 +61,10 @@ final class FleetTable implements Table {
                 "share --publishers %d --rate %d --subscribers %d"
                                 .formatted(publishers, publishers, harness.scaled(MEMBERS))
                         + " --source-address 127.0.1.1,127.0.1.2,127.0.1.3,127.0.1.4";
+        if (broker.isJvm()) {
+            Wait.pause(Duration.ofMillis(Math.round(1_000 * harness.warmupSeconds())));
+        }
+        ProcessUsage idle = ProcessUsage.of(broker.pids());
         List<ProcessUsage> readings = new ArrayList<>();
         RunListener listener =
                 new RunListener() {
@@ -70,6 +82,7 @@ final class FleetTable implements Table {
                 broker.name(),
                 cpuSeconds * 1e6 / result.throughput().delivered(),
                 readings.getLast().residentBytes() / MEBIBYTE,
+                idle.residentBytes() / MEBIBYTE,
                 result.ackLatencyMs().p50(),
                 result.ackLatencyMs().p99());
     }

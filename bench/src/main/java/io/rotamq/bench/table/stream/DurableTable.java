@@ -79,7 +79,7 @@ public final class DurableTable implements Table {
     private static void replicated(
             Harness harness, Comparison table, Build build, List<Integer> clients)
             throws IOException {
-        Cluster cluster = build.cluster("cluster.replicas=3");
+        Cluster cluster = build.clusterFromFolder();
         String load = StreamSetup.declare(cluster, "t", StreamSetup.PARTITIONS, "shared");
         harness.warmUp(cluster, load, REPLICATED_WARMUP_FACTOR);
         for (int count : clients) {

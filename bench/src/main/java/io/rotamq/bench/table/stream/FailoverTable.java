@@ -1,5 +1,6 @@
 package io.rotamq.bench.table.stream;
 
+import io.rotamq.bench.measure.Build;
 import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Sample;
 import io.rotamq.bench.measure.Table;
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
 
 /**
  * The time from a node's death until new messages of all partitions are delivered again. The stream
- * has three slots, so the node leads a third of the partitions.
+ * has three slots, so the node leads a third of the partitions. Its etcd member fails with it.
  */
 public final class FailoverTable implements Table {
     private static final int PARTITIONS = 12;
@@ -30,18 +31,29 @@ public final class FailoverTable implements Table {
 
     @Override
     public void measure(Harness harness) throws IOException {
-        Cluster cluster = harness.cluster("cluster.replicas=3");
+        harness.header("Leader", "Broker", "Delivery resumes, median s", "Maximum, s");
+        for (Build build : harness.builds()) {
+            Cluster cluster = build.clusterFromFolder();
+            rows(harness, cluster);
+            cluster.kill();
+        }
+    }
+
+    private static void rows(Harness harness, Cluster cluster) throws IOException {
         String load = StreamSetup.declare(cluster, "t", PARTITIONS, "key_shared");
         StreamSetup.spread(cluster, "t", cluster.nodes().size());
         harness.warmUp(cluster, load + " --rate 1000");
-        harness.header("Leader", "Delivery resumes, median s", "Maximum, s");
         for (String signal : Stream.of("KILL", "STOP").filter(harness::wants).toList()) {
             List<Double> times = new ArrayList<>();
             for (int i = 0; i < harness.runs(); i++) {
                 times.add(trial(cluster, i, signal));
                 harness.progress("SIG" + signal + ": " + Figure.format(times.getLast()) + " s");
             }
-            harness.row("SIG" + signal, Sample.median(times, time -> time), Collections.max(times));
+            harness.row(
+                    "SIG" + signal,
+                    cluster.name(),
+                    Sample.median(times, time -> time),
+                    Collections.max(times));
         }
     }
 
@@ -59,7 +71,7 @@ public final class FailoverTable implements Table {
             consumer.subscribe(List.of("$share/bench/t/#"));
             deliverEveryKey(publishers, consumer, trial + " before ");
             long start = System.nanoTime();
-            victim.process().signal(signal);
+            victim.process().signalWithDescendants(signal);
             deliverEveryKey(publishers, consumer, trial + " after ");
             seconds = Wait.secondsSince(start);
         }
