@@ -34,7 +34,7 @@ components:
         groups: {type: array, items: {$ref: "#/components/schemas/GroupExplanation"}}
         subscribers:
           type: array
-          description: Without `client`, up to 50 of the clients that have a matching plain subscription.
+          description: Without `client`, up to 50 of the clients that have a matching non-shared subscription.
           items: {type: object, required: [client, node], properties: {client: {type: string}, node: {type: string}}}
         more-subscribers: {type: integer, description: Such clients that are not listed.}
         stored:
@@ -83,10 +83,10 @@ components:
       required: [group, strategy, outcome, backlog, members, candidates, text]
       properties:
         group: {type: string}
-        strategy: {type: string, description: Or the type of a durable subscription.}
-        strategy-origin: {type: [string, "null"], description: "Why a plain group has it: a consumer's choice, a rule or the default."}
+        strategy: {type: string, description: Or the type of a durable group.}
+        strategy-origin: {type: [string, "null"], description: "Why a plain group has it: a worker's choice, a rule or the default."}
         outcome: {type: string, enum: [chosen, random, waits, dropped]}
-        chosen: {type: string, description: The member that would get the message or be waited for.}
+        chosen: {type: string, description: The worker that would get the message or be waited for.}
         reason: {type: string}
         backlog: {type: integer, format: int64}
         key: {type: string}

@@ -4,7 +4,7 @@ paths:
       operationId: listGaps
       summary: List the keys that wait for a missing sequence number, the stopped and the oldest first
       parameters:
-        - {name: key, in: query, description: Only this routing key, schema: {type: string}}
+        - {name: key, in: query, description: Only this key, schema: {type: string}}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
       x-answer:
         type: object

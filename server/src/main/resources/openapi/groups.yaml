@@ -19,7 +19,7 @@ paths:
   /api/v1/group:
     get:
       operationId: getGroup
-      summary: Show a group and a page of its members
+      summary: Show a group and a page of its workers
       parameters:
         - $ref: "#/components/parameters/group-share"
         - $ref: "#/components/parameters/group-filter"
@@ -274,7 +274,7 @@ components:
           required: [oldest-job-seconds, longest-running-seconds, job-seconds, useful-workers]
           properties:
             oldest-job-seconds: {type: number, description: The age of the oldest unfinished message}
-            longest-running-seconds: {type: number, description: The longest time that a member has had a job}
+            longest-running-seconds: {type: number, description: The longest time that a worker has had a job}
             job-seconds: {type: [number, "null"], description: The recent mean time of a job}
             useful-workers: {type: integer, description: "How many workers could be busy now, given the runnable keys"}
         problems: {type: array, items: {$ref: "#/components/schemas/GroupProblem"}}
@@ -309,7 +309,7 @@ components:
         settings: {$ref: "#/components/schemas/GroupSettings"}
         automatic: {type: array, description: "The keys of the options that are auto. In settings they have the value that auto starts from, which is a limit if it is sent back", items: {type: string}}
         lifted-limits: {type: array, description: The keys of the default limits in settings that do not hold while the backlog is on disk, items: {type: string}}
-        strategy-origin: {type: [string, "null"], description: "Why a plain group has its strategy: a consumer's choice, a rule or the default"}
+        strategy-origin: {type: [string, "null"], description: "Why a plain group has its strategy: a worker's choice, a rule or the default"}
         key-origin: {type: [string, "null"], description: The same for the key of a plain key_shared group}
         strategies: {type: array, description: The values that strategy may take, items: {type: string}}
         read-only: {type: [string, "null"], description: Why its options cannot be changed here}

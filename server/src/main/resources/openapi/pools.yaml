@@ -20,8 +20,8 @@ paths:
       operationId: deleteGroup
       summary: Delete a group
       description: >-
-        Its dead letters stay. A stream with until-acknowledged goes with its last group. A plain group must have no connected member;
-        the subscriptions of its offline members end.
+        Its dead letters stay. A stream with until-acknowledged goes with its last group. A plain group must have no connected worker;
+        the subscriptions of its offline workers end.
       parameters:
         - $ref: "#/components/parameters/group-share"
         - $ref: "#/components/parameters/group-filter"

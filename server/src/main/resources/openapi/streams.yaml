@@ -73,7 +73,7 @@ paths:
         A request ends at `limit` matches, at `max-scanned` messages or after about two seconds. Repeat it with the same
         parameters and `cursor` until `next-cursor` is null.
       parameters:
-        - {name: key, in: query, description: The routing key; only its partition is scanned, schema: {type: string}}
+        - {name: key, in: query, description: The key; only its partition is scanned, schema: {type: string}}
         - {name: topic, in: query, description: A topic filter, schema: {type: string}}
         - {name: publisher, in: query, description: A client identifier, schema: {type: string}}
         - {name: from, in: query, description: "An age such as 1h, or a time (UTC if it has no zone)", schema: {type: string}}
@@ -86,7 +86,7 @@ paths:
   /api/v1/streams/{stream}/subscriptions:
     get:
       operationId: listSubscriptions
-      summary: List the durable subscriptions
+      summary: List the stream's durable groups
       parameters:
         - {$ref: "#/components/parameters/search"}
         - {name: limit, in: query, description: All items if absent, schema: {type: integer, minimum: 1, maximum: 1000}}
@@ -100,26 +100,26 @@ paths:
           subscriptions: {type: array, items: {$ref: "#/components/schemas/DurableSubscription"}}
     post:
       operationId: createSubscription
-      summary: Create a durable subscription from at least a share and a filter
+      summary: Create a durable group from at least a share and a filter
       x-body: {$ref: "#/components/schemas/DurableSubscriptionOptions"}
       x-answer: {$ref: "#/components/schemas/DurableSubscription"}
   /api/v1/streams/{stream}/subscriptions/{share}:
     get:
       operationId: getSubscription
-      summary: Show a durable subscription
+      summary: Show a durable group
       parameters:
         - {name: filter, in: query, schema: {type: string}}
       x-answer: {$ref: "#/components/schemas/DurableSubscription"}
     patch:
       operationId: updateSubscription
-      summary: Change the named options of a durable subscription
+      summary: Change the named options of a durable group
       parameters:
         - {name: filter, in: query, schema: {type: string}}
       x-body: {$ref: "#/components/schemas/DurableSubscriptionOptions"}
       x-answer: {$ref: "#/components/schemas/DurableSubscription"}
     delete:
       operationId: deleteSubscription
-      summary: Delete a durable subscription
+      summary: Delete a durable group
       parameters:
         - {name: filter, in: query, schema: {type: string}}
       x-answer:

@@ -95,7 +95,7 @@ components:
         client: {type: string}
         group: {type: string}
         groups: {type: array, description: The first ten groups that a publish matches., items: {type: string}}
-        plain: {type: boolean, description: The publish matches plain subscriptions.}
+        plain: {type: boolean, description: The publish matches non-shared subscriptions.}
         captured: {type: boolean, description: The publish matches a stream.}
         stream: {type: string}
         peer: {type: string}
@@ -118,7 +118,7 @@ components:
         reason: {type: string}
         operation: {type: string, enum: [connect, subscribe, connection, out, in]}
         detail: {type: string}
-        count: {type: integer, description: "Groups matched, members passed over, messages dropped or deliveries unacknowledged."}
+        count: {type: integer, description: "Groups matched, workers passed over, messages dropped or deliveries unacknowledged."}
         bytes: {type: integer, description: Size of the whole payload.}
         payload: {type: string}
         payload-base64: {type: string, description: For a payload that is not UTF-8.}

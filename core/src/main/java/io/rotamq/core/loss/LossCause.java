@@ -21,11 +21,11 @@ public enum LossCause {
             "The group's backlog was full.",
             "Add workers, or keep the backlog in a stream with `rotamq groups make-durable`."),
     KEY_QUEUE_FULL(
-            "The queue of one routing key was full.",
+            "The queue of one key was full.",
             "Choose a key with more values, or raise sharing.backlog.max-lane-messages."),
     KEY_FILTERED(
-            "No member's key filter matched their key.",
-            "Cover every key with a member's key-filter, or set unmatched-keys to hold on a durable"
+            "No worker's key filter matched their key.",
+            "Cover every key with a worker's key-filter, or set unmatched-keys to hold on a durable"
                     + " group."),
     GROUP_ENDED(
             "The group ended with its last session.",
@@ -34,8 +34,8 @@ public enum LossCause {
             "The receiver rejected them with an error code.",
             "Check the receiver's log. In a group, set on-reject to redeliver or dead_letter."),
     QOS2_SESSION_ENDED(
-            "A member's session ended during their QoS 2 delivery.",
-            "Subscribe with QoS 1, so that another member can take over."),
+            "A worker's session ended during their QoS 2 delivery.",
+            "Subscribe with QoS 1, so that another worker can take over."),
     SESSION_ENDED(
             "The session ended before the client had acknowledged them.",
             "Connect without a clean start, and with a session expiry longer than the client's"

@@ -110,11 +110,11 @@ public final class GroupMetrics implements MetricsSource {
     private static void sums(MetricsSink sink, List<Candidate> groups) {
         sink.gauge(
                 "rotamq_group_members",
-                "Sessions in share groups",
+                "Sessions in groups",
                 groups.stream().mapToLong(Candidate::members).sum());
         sink.gauge(
                 "rotamq_group_waiting_messages",
-                "Messages in the backlogs of share groups",
+                "Messages in the backlogs of groups",
                 groups.stream().mapToLong(Candidate::backlog).sum());
         sink.gauge(
                 "rotamq_groups_slowed",
@@ -145,7 +145,7 @@ public final class GroupMetrics implements MetricsSource {
 
     private static void scale(MetricsSink series, GroupState state) {
         GroupFigures load = state.load();
-        series.gauge("jobs_in_flight", "Jobs that members have", load.inFlight());
+        series.gauge("jobs_in_flight", "Jobs that workers have", load.inFlight());
         series.gauge(
                 "useful_workers",
                 "Workers that could be busy now, given the runnable keys",
@@ -156,7 +156,7 @@ public final class GroupMetrics implements MetricsSource {
                 seconds((double) load.oldest()));
         series.gauge(
                 "longest_running_job_seconds",
-                "Longest time that a member has had a job",
+                "Longest time that a worker has had a job",
                 seconds((double) load.longestRunning()));
         series.gauge(
                 "job_time_seconds",
@@ -189,15 +189,15 @@ public final class GroupMetrics implements MetricsSource {
                 used += connection.used();
             }
         }
-        series.gauge("connected_members", "Members connected to this node", connected);
-        series.gauge("window_size", "Unacknowledged deliveries that members allow", window);
-        series.gauge("window_used", "Unacknowledged deliveries of members", used);
+        series.gauge("connected_members", "Workers connected to this node", connected);
+        series.gauge("window_size", "Unacknowledged deliveries that workers allow", window);
+        series.gauge("window_used", "Unacknowledged deliveries of workers", used);
     }
 
     private void counters(MetricsSink series, GroupState state, GroupSnapshot snapshot) {
         Group group = groups.find(state.name());
         Tally.Counts counts = state.counts(group == null ? Tally.Counts.NONE : group.totals());
-        series.counter("delivered_total", "Messages sent to members", counts.delivered());
+        series.counter("delivered_total", "Messages sent to workers", counts.delivered());
         series.counter("acknowledged_total", "Deliveries acknowledged", counts.acknowledged());
         series.counter(
                 "rejected_total", "Deliveries answered with an error code", counts.refused());

@@ -34,7 +34,7 @@ public final class NodeMetrics implements MetricsSource, HealthCheck {
             sink.with("strategy", strategy.name().toLowerCase(Locale.ROOT))
                     .counter(
                             "shared_dispatched_total",
-                            "Messages given to a member of a share group, by strategy",
+                            "Messages given to a worker of a group, by strategy",
                             node.dispatched(strategy));
         }
         for (DropReason reason : DropReason.values()) {
@@ -52,7 +52,7 @@ public final class NodeMetrics implements MetricsSource, HealthCheck {
                 node.total(Counter.CONNECTIONS_OPENED) - node.total(Counter.CONNECTIONS_CLOSED);
         sink.gauge("connections", "Open network connections", connections);
         sink.gauge("sessions", "Sessions, connected or not", node.sessions());
-        sink.gauge("groups", "Share groups with at least one session", node.groups());
+        sink.gauge("groups", "Groups with at least one session", node.groups());
 
         sink.gauge("retained_messages", "Retained messages", node.retained());
         sink.gauge("retained_bytes", "Bytes of retained messages", node.retainedBytes());

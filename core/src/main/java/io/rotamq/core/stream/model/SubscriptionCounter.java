@@ -12,7 +12,7 @@ public enum SubscriptionCounter {
     LATE_ACKS("Answers ignored because their attempt had ended"),
     DEAD_LETTERED("Messages moved to the dead-letter topic"),
     DISCARDED("Messages given up without a dead letter"),
-    SKIPPED("Messages whose key no connected consumer's filter matched"),
+    SKIPPED("Messages whose key no connected worker's filter matched"),
     EXPIRED("Messages that expired before delivery"),
     REMOVED("Unacknowledged messages removed by retention");
 
