@@ -28,6 +28,9 @@ final class BridgeLease {
     /** A node that is cut off for less keeps the bridge. */
     private static final long GRACE_MILLIS = 1_500;
 
+    /** Shorter than the link's own limit, by which the lease may have passed to a successor. */
+    private static final long SILENCE_MILLIS = 1_000;
+
     private static final String READY = " ready";
 
     private final BridgeContext context;
@@ -76,13 +79,17 @@ final class BridgeLease {
     /** Without replication, the registry's word is enough: while it answers, nobody takes over. */
     private void checkMajority(long now) {
         List<Peer> others = cluster.membership().liveOrLost();
-        long reachable = 1 + others.stream().filter(Peer::isReachable).count();
+        long reachable = 1 + others.stream().filter(this::isHeard).count();
         minoritySince =
                 2 * reachable > 1 + others.size() ? Long.MAX_VALUE : Math.min(minoritySince, now);
         cutOff =
                 minoritySince < now - GRACE_MILLIS
                         && (cluster.settings().replicated() || answeredAt < now - GRACE_MILLIS);
         held &= !cutOff;
+    }
+
+    private boolean isHeard(Peer peer) {
+        return peer.isReachable() && cluster.ports().link().silence(peer.name()) <= SILENCE_MILLIS;
     }
 
     /** The identifier and the pause as the last holder has left them. */
