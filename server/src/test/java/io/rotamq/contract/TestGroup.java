@@ -137,8 +137,11 @@ final class TestGroup implements AutoCloseable {
         return JsonMapper.shared().readTree(answer.body());
     }
 
+    /** Changes options, and waits until every node has them: a worker's node judges its answers. */
     void change(Object... options) {
-        brokers.call(0, "PATCH", "/api/v1/group?share=" + name, map(options));
+        String path = "/api/v1/group?share=" + name;
+        JsonNode settings = brokers.call(0, "PATCH", path, map(options)).required("settings");
+        awaitOnEveryNode(path, view -> view.path("settings").equals(settings));
     }
 
     /** Pauses or resumes it, and waits until every node knows. */
