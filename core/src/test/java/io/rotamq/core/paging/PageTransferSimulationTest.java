@@ -72,7 +72,7 @@ class PageTransferSimulationTest {
             world.pass(3_000);
             received.addAll(subscriber.news());
             if (!received.contains(String.valueOf(published))) {
-                // A crash took an owner's word that it has finished; newer messages wait this long.
+                // If a crash lost the old owner's notice of its end, newer messages wait this long.
                 world.pass(Deduplicator.MEMORY);
                 received.addAll(subscriber.news());
             }

@@ -102,7 +102,7 @@ class ReplicaFaultsTest {
         assertThat(put(group.writer(a), "before", 1)).isEqualTo("committed");
         String b = group.peers.get(1);
         RaftHost host = group.host(b);
-        eventually().until(() -> group.replica(b).hasBeenWritten());
+        group.awaitApplied(b);
         Path files = group.store(b).resolve("db");
         Path away = Files.move(files, directory.resolve("away"));
 
@@ -139,7 +139,7 @@ class ReplicaFaultsTest {
         String b = group.peers.get(1);
         RaftHost host = group.host(b);
         Replica replica = group.replica(b);
-        eventually().until(replica::hasBeenWritten);
+        group.awaitApplied(b);
         FutureTask<?> closing =
                 new FutureTask<>(
                         () -> {
@@ -192,7 +192,7 @@ class ReplicaFaultsTest {
         assertThat(put(group.writer(a), "before", 1)).isEqualTo("committed");
         String b = group.peers.get(1);
         RaftHost host = group.host(b);
-        eventually().until(() -> group.replica(b).hasBeenWritten());
+        group.awaitApplied(b);
         Path current = group.files(b).resolve("current");
         Files.createDirectories(current.resolve("raft-meta.tmp/full"));
         Files.createDirectories(current.resolve("raft-meta.conf.tmp/full"));

@@ -114,6 +114,12 @@ final class TestGroup implements AutoCloseable {
         return replica(peer);
     }
 
+    /** A commit needs only a majority, and a follower applies it later than the leader. */
+    void awaitApplied(String peer) {
+        long last = leader().lastIndex();
+        eventually().until(() -> replica(peer).appliedIndex() >= last);
+    }
+
     GroupWriter writer(String peer) {
         return eventually()
                 .ignoreException(StoreException.class)
