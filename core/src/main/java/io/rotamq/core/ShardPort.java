@@ -282,6 +282,7 @@ final class ShardPort implements LocalShard, GroupPort {
         if (group.owner() == shard.index() && !shard.hasMail()) {
             shard.groupOwner().enqueue(group, message, ref);
         } else {
+            group.addInTransit(1);
             shard.send(group.owner(), new Task.Enqueue(group, message, ref));
         }
     }

@@ -32,8 +32,10 @@ final class TaskRunner implements Mailbox.Reader {
             case Task.Deliver(var member, var grant, var message, var epoch, var lock, var ref) ->
                     sessionOf(member).deliver(member, grant, message, epoch, lock, ref);
             case Task.Unclaim(var member, var epoch) -> sessionOf(member).unclaim(epoch);
-            case Task.Enqueue(var group, var message, var ref) ->
-                    groups().enqueue(group, message, ref);
+            case Task.Enqueue(var group, var message, var ref) -> {
+                group.addInTransit(-1);
+                groups().enqueue(group, message, ref);
+            }
             case Task.Requeue(var group, var messages) -> groups().requeue(group, messages);
             case Task.Drain(var group) -> {
                 group.beginDrain();

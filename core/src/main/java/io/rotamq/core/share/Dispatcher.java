@@ -207,11 +207,12 @@ public final class Dispatcher {
         }
         port.enqueue(group, message, ref);
         memory.queued();
-        if (backpressure.isOn()) {
-            return backpressure;
-        }
+        // The key's comes first, because the group's may end while the key's queue is still long.
         Backpressure ofKey = slows ? keyBackpressure(group, policy, message) : null;
-        return ofKey != null && ofKey.isOn() ? ofKey : null;
+        if (ofKey != null && ofKey.isOn()) {
+            return ofKey;
+        }
+        return backpressure.isOn() ? backpressure : null;
     }
 
     private static @Nullable Backpressure keyBackpressure(

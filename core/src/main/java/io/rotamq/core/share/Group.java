@@ -308,6 +308,12 @@ public final class Group implements LogSubject {
         pending.add(message);
     }
 
+    /** Counts pending messages as they enter and leave the owner shard's mailbox. */
+    @Internal
+    public void addInTransit(int change) {
+        pending.addInTransit(change);
+    }
+
     /** Whether the backlog can take the message without dropping another. */
     public boolean hasRoomFor(Message message) {
         return !isFull()

@@ -46,7 +46,8 @@ final class Watermarks {
                 group.pending() - offlineMessages >= limits.highWater()
                         || group.pendingBytes() - offlineBytes >= highWaterBytes(limits, memory);
         return (behind && group.isConsuming() && !group.hasIdleKeyOwner())
-                || isNearLimit(HIGH, limits, memory);
+                || isNearLimit(HIGH, limits, memory)
+                || hasKeysInTransit(usualKeyHigh(limits));
     }
 
     /** Includes messages on their way to the backlog, whose publishers are slowed too. */
@@ -55,7 +56,16 @@ final class Watermarks {
                 group.pending() - offlineMessages > limits.lowWater()
                         || group.pendingBytes() - offlineBytes > highWaterBytes(limits, memory) / 2;
         return (behind && !group.hasIdleKeyOwner())
-                || (isNearLimit(LOW, limits, memory) && !hasLeftDiskLimit(limits, memory));
+                || (isNearLimit(LOW, limits, memory) && !hasLeftDiskLimit(limits, memory))
+                || hasKeysInTransit(usualKeyHigh(limits) / 2 + 1);
+    }
+
+    /**
+     * A key's publishers are slowed only once the owner shard has seen its messages. Those still in
+     * that shard's mailbox may all have one key, so too many of them slow the whole group.
+     */
+    private boolean hasKeysInTransit(int messages) {
+        return group.pending.inTransit() >= messages && group.policy().locksKeysLocally();
     }
 
     /**

@@ -14,11 +14,14 @@ public final class PendingCounts {
             AtomicIntegerFieldUpdater.newUpdater(PendingCounts.class, "qos0");
     private static final AtomicIntegerFieldUpdater<PendingCounts> QOS1_AND_2 =
             AtomicIntegerFieldUpdater.newUpdater(PendingCounts.class, "qos1And2");
+    private static final AtomicIntegerFieldUpdater<PendingCounts> IN_TRANSIT =
+            AtomicIntegerFieldUpdater.newUpdater(PendingCounts.class, "inTransit");
     private static final AtomicLongFieldUpdater<PendingCounts> BYTES =
             AtomicLongFieldUpdater.newUpdater(PendingCounts.class, "bytes");
 
     private volatile int qos0;
     private volatile int qos1And2;
+    private volatile int inTransit;
     private volatile long bytes;
     private volatile long oldestMillis;
     private volatile int readyQueues;
@@ -34,6 +37,15 @@ public final class PendingCounts {
 
     public long bytes() {
         return bytes;
+    }
+
+    /** Those of the messages that are in the owner shard's mailbox. */
+    public int inTransit() {
+        return inTransit;
+    }
+
+    public void addInTransit(int change) {
+        IN_TRANSIT.addAndGet(this, change);
     }
 
     public void add(Message message) {
