@@ -122,7 +122,9 @@ final class Quiescence {
                                     !bounded
                                             || !regime.isKeyShared()
                                             || waiting.longestLine()
-                                                    <= limits.maximumLaneMessages() + 2,
+                                                    <= limits.maximumLaneMessages()
+                                                            + excess(limits)
+                                                            + 2,
                                     "%s in a lane of %s",
                                     waiting.longestLine(),
                                     group);
@@ -202,16 +204,24 @@ final class Quiescence {
         return resident == 0 ? 0 : resident + group.paged().messages();
     }
 
-    /** {@code reject_new} also keeps what members return, and what shards admitted at one time. */
     private int mostPending(BacklogLimits limits) {
-        if (limits.overflow() != Overflow.REJECT_NEW) {
-            return limits.maximumMessages();
-        }
-        CoreSettings.Sessions sessions = simulation.scenario.core().sessions();
-        return limits.maximumMessages()
-                + node().shards()
-                + simulation.clients.size()
-                        * (sessions.maximumInflight() + sessions.maximumQueued());
+        return limits.maximumMessages() + excess(limits);
+    }
+
+    /**
+     * What may be kept beyond a limit: what members return, what shards admitted at one time, and
+     * the windows of slowed publishers.
+     */
+    private int excess(BacklogLimits limits) {
+        CoreSettings core = simulation.scenario.core();
+        int clients = simulation.clients.size();
+        int returned =
+                clients * (core.sessions().maximumInflight() + core.sessions().maximumQueued());
+        return switch (limits.overflow()) {
+            case DROP_OLDEST -> 0;
+            case REJECT_NEW -> returned + node().shards();
+            case SLOW -> returned + clients * core.protocol().receiveMaximum();
+        };
     }
 
     /** When no session has anything, nothing holds a key. */

@@ -10,6 +10,7 @@ import io.rotamq.clients.HiveMq5;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.testkit.Fresh;
+import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
 import io.rotamq.testkit.TestBroker;
@@ -117,6 +118,22 @@ class KeyOverflowTest {
             assertThat(takeHot(member, 1_000)).isEqualTo(published);
             publishing.join();
             nothingMoreAt(member);
+            assertThat(broker.dropped(DropReason.LANE_FULL)).isZero();
+        }
+    }
+
+    @Test
+    @DisplayName("slow: the windows of many publishers may hold more than one key's limit")
+    void manyPublishersOfOneKeyLoseNothing() {
+        try (TestBroker broker = broker("auto")) {
+            RawClient member = member(broker);
+            List<String> published = Payloads.of("p", 40);
+            for (String payload : published) {
+                broker.v5().send(PublishPacket.of(hot, payload).qos(1, 1).encode(5));
+            }
+            await().until(() -> broker.counted(Counter.PUBLISHES_RECEIVED) == published.size());
+            assertThat(takeHot(member, published.size()))
+                    .containsExactlyInAnyOrderElementsOf(published);
             assertThat(broker.dropped(DropReason.LANE_FULL)).isZero();
         }
     }

@@ -5,6 +5,7 @@ import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps backlogs within their limits: drops the oldest messages, and switches back-pressure on and
@@ -28,7 +29,7 @@ final class BacklogLimiter {
         }
         while (exceedsInMemory(group) || (isOverfull(group) && !awaitsSweep(group))) {
             BacklogQueue oldest = group.backlog.oldest();
-            if (oldest == null || isProtected(group, oldest)) {
+            if (oldest == null || isProtected(group, oldest, group.backpressure())) {
                 break;
             }
             dropOldest(group, oldest, DropReason.BACKLOG_FULL);
@@ -62,10 +63,21 @@ final class BacklogLimiter {
         }
     }
 
-    /** Under {@code reject_new} an acknowledged message stays, even beyond the bounds. */
-    private static boolean isProtected(Group group, BacklogQueue queue) {
-        return group.backlog.policy().settings().backlog().overflow() == Overflow.REJECT_NEW
-                && Objects.requireNonNull(queue.peek()).message().qos() > 0;
+    /**
+     * Whether the queue's first message stays, even beyond a limit. Publishers that are slowed or
+     * refused may each have a window of messages under way, which no limit can allow for.
+     *
+     * @param backpressure the one that guards that limit
+     */
+    private static boolean isProtected(
+            Group group, BacklogQueue queue, @Nullable Backpressure backpressure) {
+        boolean drops =
+                switch (group.backlog.policy().settings().backlog().overflow()) {
+                    case DROP_OLDEST -> true;
+                    case SLOW -> backpressure != null && backpressure.hasTimedOut();
+                    case REJECT_NEW -> false;
+                };
+        return !drops && Objects.requireNonNull(queue.peek()).message().qos() > 0;
     }
 
     /** Applies the overflow policy if the backlog holds more than {@code share} bytes. */
@@ -143,7 +155,8 @@ final class BacklogLimiter {
                 backpressure.startTimer(port.now());
             }
         }
-        while (queue.size() > group.quota.maximumKeyMessages(limits)) {
+        while (queue.size() > group.quota.maximumKeyMessages(limits)
+                && !isProtected(group, queue, queue.backpressure)) {
             dropOldest(group, queue, DropReason.LANE_FULL);
         }
     }
