@@ -239,7 +239,9 @@ public final class RaftHost implements AutoCloseable {
             }
             throw e;
         }
-        Replica replica = new Replica(server.getDivision(group.getGroupId()));
+        RaftServer.Division division = server.getDivision(group.getGroupId());
+        JointConfiguration.restoreVote(division);
+        Replica replica = new Replica(division);
         try {
             DurableFiles.sync(directory);
         } catch (IOException e) {

@@ -1,8 +1,9 @@
 package io.rotamq.replication.raft;
 
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 
-/** Reads private fields of Ratis, for the workarounds that its API does not allow. */
+/** Uses private members of Ratis, for the workarounds that its API does not allow. */
 final class RatisInternals {
 
     private RatisInternals() {}
@@ -14,6 +15,16 @@ final class RatisInternals {
             return field.get(owner);
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("this version of Ratis keeps '" + name + "' elsewhere", e);
+        }
+    }
+
+    static void call(Object owner, String name, Object argument) {
+        try {
+            Method method = owner.getClass().getDeclaredMethod(name, argument.getClass());
+            method.setAccessible(true);
+            method.invoke(owner, argument);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("cannot call '" + name + "' in this version of Ratis", e);
         }
     }
 }

@@ -119,11 +119,7 @@ class ReplicatedStoreTest {
     void aTornLogTailIsDroppedButTheLossOfACommittedEntryIsRefused() throws IOException {
         assertThat(put(group.writer(a), "committed", new byte[1]).join()).isEqualTo("committed");
         group.stop(a);
-        Path log =
-                DurableFiles.walk(directory.resolve(a)).stream()
-                        .filter(file -> file.toString().contains("log_inprogress"))
-                        .findAny()
-                        .orElseThrow();
+        Path log = openSegment(a);
         byte[] whole = Files.readAllBytes(log);
 
         Files.write(
@@ -140,6 +136,27 @@ class ReplicatedStoreTest {
         Files.write(log, Arrays.copyOf(new byte[] {100, 1, 2, 3}, 4096), StandardOpenOption.APPEND);
         group.start(a, 0);
         assertThat(content(a)).containsOnlyKeys("committed");
+    }
+
+    @Test
+    void aPeerThatStoppedWhileItWasBeingAddedStillVotes() throws IOException {
+        long last = group.replica(c).lastIndex();
+        for (String peer : group.peers.reversed()) {
+            group.stop(peer);
+        }
+        // Leaves c with the joint configuration, and without the final one.
+        Path log = openSegment(c);
+        byte[] whole = Files.readAllBytes(log);
+        int inLastEntry = new String(whole, StandardCharsets.ISO_8859_1).lastIndexOf(c);
+        Files.write(log, Arrays.copyOf(whole, inLastEntry));
+        Files.delete(log.resolveSibling("raft-meta.conf"));
+        group.start(c, 0);
+        assertThat(group.replica(c).configuration().index()).isEqualTo(last - 1);
+
+        group.start(a, 0);
+
+        assertThat(put(group.writer(a), "after", new byte[1]).join()).isEqualTo("committed");
+        assertThat(content(c)).containsOnlyKeys("after");
     }
 
     @Test
@@ -232,6 +249,13 @@ class ReplicatedStoreTest {
 
         assertThat(content(c).keySet()).hasSize(600);
         assertThat(group.replica(c).machine().snapshots().index()).isGreaterThan(600);
+    }
+
+    private Path openSegment(String peer) throws IOException {
+        return DurableFiles.walk(directory.resolve(peer)).stream()
+                .filter(file -> file.toString().contains("log_inprogress"))
+                .findAny()
+                .orElseThrow();
     }
 
     private void copyRaftFiles(String from, String to) throws IOException {

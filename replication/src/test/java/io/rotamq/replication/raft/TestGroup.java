@@ -53,6 +53,8 @@ final class TestGroup implements AutoCloseable {
         String peer = newPeer();
         start(peer, 0).join(id);
         eventually().until(() -> leader().reconfigure(Set.copyOf(hosts.keySet())).join());
+        // The change is committed without it, and a test may stop it next.
+        awaitApplied(peer);
         return peer;
     }
 
