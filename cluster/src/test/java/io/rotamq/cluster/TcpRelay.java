@@ -7,6 +7,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -20,6 +21,7 @@ public final class TcpRelay implements AutoCloseable {
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition flowing = lock.newCondition();
+    private final Semaphore refusals = new Semaphore(0);
     private boolean held;
     private volatile boolean refusing;
 
@@ -47,7 +49,7 @@ public final class TcpRelay implements AutoCloseable {
         while (!listening.isClosed()) {
             try {
                 Socket client = listening.accept();
-                if (refusing) {
+                if (refusing || refusals.tryAcquire()) {
                     client.close();
                 } else {
                     Socket server = new Socket(InetAddress.getLoopbackAddress(), target);
@@ -110,6 +112,11 @@ public final class TcpRelay implements AutoCloseable {
         if (refuse) {
             cut();
         }
+    }
+
+    /** Closes that many of the next connections, and takes those after them. */
+    public void refuseNext(int connections) {
+        refusals.release(connections);
     }
 
     /** Lets nothing through while this holds; what comes meanwhile arrives later. */

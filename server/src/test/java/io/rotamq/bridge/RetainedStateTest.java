@@ -6,10 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.cluster.TcpRelay;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.launcher.FakeClock;
+import io.rotamq.server.cli.CliProcess;
+import io.rotamq.testkit.ConnectPacket;
+import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -124,18 +130,23 @@ class RetainedStateTest {
         awaitOnBothSides(Map.of("s/a", "kept"));
     }
 
-    @Test
-    void whatARemoteBrokerHasLostWithTheSessionIsKept() throws Exception {
+    /** After a refusal, the new session begins with a connection that the bridge discards. */
+    @ParameterizedTest
+    @CsvSource({"auto, 0", "auto, 1", "auto, 2", "3.1.1, 1"})
+    void whatARemoteBrokerHasLostWithTheSessionIsKept(String protocol, int refusals)
+            throws Exception {
         retain(remote.client(), "s/a", "last copy", 1);
-        connect("in");
+        connect("in", "protocol: " + protocol);
         site.await("/counts/received", 1);
-        cut();
+        assertThat(site.command("pause", "far").status()).isZero();
         remote.kill();
         remote.start();
         RawClient far = remote.client();
         retain(far, "s/gone", "old", 0); // with QoS 1, the cut could repeat it
-        line.refuse(false);
-        site.await("/counts/received", 2);
+        line.refuseNext(refusals);
+        assertThat(site.command("resume", "far").status()).isZero();
+        site.connected().await("/counts/received", 2);
+        assertThat(site.status().at("/counts/sessions-lost").asInt()).isEqualTo(1);
         cut();
 
         retain(far, "s/gone", "", 0);
@@ -144,6 +155,41 @@ class RetainedStateTest {
         site.await("/counts/received", 3);
         eventually(() -> assertThat(retained(site::client)).isEqualTo(Map.of("s/a", "last copy")));
         site.await("/counts/sessions-lost", 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, -1})
+    void aClockJumpDoesNotChangeWhichSessionAMessageCameIn(int days) throws Exception {
+        Path home = Files.createDirectory(directory.resolve("process"));
+        String yaml = bridge(line.port(), "{pattern: 's/#', direction: in}");
+        Path file = Files.writeString(home.resolve("rotamq.yaml"), yaml);
+        FakeClock clock = new FakeClock(home.resolve("clock"));
+        retain(remote.client(), "s/a", "last copy", 0);
+        try (CliProcess broker = CliProcess.broker(home, clock.wrapper(), "--config=" + file)) {
+            int port = broker.port("mqtt");
+            Supplier<RawClient> near =
+                    () -> {
+                        RawClient client = RawClient.connect(port);
+                        client.connect(ConnectPacket.v5(Fresh.id()));
+                        return client;
+                    };
+            eventually(() -> assertThat(retained(near)).containsOnlyKeys("s/a"));
+            line.refuse(true);
+            remote.kill();
+            remote.start();
+            RawClient far = remote.client();
+            retain(far, "s/gone", "old", 0);
+            line.refuse(false);
+            eventually(() -> assertThat(retained(near)).containsOnlyKeys("s/a", "s/gone"));
+            line.refuse(true);
+
+            clock.set(Duration.ofDays(days));
+            eventually(() -> assertThat(broker.log()).contains("The clock has jumped"));
+            retain(far, "s/gone", "", 0);
+            line.refuse(false);
+
+            eventually(() -> assertThat(retained(near)).containsOnlyKeys("s/a"));
+        }
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.rotamq.server.bridge.local.LocalSession;
 import io.rotamq.server.bridge.relay.Transfer;
 import io.rotamq.server.bridge.remote.Dialer;
 import io.rotamq.server.bridge.remote.RemoteSession;
+import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.config.bridge.BridgeDefinition;
 import io.rotamq.server.config.bridge.TopicMapping;
 import java.util.ArrayList;
@@ -310,7 +311,7 @@ final class Forwarder implements RemoteLink.Owner {
     }
 
     private void beginSession() {
-        var _ = save(state.withSessionSince(System.currentTimeMillis()));
+        var _ = save(state.withSessionSince(SteadyClock.SYSTEM.wallMillis()));
     }
 
     @Override

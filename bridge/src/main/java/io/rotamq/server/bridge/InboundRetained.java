@@ -109,9 +109,7 @@ final class InboundRetained implements RemoteSession.RetainedState {
         if (here == null) {
             return;
         }
-        long arrived = System.currentTimeMillis() - here.age(SteadyClock.SYSTEM.millis());
-        if (here.publisherId().equals(session.clientId())
-                && arrived + ROUNDING_MILLIS >= sessionSince) {
+        if (here.publisherId().equals(session.clientId()) && cameInThisSession(here)) {
             inbound.forward(
                     new Publish(
                             topic,
@@ -126,6 +124,12 @@ final class InboundRetained implements RemoteSession.RetainedState {
         } else if (outbound.matches(here.topic())) {
             mirror.restore(here.topic());
         }
+    }
+
+    private boolean cameInThisSession(Message message) {
+        SteadyClock clock = SteadyClock.SYSTEM;
+        long sessionAge = clock.wallMillis() - sessionSince - clock.skippedSince(sessionSince);
+        return message.age(clock.millis()) <= sessionAge + ROUNDING_MILLIS;
     }
 
     private Optional<Message> find(TopicName remoteTopic) {

@@ -142,9 +142,21 @@ final class RemoteLink implements RemoteSession.Owner {
                 && login != null
                 && now >= dialAt
                 && owner.mayConnect()) {
-            dialer = new Dialer(context.loop(), login, last, this::connected, this::failed);
+            dialer =
+                    new Dialer(
+                            context.loop(),
+                            login,
+                            last,
+                            this::sessionAbsent,
+                            this::connected,
+                            this::failed);
             dialer.start();
         }
+    }
+
+    private void sessionAbsent() {
+        echoes.clear();
+        owner.sessionAbsent();
     }
 
     private void connected(RemoteConnection accepted) {
@@ -154,9 +166,6 @@ final class RemoteLink implements RemoteSession.Owner {
         keepsSession = !bridge.client().cleanStart();
         connectedAt = context.now();
         carriedBefore = log.sent + log.received;
-        if (!accepted.isSessionPresent()) {
-            owner.sessionAbsent();
-        }
         session =
                 new RemoteSession(
                         accepted, bridge, refused, outbound.relay, echoes, context::now, this);

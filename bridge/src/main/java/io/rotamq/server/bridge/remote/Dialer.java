@@ -25,6 +25,7 @@ public final class Dialer {
     private final EventLoop loop;
     private final Login login;
     private final @Nullable RemoteConnection last;
+    private final Runnable sessionAbsent;
     private final Consumer<RemoteConnection> connected;
     private final Consumer<String> failed;
     private final Deque<RemoteAddress> addresses;
@@ -42,16 +43,20 @@ public final class Dialer {
      * Calls one of the two consumers once, unless it is cancelled.
      *
      * @param last the bridge's previous connection
+     * @param sessionAbsent told of each CONNACK without a session, even on a connection that is
+     *     discarded for a better dialect: the next one would find the session that it began
      */
     public Dialer(
             EventLoop loop,
             Login login,
             @Nullable RemoteConnection last,
+            Runnable sessionAbsent,
             Consumer<RemoteConnection> connected,
             Consumer<String> failed) {
         this.loop = loop;
         this.login = login;
         this.last = last;
+        this.sessionAbsent = sessionAbsent;
         this.connected = connected;
         this.failed = failed;
         this.addresses = new ArrayDeque<>(login.bridge().addresses());
@@ -121,6 +126,9 @@ public final class Dialer {
                     @Override
                     public void accepted() {
                         trying = null;
+                        if (!connection.isSessionPresent()) {
+                            sessionAbsent.run();
+                        }
                         if (dialects.accepted()) {
                             connected.accept(connection);
                         } else {

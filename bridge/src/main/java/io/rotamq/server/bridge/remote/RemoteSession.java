@@ -153,7 +153,7 @@ public final class RemoteSession implements Receiver, RemoteConnection.Listener 
      */
     public void start() {
         connection.listen(this);
-        if (!connection.isSessionPresent() || connection.hasNoLocal()) {
+        if (connection.hasNoLocal()) {
             echoes.clear();
         }
         requestedAt = clock.getAsLong();
