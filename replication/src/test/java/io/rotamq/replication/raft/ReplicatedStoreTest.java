@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -144,12 +145,7 @@ class ReplicatedStoreTest {
         for (String peer : group.peers.reversed()) {
             group.stop(peer);
         }
-        // Leaves c with the joint configuration, and without the final one.
-        Path log = openSegment(c);
-        byte[] whole = Files.readAllBytes(log);
-        int inLastEntry = new String(whole, StandardCharsets.ISO_8859_1).lastIndexOf(c);
-        Files.write(log, Arrays.copyOf(whole, inLastEntry));
-        Files.delete(log.resolveSibling("raft-meta.conf"));
+        endAtJointConfiguration(c, Files.readAllBytes(openSegment(c)));
         group.start(c, 0);
         assertThat(group.replica(c).configuration().index()).isEqualTo(last - 1);
 
@@ -157,6 +153,31 @@ class ReplicatedStoreTest {
 
         assertThat(put(group.writer(a), "after", new byte[1]).join()).isEqualTo("committed");
         assertThat(content(c)).containsOnlyKeys("after");
+    }
+
+    @Test
+    void aPeerThatStoppedWhileItWasBeingRemovedStillVotes() throws IOException {
+        eventually().until(() -> group.elect(a).reconfigure(Set.of(a, b)).join());
+        group.stop(c);
+        eventually().until(() -> group.elect(a).reconfigure(Set.of(a)).join());
+        long last = group.replica(a).lastIndex();
+        group.stop(b);
+        group.stop(a);
+        byte[] segment = Files.readAllBytes(openSegment(a));
+        endAtJointConfiguration(a, segment);
+        endAtJointConfiguration(b, segment);
+        group.start(b, 0);
+        assertThat(group.replica(b).configuration().index()).isEqualTo(last - 1);
+
+        group.start(a, 0);
+
+        eventually()
+                .until(
+                        () -> {
+                            group.host(b).restartFailed(); // Ratis closes it at each timeout
+                            return group.replica(a).isLeader();
+                        });
+        assertThat(put(group.writer(a), "after", new byte[1]).join()).isEqualTo("committed");
     }
 
     @Test
@@ -249,6 +270,14 @@ class ReplicatedStoreTest {
 
         assertThat(content(c).keySet()).hasSize(600);
         assertThat(group.replica(c).machine().snapshots().index()).isGreaterThan(600);
+    }
+
+    /** Gives a stopped peer that segment, torn within the final configuration at its end. */
+    private void endAtJointConfiguration(String peer, byte[] segment) throws IOException {
+        Path log = openSegment(peer);
+        int inLastEntry = new String(segment, StandardCharsets.ISO_8859_1).lastIndexOf(a);
+        Files.write(log, Arrays.copyOf(segment, inLastEntry));
+        Files.delete(log.resolveSibling("raft-meta.conf"));
     }
 
     private Path openSegment(String peer) throws IOException {
