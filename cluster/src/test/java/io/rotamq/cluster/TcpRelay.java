@@ -22,6 +22,7 @@ public final class TcpRelay implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition flowing = lock.newCondition();
     private final Semaphore refusals = new Semaphore(0);
+    private final Semaphore lostAnswers = new Semaphore(0);
     private boolean held;
     private volatile boolean refusing;
 
@@ -53,6 +54,10 @@ public final class TcpRelay implements AutoCloseable {
                     client.close();
                 } else {
                     Socket server = new Socket(InetAddress.getLoopbackAddress(), target);
+                    if (lostAnswers.tryAcquire()) {
+                        Thread.ofVirtual().start(() -> loseAnswer(client, server));
+                        continue;
+                    }
                     client.setTcpNoDelay(true);
                     server.setTcpNoDelay(true);
                     open.add(client);
@@ -81,6 +86,16 @@ public final class TcpRelay implements AutoCloseable {
         } finally {
             open.remove(from);
             open.remove(to);
+        }
+    }
+
+    private void loseAnswer(Socket client, Socket server) {
+        Thread.ofVirtual().start(() -> pump(client, server));
+        try (client;
+                server) {
+            var _ = server.getInputStream().read();
+        } catch (IOException e) {
+            // The client gets no answer either way.
         }
     }
 
@@ -117,6 +132,11 @@ public final class TcpRelay implements AutoCloseable {
     /** Closes that many of the next connections, and takes those after them. */
     public void refuseNext(int connections) {
         refusals.release(connections);
+    }
+
+    /** Breaks the next connection when the server answers, which the client does not see. */
+    public void loseNextAnswer() {
+        lostAnswers.release();
     }
 
     /** Lets nothing through while this holds; what comes meanwhile arrives later. */

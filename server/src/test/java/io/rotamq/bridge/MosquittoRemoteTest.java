@@ -242,6 +242,32 @@ class MosquittoRemoteTest {
         }
     }
 
+    /** The next CONNACK reports the empty session that the lost one began. */
+    @ParameterizedTest
+    @ValueSource(strings = {"5", "3.1.1"})
+    void aShareIsSubscribedAgainAfterALostConnAckHidTheLossOfTheSession(String protocol)
+            throws Exception {
+        String topics = "{pattern: jobs, direction: in, share: pool}";
+        try (RemoteMosquitto remote = new RemoteMosquitto(directory);
+                TcpRelay line = TcpRelay.to(remote.port);
+                Site site =
+                        new Site(directory, bridge(line.port(), topics, "protocol: " + protocol))
+                                .connected()) {
+            RawClient worker = site.subscriber("jobs");
+            line.refuse(true);
+            site.await("/state", "connecting");
+            remote.kill();
+            remote.start();
+            line.loseNextAnswer();
+            line.refuse(false);
+            site.connected();
+
+            remote.client().publish("jobs", "after", 1);
+
+            assertThat(worker.receive().text()).isEqualTo("after");
+        }
+    }
+
     @Test
     void theNotificationTopicFollowsTheConnectionOnBothBrokers() throws Exception {
         String state = "$SYS/broker/connection/edge/state";

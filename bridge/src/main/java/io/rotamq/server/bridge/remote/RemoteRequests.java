@@ -114,10 +114,14 @@ final class RemoteRequests {
         return packetId >= FIRST_PACKET_ID;
     }
 
-    /** With MQTT 3, repeating a subscription would bring its retained messages too early. */
+    /**
+     * Repeats every subscription, since a session that is present may be an empty one, begun by a
+     * CONNECT whose answer was lost. With MQTT 3 that would bring the retained messages too early,
+     * so those that {@link #replay} repeats are left to it.
+     */
     void start() {
         wanted.stream()
-                .filter(each -> connection.isMqtt5() || !subscribed.contains(each))
+                .filter(each -> connection.isMqtt5() || !isReplayed(each))
                 .forEach(each -> add(Request.of(Kind.SUBSCRIBE, each)));
         subscribed.removeIf(each -> !wanted.contains(each) && isWanted(each));
         unsubscribeUnwanted();
@@ -141,9 +145,13 @@ final class RemoteRequests {
     /** Asks for the retained messages of the subscriptions. Call only while it is settled. */
     void replay() {
         wanted.stream()
-                .filter(each -> each.share() == null && subscribed.contains(each))
+                .filter(this::isReplayed)
                 .forEach(each -> add(Request.of(Kind.REPLAY, each)));
         begin();
+    }
+
+    private boolean isReplayed(TopicMapping mapping) {
+        return mapping.share() == null && subscribed.contains(mapping);
     }
 
     /** Subscribes to each of the topics until {@link #endCheck}. Call only while it is settled. */
