@@ -41,7 +41,9 @@ paths:
     get:
       operationId: listBridgeDeadLetters
       summary: List the messages that a side has refused for good
-      description: A letter's `consumer` is the broker that refused it, `remote` or `local`.
+      description: >-
+        A letter's `consumer` is the broker that refused it, `remote` or `local`. A retained message that the bridge has deleted,
+        because the remote broker no longer has it, is listed too, with `local`.
       parameters:
         - $ref: "#/components/parameters/limit"
         - $ref: "#/components/parameters/cursor"

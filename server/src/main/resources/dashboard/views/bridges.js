@@ -54,7 +54,7 @@ export function bridgeView(page) {
   const content = h("div.stack", heading(bridgeName, link("All bridges", "bridges")));
   const deadLetters = new DeadLetters(page, {
     failedAt: "Refused by",
-    none: "Messages that a side refuses for good wait here for a decision.",
+    none: "Messages that a side refuses for good, or that the bridge deletes, wait here for a decision.",
   });
   const rates = new Rates();
   page.poll(1000, async (get) => {

@@ -1,5 +1,6 @@
 package io.rotamq.bridge;
 
+import static io.rotamq.server.api.ApiBroker.eventually;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -11,6 +12,7 @@ import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.BrokerProcess;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
+import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -121,6 +123,32 @@ class ClusterBridgeTest {
         up.receiveUntil(150).assertNoRepeats();
         down.receiveUntil(50).assertNoRepeats();
         n2.await("/connection/client-id", clientId);
+    }
+
+    @Test
+    void aRetainedMessageThatTheBridgeHasDeletedIsRedrivenFromAnotherNode() throws Exception {
+        EtcdProcess etcd = opened(EtcdProcess.start(directory));
+        Site remote = opened(new Site(directory.resolve("remote"), ""));
+        TcpRelay line = opened(TcpRelay.to(remote.port));
+        String yaml = Site.bridge(line.port(), TOPICS);
+        Site n1 = node(etcd, "local", "n1", yaml).connected();
+        Site n2 = node(etcd, "local", "n2", yaml);
+        n2.await("/node", "n1");
+        RawClient far = remote.client();
+        far.publish(PublishPacket.of("down", "on").retain());
+        n2.api().awaitValue("/retained", "/items/0/topic", "down");
+        line.refuse(true);
+        n1.await("/state", "connecting");
+        far.publish(PublishPacket.of("down", "").retain());
+        far.publish("unbridged", "", 1);
+        line.refuse(false);
+        eventually(() -> assertThat(n2.api().get("/retained").path("items")).isEmpty());
+        n2.await("/dead-letters", 1);
+
+        assertThat(n2.command("dead-letters", "far", "--redrive", "all").status()).isZero();
+
+        n2.api().awaitValue("/retained", "/items/0/topic", "down");
+        assertThat(n2.subscriber("down").receive().text()).isEqualTo("on");
     }
 
     @Tag("full")

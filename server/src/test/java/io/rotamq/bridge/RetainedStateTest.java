@@ -6,8 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.cluster.TcpRelay;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.durability.SmallDisk;
 import io.rotamq.launcher.FakeClock;
+import io.rotamq.server.cli.Cli;
 import io.rotamq.server.cli.CliProcess;
+import io.rotamq.testkit.Admin;
+import io.rotamq.testkit.BrokerProcess;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.PublishPacket;
@@ -86,6 +90,18 @@ class RetainedStateTest {
         return state;
     }
 
+    private static Supplier<RawClient> clientsOf(int port) {
+        return () -> {
+            RawClient client = RawClient.connect(port);
+            client.connect(ConnectPacket.v5(Fresh.id()));
+            return client;
+        };
+    }
+
+    private void awaitHere(Map<String, String> state) {
+        eventually(() -> assertThat(retained(site::client)).isEqualTo(state));
+    }
+
     private void awaitOnBothSides(Map<String, String> state) {
         eventually(
                 () -> {
@@ -153,8 +169,128 @@ class RetainedStateTest {
         line.refuse(false);
 
         site.await("/counts/received", 3);
-        eventually(() -> assertThat(retained(site::client)).isEqualTo(Map.of("s/a", "last copy")));
+        awaitHere(Map.of("s/a", "last copy"));
         site.await("/counts/sessions-lost", 1);
+    }
+
+    /** The next CONNACK reports the session that the lost one began. */
+    @ParameterizedTest
+    @CsvSource({"in, 5", "both, 3.1.1"})
+    void aLastCopyIsRecoverableAfterALostConnAckHidTheLossOfTheSession(
+            String direction, String protocol) throws Exception {
+        retain(remote.client(), "s/a", "last copy", 1);
+        connect(direction, "protocol: " + protocol);
+        awaitHere(Map.of("s/a", "last copy"));
+        cut();
+        remote.kill();
+        remote.start();
+        line.loseNextAnswer();
+        line.refuse(false);
+        awaitHere(Map.of());
+        site.await("/dead-letters", 1);
+        assertThat(site.command("dead-letters", "far").out())
+                .contains("s/a", "no longer retains it", "last copy");
+
+        assertThat(site.command("dead-letters", "far", "--redrive", "all").status()).isZero();
+
+        assertThat(retained(site::client)).isEqualTo(Map.of("s/a", "last copy"));
+        RawClient far = remote.client();
+        retain(far, "s/gone", "old", 0);
+        awaitHere(Map.of("s/a", "last copy", "s/gone", "old"));
+        cut();
+        retain(far, "s/gone", "", 0);
+        line.refuse(false);
+        awaitHere(Map.of("s/a", "last copy"));
+        site.await("/dead-letters", 1);
+    }
+
+    @Test
+    void whatARemoteBrokerHasLostSinceItsLastSaveIsRecoverableButReplacesNothingNewer()
+            throws Exception {
+        remote.close();
+        line.close();
+        remote =
+                new RemoteMosquitto(
+                        directory, "persistence true", "persistence_location " + directory + "/");
+        line = TcpRelay.to(remote.port);
+        String topics = "{pattern: '#', direction: in, local-prefix: s/, remote-prefix: far/}";
+        site.reload(bridge(line.port(), topics));
+        site.connected();
+        cut();
+        remote.stop();
+        remote.start();
+        retain(remote.client(), "far/a", "unsaved", 1);
+        retain(remote.client(), "far/b", "unsaved", 1);
+        line.refuse(false);
+        awaitHere(Map.of("s/a", "unsaved", "s/b", "unsaved"));
+        cut();
+        remote.kill();
+        remote.start();
+        line.refuse(false);
+        awaitHere(Map.of());
+        site.await("/dead-letters", 2);
+        site.restart();
+        retain(remote.client(), "far/b", "newer", 1);
+        awaitHere(Map.of("s/b", "newer"));
+        site.connected();
+
+        assertThat(site.command("dead-letters", "far", "--redrive", "all").status()).isZero();
+
+        assertThat(retained(site::client)).isEqualTo(Map.of("s/a", "unsaved", "s/b", "newer"));
+    }
+
+    @Test
+    void aDeletionWaitsForItsDeadLetterAndSparesANewerMessage() throws Exception {
+        String yaml = bridge(line.port(), "{pattern: 's/#', direction: in}");
+        Path file = Files.writeString(directory.resolve("process.yaml"), yaml);
+        RawClient far = remote.client();
+        retain(far, "s/a", "old", 0);
+        retain(far, "s/gone", "old", 0);
+        try (SmallDisk disk = SmallDisk.mount(Files.createDirectory(directory.resolve("d")), 256);
+                BrokerProcess broker =
+                        disk.start(
+                                "--config=" + file,
+                                BrokerProcess.ADMINISTERED,
+                                "storage.reserve=64MiB");
+                Admin admin = broker.admin()) {
+            Supplier<RawClient> near = clientsOf(broker.port());
+            eventually(() -> assertThat(retained(near)).containsOnlyKeys("s/a", "s/gone"));
+            line.refuse(true);
+            retain(far, "s/a", "", 0);
+            retain(far, "s/gone", "", 0);
+            disk.fill(40);
+            eventually(() -> assertThat(admin.ready().text()).startsWith("degraded"));
+            line.refuse(false);
+            eventually(
+                    () ->
+                            assertThat(Cli.output("bridges", "show", "far", "--admin", admin.url()))
+                                    .contains("is to be deleted"));
+            assertThat(retained(near)).containsOnlyKeys("s/a", "s/gone");
+            retain(far, "s/a", "newer", 1);
+
+            disk.empty();
+
+            String letters = "rotamq_bridge_dead_letters_total{bridge=\"far\"}";
+            eventually(() -> assertThat(admin.metric(letters)).isEqualTo(2));
+            eventually(() -> assertThat(retained(near)).isEqualTo(Map.of("s/a", "newer")));
+        }
+    }
+
+    @Test
+    void withoutStorageADeletionArrivesAndIsNoLoss() throws Exception {
+        site.close();
+        site = new Site(directory.resolve("volatile"), "", "storage.enabled=false");
+        RawClient far = remote.client();
+        retain(far, "s/gone", "old", 0);
+        connect("in");
+        awaitHere(Map.of("s/gone", "old"));
+        cut();
+        retain(far, "s/gone", "", 0);
+
+        line.refuse(false);
+
+        awaitHere(Map.of());
+        assertThat(site.api().get("/overview").path("losses")).isEmpty();
     }
 
     @ParameterizedTest
@@ -166,13 +302,7 @@ class RetainedStateTest {
         FakeClock clock = new FakeClock(home.resolve("clock"));
         retain(remote.client(), "s/a", "last copy", 0);
         try (CliProcess broker = CliProcess.broker(home, clock.wrapper(), "--config=" + file)) {
-            int port = broker.port("mqtt");
-            Supplier<RawClient> near =
-                    () -> {
-                        RawClient client = RawClient.connect(port);
-                        client.connect(ConnectPacket.v5(Fresh.id()));
-                        return client;
-                    };
+            Supplier<RawClient> near = clientsOf(broker.port("mqtt"));
             eventually(() -> assertThat(retained(near)).containsOnlyKeys("s/a"));
             line.refuse(true);
             remote.kill();

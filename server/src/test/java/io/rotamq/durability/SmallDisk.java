@@ -21,7 +21,7 @@ import java.util.List;
  * it who enter its name space, so that nobody has to be root; a process keeps it until it is
  * closed.
  */
-final class SmallDisk implements AutoCloseable {
+public final class SmallDisk implements AutoCloseable {
     private static final int MIB = 1 << 20;
 
     private final Process keeper;
@@ -33,7 +33,7 @@ final class SmallDisk implements AutoCloseable {
     }
 
     /** The test is skipped where that is not allowed. */
-    static SmallDisk mount(Path directory, int mebibytes) throws IOException {
+    public static SmallDisk mount(Path directory, int mebibytes) throws IOException {
         List<String> command = new ArrayList<>(List.of("unshare", "--mount"));
         if (!isRoot()) {
             command.add("--map-root-user");
@@ -53,7 +53,7 @@ final class SmallDisk implements AutoCloseable {
     }
 
     /** A broker that has its data here. */
-    BrokerProcess start(String... settings) throws IOException {
+    public BrokerProcess start(String... settings) throws IOException {
         return BrokerProcess.start(enter(), mounted, settings);
     }
 
@@ -94,7 +94,7 @@ final class SmallDisk implements AutoCloseable {
     }
 
     /** Fills it until only so much is free. */
-    void fill(int mebibytesLeft) throws IOException {
+    public void fill(int mebibytesLeft) throws IOException {
         byte[] block = new byte[MIB];
         try (OutputStream ballast = Files.newOutputStream(ballast(), CREATE, APPEND)) {
             while (free() >= (mebibytesLeft + 1L) * MIB) {
@@ -117,7 +117,7 @@ final class SmallDisk implements AutoCloseable {
     }
 
     /** Gives back what {@link #fill} took. */
-    void empty() throws IOException {
+    public void empty() throws IOException {
         Files.delete(ballast());
     }
 

@@ -181,7 +181,7 @@ final class BridgeLetters {
             boolean outbound = Direction.REMOTE.equals(stored.added().get("dead-letter-consumer"));
             (outbound ? running.outbound : running.inbound)
                     .forward(
-                            stored.redriven(letter.id()),
+                            running.retained().restored(stored, stored.redriven(letter.id())),
                             () -> {
                                 sent.add(letter.id());
                                 if (sent.size() == chosen.size()) {

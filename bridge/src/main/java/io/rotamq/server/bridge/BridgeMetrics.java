@@ -45,7 +45,7 @@ public record BridgeMetrics(Bridges bridges) implements MetricsSource {
                     .counter("rotamq_bridge_messages_total", help, bridge.counts().received());
             of.counter(
                     "rotamq_bridge_dead_letters_total",
-                    "Messages that a side refused for good",
+                    "Messages that a side refused for good, or that the bridge deleted",
                     bridge.counts().deadLettered());
             of.counter(
                     "rotamq_bridge_connections_total",

@@ -233,14 +233,23 @@ final class Direction implements Relay.Outcomes {
             return;
         }
         onRefusal.accept(original);
+        keep(letter(original, transfer.attempts(), why, Publish.NO_PROPERTIES), done);
+    }
+
+    /** Runs the action once the message is a dead letter, or at once if none are stored. */
+    void archive(Publish message, String why, byte[] marks, Runnable done) {
+        log.error("a message on %.200s is to be deleted: %s".formatted(message.topic(), why));
+        if (context.local().node().deadLetterStore().name().isEmpty()) {
+            done.run();
+            return;
+        }
+        keep(letter(message, 1, why, marks), done);
+    }
+
+    private DeadLetter letter(Publish original, int attempts, String why, byte[] marks) {
         Failure failure =
-                new Failure(
-                        transfer.attempts(),
-                        FailureReason.REJECTED,
-                        outbound ? REMOTE : LOCAL,
-                        true,
-                        why);
-        keep(new DeadLetter(original, session.clientId(), session.clientId(), failure), done);
+                new Failure(attempts, FailureReason.REJECTED, outbound ? REMOTE : LOCAL, true, why);
+        return new DeadLetter(original, session.clientId(), session.clientId(), failure, marks);
     }
 
     private void keep(DeadLetter letter, Runnable done) {

@@ -225,6 +225,7 @@ final class Forwarder implements RemoteLink.Owner {
 
     @Override
     public void received(Publish message, Runnable acknowledge) {
+        retained.received(message);
         if (message.qos() == 0 && !inbound.matches(message.topic())) {
             inbound.drop(DropReason.NOT_AUTHORIZED, message, false);
         } else if (message.qos() == 0
@@ -256,7 +257,7 @@ final class Forwarder implements RemoteLink.Owner {
     }
 
     @Override
-    public RemoteSession.RetainedState retained() {
+    public InboundRetained retained() {
         return retained;
     }
 
@@ -340,6 +341,7 @@ final class Forwarder implements RemoteLink.Owner {
     @Override
     public void down() {
         mirror.disconnected();
+        retained.disconnected();
         notifyLocally(false);
     }
 

@@ -1,18 +1,25 @@
 package io.rotamq.server.bridge;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.rotamq.core.admin.NodeAdmin;
 import io.rotamq.core.strategy.Message;
+import io.rotamq.core.stream.deadletter.StoredDeadLetter;
 import io.rotamq.core.stream.model.TopicFilters;
 import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.bridge.local.LocalSession;
+import io.rotamq.server.bridge.relay.Hops;
 import io.rotamq.server.bridge.remote.RemoteSession;
 import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.config.bridge.BridgeDefinition;
 import io.rotamq.server.config.bridge.TopicMapping;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -24,11 +31,20 @@ final class InboundRetained implements RemoteSession.RetainedState {
     /** A message's age and the session's start are each rounded. */
     private static final long ROUNDING_MILLIS = 2;
 
+    /** The user property that marks the dead letter of a deleted retained message. */
+    private static final String WAS_RETAINED = "dead-letter-retain";
+
+    private static final byte[] REDRIVEN = StoredDeadLetter.REDRIVEN.getBytes(UTF_8);
+
     private final NodeAdmin admin;
     private final LocalSession session;
     private final Direction inbound;
     private final Direction outbound;
     private final RetainedMirror mirror;
+
+    /** The messages whose dead letters are being stored, by their remote topics. */
+    private final Map<TopicName, Message> deleting = new HashMap<>();
+
     private List<TopicMapping> mappings = List.of();
     private boolean twoWay;
     private long sessionSince;
@@ -109,18 +125,10 @@ final class InboundRetained implements RemoteSession.RetainedState {
         if (here == null) {
             return;
         }
-        if (here.publisherId().equals(session.clientId()) && cameInThisSession(here)) {
-            inbound.forward(
-                    new Publish(
-                            topic,
-                            new byte[0],
-                            here.qos(),
-                            true,
-                            false,
-                            0,
-                            -1,
-                            Publish.NO_PROPERTIES),
-                    () -> {});
+        if (here.publisherId().equals(session.clientId())
+                && cameInThisSession(here)
+                && !isRedriven(here)) {
+            delete(topic, here);
         } else if (outbound.matches(here.topic())) {
             mirror.restore(here.topic());
         }
@@ -128,8 +136,57 @@ final class InboundRetained implements RemoteSession.RetainedState {
 
     private boolean cameInThisSession(Message message) {
         SteadyClock clock = SteadyClock.SYSTEM;
-        long sessionAge = clock.wallMillis() - sessionSince - clock.skippedSince(sessionSince);
-        return message.age(clock.millis()) <= sessionAge + ROUNDING_MILLIS;
+        return clock.wallMillisAgo(message.age(clock.millis())) + ROUNDING_MILLIS >= sessionSince;
+    }
+
+    private static boolean isRedriven(Message message) {
+        return UserProperties.lastIndexOf(message.publish().properties(), REDRIVEN) >= 0;
+    }
+
+    /**
+     * Keeps a dead letter first. A session that is present does not prove a deletion: the broker
+     * may have restarted from an older save, or a CONNECT whose answer was lost may have begun it.
+     */
+    private void delete(TopicName topic, Message here) {
+        if (deleting.putIfAbsent(topic, here) != null) {
+            return;
+        }
+        Publish copy = here.publish();
+        inbound.archive(
+                retained(topic, copy.payload(), here.qos(), Hops.removeFrom(copy.properties())),
+                "the remote broker no longer retains it",
+                UserProperties.append(Publish.NO_PROPERTIES, WAS_RETAINED, "true"),
+                () -> {
+                    if (deleting.remove(topic, here) && here.equals(find(topic).orElse(null))) {
+                        inbound.forward(
+                                retained(topic, new byte[0], here.qos(), Publish.NO_PROPERTIES),
+                                () -> {});
+                    }
+                });
+    }
+
+    /** A deletion that still waits for its dead letter must not follow this newer message. */
+    void received(Publish message) {
+        if (!deleting.isEmpty()) {
+            deleting.remove(message.topic());
+        }
+    }
+
+    /** The next connection compares again. */
+    void disconnected() {
+        deleting.clear();
+    }
+
+    /** The message of a redrive: retained again if it was, unless its topic has a newer one. */
+    Publish restored(StoredDeadLetter letter, Publish redriven) {
+        return letter.added().containsKey(WAS_RETAINED) && find(redriven.topic()).isEmpty()
+                ? retained(
+                        redriven.topic(), redriven.payload(), redriven.qos(), redriven.properties())
+                : redriven;
+    }
+
+    private static Publish retained(TopicName topic, byte[] payload, int qos, byte[] properties) {
+        return new Publish(topic, payload, qos, true, false, 0, -1, properties);
     }
 
     private Optional<Message> find(TopicName remoteTopic) {

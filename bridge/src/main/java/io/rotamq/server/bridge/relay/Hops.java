@@ -3,6 +3,7 @@ package io.rotamq.server.bridge.relay;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.strategy.Rendezvous;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.ByteBuffer;
@@ -23,6 +24,12 @@ public record Hops(String marks) {
         return new Hops(at < 0 ? "" : UserProperties.valueAt(properties, at));
     }
 
+    /** The properties of a message that may cross the same bridges again. */
+    @Internal
+    public static byte[] removeFrom(byte[] properties) {
+        return UserProperties.without(properties, PROPERTY);
+    }
+
     public static String mark(long bridgeId, boolean outbound, TopicName topic) {
         long direction = Rendezvous.mix(outbound ? bridgeId : ~bridgeId);
         return HexFormat.of()
@@ -40,7 +47,7 @@ public record Hops(String marks) {
     /** The properties that these hops were read from, with one more. */
     public byte[] add(String mark, byte[] properties) {
         byte[] value = (marks.isEmpty() ? mark : marks + "," + mark).getBytes(UTF_8);
-        byte[] others = UserProperties.without(properties, PROPERTY);
+        byte[] others = removeFrom(properties);
         byte[] all = Arrays.copyOf(others, others.length + UserProperties.size(PROPERTY, value));
         UserProperties.put(ByteBuffer.wrap(all).position(others.length), PROPERTY, value);
         return all;

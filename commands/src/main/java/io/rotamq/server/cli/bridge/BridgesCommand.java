@@ -221,8 +221,8 @@ public final class BridgesCommand extends RemoteCommand {
     @Command(
             name = "dead-letters",
             description =
-                    "Lists the messages that a side has refused for good, and redrives or discards"
-                            + " them.")
+                    "Lists the messages that a side has refused for good or the bridge has deleted,"
+                            + " and redrives or discards them.")
     int deadLetters(
             @Mixin JsonOptions api,
             @Mixin Name bridge,
