@@ -156,6 +156,31 @@ class ReplicatedStoreTest {
     }
 
     @Test
+    void aLonePeerLeadsAgainIfTheSecondMissedTheJointConfiguration() throws IOException {
+        eventually().until(() -> group.elect(a).reconfigure(Set.of(a, b)).join());
+        group.stop(c);
+        eventually().until(() -> group.elect(a).reconfigure(Set.of(a)).join());
+        group.stop(b);
+        assertThat(put(group.writer(a), "before", new byte[1]).join()).isEqualTo("committed");
+        String second = group.grow();
+        group.stop(second);
+        group.stop(a);
+        endAtJointConfiguration(a, Files.readAllBytes(openSegment(a)));
+        Path log = openSegment(second);
+        byte[] whole = Files.readAllBytes(log);
+        int inJoint = new String(whole, StandardCharsets.ISO_8859_1).indexOf(second);
+        Files.write(log, Arrays.copyOf(whole, inJoint));
+        Files.delete(log.resolveSibling("raft-meta.conf"));
+        group.start(second, 0);
+        assertThat(group.replica(second).configuration().voters()).containsOnly(a);
+
+        group.start(a, 0);
+
+        assertThat(put(group.writer(a), "after", new byte[1]).join()).isEqualTo("committed");
+        assertThat(content(second)).containsOnlyKeys("before", "after");
+    }
+
+    @Test
     void aPeerThatStoppedWhileItWasBeingRemovedStillVotes() throws IOException {
         eventually().until(() -> group.elect(a).reconfigure(Set.of(a, b)).join());
         group.stop(c);
