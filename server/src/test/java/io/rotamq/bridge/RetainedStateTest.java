@@ -20,6 +20,7 @@ import io.rotamq.testkit.Received;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -237,6 +238,28 @@ class RetainedStateTest {
         assertThat(site.command("dead-letters", "far", "--redrive", "all").status()).isZero();
 
         assertThat(retained(site::client)).isEqualTo(Map.of("s/a", "unsaved", "s/b", "newer"));
+    }
+
+    @Test
+    void aLaterRedriveOfATopicReplacesAnEarlierOne() throws Exception {
+        connect("in");
+        RawClient far = remote.client();
+        for (String state : List.of("first", "second")) {
+            retain(far, "s/a", state, 0);
+            awaitHere(Map.of("s/a", state));
+            cut();
+            retain(far, "s/a", "", 0);
+            line.refuse(false);
+            awaitHere(Map.of());
+        }
+        site.await("/dead-letters", 2);
+
+        for (var letter : site.api().get("/bridges/far/dead-letters").path("items")) {
+            String id = letter.path("id").asString();
+            assertThat(site.command("dead-letters", "far", "--redrive", id).status()).isZero();
+        }
+
+        assertThat(retained(site::client)).isEqualTo(Map.of("s/a", "second"));
     }
 
     @Test

@@ -177,9 +177,10 @@ final class InboundRetained implements RemoteSession.RetainedState {
         deleting.clear();
     }
 
-    /** The message of a redrive: retained again if it was, unless its topic has a newer one. */
+    /** The message of a redrive: retained again if it was, unless one was published since. */
     Publish restored(StoredDeadLetter letter, Publish redriven) {
-        return letter.added().containsKey(WAS_RETAINED) && find(redriven.topic()).isEmpty()
+        return letter.added().containsKey(WAS_RETAINED)
+                        && find(redriven.topic()).filter(here -> !isRedriven(here)).isEmpty()
                 ? retained(
                         redriven.topic(), redriven.payload(), redriven.qos(), redriven.properties())
                 : redriven;
