@@ -36,6 +36,7 @@ final class GroupLeader {
     private final Interval appendersComplete = new Interval(Duration.ofSeconds(3));
     private final Interval changeProgress = new Interval(Duration.ofSeconds(5));
     private final Interval wellConnected = new Interval(Duration.ofSeconds(5));
+    private final Interval formerDiskWait = new Interval(Duration.ofMinutes(1));
     private final Map<String, Interval> behind = new HashMap<>();
     private Set<String> requestedVoters = Set.of();
     private boolean resigning;
@@ -191,7 +192,11 @@ final class GroupLeader {
             GroupRecord group, Replica.Configuration configuration, Set<String> working) {
         Set<String> voters = configuration.voters();
         Set<String> next =
-                local.records().placement().nextVoters(group, voters, local.id(), working);
+                awaitsFormerDisk(group)
+                        ? voters
+                        : local.records()
+                                .placement()
+                                .nextVoters(group, voters, local.id(), working);
         String adding = next.stream().filter(peer -> !voters.contains(peer)).findFirst().orElse("");
         boolean published =
                 publish(
@@ -210,6 +215,15 @@ final class GroupLeader {
             changeProgress.restart();
             change = replica.reconfigure(next);
         }
+    }
+
+    /**
+     * A replaced disk that is put back votes before its node has registered. With one more voter
+     * the group would no longer need it, and the node would refuse it as outdated. The wait is
+     * bounded, because the group lacks a replica meanwhile.
+     */
+    private boolean awaitsFormerDisk(GroupRecord group) {
+        return !formerDiskWait.hasElapsed() && local.topology().hasLostMajority(group);
     }
 
     /**

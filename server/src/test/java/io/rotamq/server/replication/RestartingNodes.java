@@ -56,11 +56,11 @@ final class RestartingNodes implements AutoCloseable {
         private volatile RocksDbStore store;
         private volatile RuntimeException refusal;
 
-        Node(String name) {
+        Node(String name, String etcdEndpoint) {
             this.name = name;
             EtcdSettings settings =
                     new EtcdSettings(
-                            List.of(etcd.endpoint()),
+                            List.of(etcdEndpoint),
                             null,
                             null,
                             prefix + ClusterReplication.PREFIX,
@@ -129,10 +129,18 @@ final class RestartingNodes implements AutoCloseable {
     /** Does not wait. */
     synchronized void launch(String... names) {
         for (String name : names) {
-            Node node = new Node(name);
-            nodes.put(name, node);
-            node.starting.start();
+            start(new Node(name, etcd.endpoint()));
         }
+    }
+
+    /** Its replicas vote, but it cannot register. */
+    synchronized void launchWithoutEtcd(String name) {
+        start(new Node(name, "127.0.0.1:" + FreePort.take()));
+    }
+
+    private void start(Node node) {
+        nodes.put(node.name, node);
+        node.starting.start();
     }
 
     private synchronized void restart(Node node) {

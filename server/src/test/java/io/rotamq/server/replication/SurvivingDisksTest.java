@@ -149,9 +149,8 @@ class SurvivingDisksTest {
         assertThat(keys(nodes.store("a"))).containsExactly("newer");
     }
 
-    @Test
-    @Tag("full")
-    void aReplacedDiskThatAMajorityNeedsCanBePutBack() throws IOException {
+    /** Leaves a stopped, with the former disk that the slot needs for a majority. */
+    private void replaceTheDiskOfAAndPutItBack() throws IOException {
         nodes.stop("c");
         nodes.createStream();
         eventually().untilAsserted(() -> put(nodes.slot(), "record"));
@@ -164,10 +163,47 @@ class SurvivingDisksTest {
         nodes.stop("a");
         DurableFiles.delete(nodes.data("a"));
         Files.move(first, nodes.data("a"));
+    }
+
+    @Test
+    @Tag("full")
+    void aReplacedDiskThatAMajorityNeedsCanBePutBack() throws IOException {
+        replaceTheDiskOfAAndPutItBack();
+
         nodes.launch("a");
 
         nodes.awaitSettled();
         assertThat(keys(nodes.slot())).containsExactly("record");
         assertThat(keys(nodes.store("a"))).containsExactly("meanwhile");
+    }
+
+    @Test
+    void aDiskThatIsPutBackIsAcceptedThoughItVotesBeforeItRegisters() throws IOException {
+        replaceTheDiskOfAAndPutItBack();
+        nodes.launchWithoutEtcd("a");
+        // Long enough for the slot's leader to add c, after which the disk would not be needed.
+        eventually().during(Duration.ofSeconds(3)).untilAsserted(() -> put(nodes.slot(), "second"));
+        nodes.stop("a");
+
+        nodes.launch("a");
+
+        nodes.awaitSettled();
+        assertThat(keys(nodes.slot())).containsExactly("record", "second");
+        assertThat(keys(nodes.store("a"))).containsExactly("meanwhile");
+    }
+
+    @Test
+    @Tag("full")
+    void aStoreOutlivesADiskThatIsPutBackButNeverRegisters() throws IOException {
+        replaceTheDiskOfAAndPutItBack();
+
+        nodes.launchWithoutEtcd("a");
+        eventually()
+                .atMost(Duration.ofMinutes(2))
+                .until(() -> !nodes.problem("b").contains("put them back"));
+        nodes.stop("a");
+
+        eventually().untilAsserted(() -> put(nodes.slot(), "second"));
+        assertThat(keys(nodes.slot())).containsExactly("record", "second");
     }
 }
