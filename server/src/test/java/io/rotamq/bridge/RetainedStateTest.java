@@ -5,16 +5,12 @@ import static io.rotamq.server.api.ApiBroker.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.cluster.TcpRelay;
-import io.rotamq.core.port.DropReason;
 import io.rotamq.durability.SmallDisk;
 import io.rotamq.launcher.FakeClock;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.server.cli.CliProcess;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.BrokerProcess;
-import io.rotamq.testkit.ConnectPacket;
-import io.rotamq.testkit.Fresh;
-import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
 import java.nio.file.Files;
@@ -25,92 +21,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The retained messages of this broker and of a Mosquitto, after outages and restarts. */
-@Timeout(120)
-class RetainedStateTest {
-    @TempDir Path directory;
-    private RemoteMosquitto remote;
-    private TcpRelay line;
-    private Site site;
-
-    @BeforeEach
-    void start() throws Exception {
-        remote = new RemoteMosquitto(directory);
-        line = TcpRelay.to(remote.port);
-        site = new Site(directory, "");
-    }
-
-    @AfterEach
-    void stop() {
-        site.close();
-        line.close();
-        remote.close();
-    }
-
-    private void connect(String direction, String... options) throws Exception {
-        String topics = "{pattern: 's/#', direction: " + direction + "}";
-        site.reload(bridge(line.port(), topics, options));
-        site.connected();
-    }
-
-    private void cut() {
-        line.refuse(true);
-        site.await("/state", "connecting");
-    }
-
-    /** Returns once the broker has handled it. */
-    private static void retain(RawClient client, String topic, String state, int qos) {
-        PublishPacket packet = PublishPacket.of(topic, state).retain();
-        client.publish(qos == 0 ? packet : packet.qos(qos, 1));
-        client.publish("unbridged", "", 1);
-    }
-
-    private static Map<String, String> retained(Supplier<RawClient> broker) {
-        Map<String, String> state = new TreeMap<>();
-        try (RawClient client = broker.get()) {
-            client.subscribe("s/#", 0);
-            client.subscribe("end", 0);
-            client.publish("end", "", 0);
-            for (Received each = client.receive();
-                    !each.topic().equals("end");
-                    each = client.receive()) {
-                if (each.retain()) {
-                    state.put(each.topic(), each.text());
-                }
-            }
-        }
-        return state;
-    }
-
-    private static Supplier<RawClient> clientsOf(int port) {
-        return () -> {
-            RawClient client = RawClient.connect(port);
-            client.connect(ConnectPacket.v5(Fresh.id()));
-            return client;
-        };
-    }
-
-    private void awaitHere(Map<String, String> state) {
-        eventually(() -> assertThat(retained(site::client)).isEqualTo(state));
-    }
-
-    private void awaitOnBothSides(Map<String, String> state) {
-        eventually(
-                () -> {
-                    assertThat(retained(site::client)).as("here").isEqualTo(state);
-                    assertThat(retained(remote::client)).as("there").isEqualTo(state);
-                });
-    }
-
+/** What the remote broker has changed or lost of its retained messages during an outage. */
+class RetainedStateTest extends RetainedFixture {
     @ParameterizedTest
     @CsvSource({"in, 5, true", "in, 3.1.1, true", "in, 3.1.1, false", "both, 5, true"})
     void aRemoteChangeAtQos0DuringAnOutageArrivesAndNothingElseIsRepeated(
@@ -399,91 +316,5 @@ class RetainedStateTest {
         eventually(
                 () -> assertThat(site.status().at("/counts/received").asInt()).isGreaterThan(51));
         awaitOnBothSides(Map.of("s/a", "later"));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"out", "both"})
-    void changesAndDeletionsAtQos0DuringAnOutageOutlastARestart(String direction) throws Exception {
-        connect(direction);
-        RawClient near = site.client();
-        retain(near, "s/a", "old", 0);
-        retain(near, "s/gone", "old", 1);
-        awaitOnBothSides(Map.of("s/a", "old", "s/gone", "old"));
-        cut();
-        retain(near, "s/a", "new", 0);
-        retain(near, "s/gone", "", 0);
-
-        site.restart();
-        line.refuse(false);
-
-        awaitOnBothSides(Map.of("s/a", "new"));
-    }
-
-    @Test
-    void theQueueDoesNotOverwriteALaterChange() throws Exception {
-        connect("out");
-        cut();
-        RawClient near = site.client();
-        Series.publishInBulk(near, "s/event", 0, 600);
-        retain(near, "s/a", "queued", 1);
-        retain(near, "s/gone", "queued", 1);
-        retain(near, "s/a", "later", 0);
-        retain(near, "s/gone", "", 0);
-
-        line.refuse(false);
-
-        site.await("/queue/messages", 0);
-        awaitOnBothSides(Map.of("s/a", "later"));
-    }
-
-    @Test
-    void aChangeThatWasDroppedForLackOfMemoryCrossesLater() throws Exception {
-        connect("out");
-        cut();
-        RawClient near = site.client();
-        for (int i = 0; i < 20; i++) {
-            retain(near, "s/a", "x".repeat(500_000), 0);
-        }
-        retain(near, "s/a", "last", 0);
-        eventually(() -> assertThat(site.dropped(DropReason.SLOW_READER)).isPositive());
-
-        line.refuse(false);
-
-        awaitOnBothSides(Map.of("s/a", "last"));
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {0, 1})
-    void withBothDirectionsTheSideThatHasChangedWins(int qos) throws Exception {
-        connect("both");
-        RawClient near = site.client();
-        RawClient far = remote.client();
-        retain(near, "s/far", "old", 1);
-        retain(far, "s/near", "old", 1);
-        awaitOnBothSides(Map.of("s/far", "old", "s/near", "old"));
-        site.await("/queue/messages", 0);
-        cut();
-        retain(far, "s/far", "new", qos);
-        retain(near, "s/near", "new", qos);
-        retain(far, "s/both", "far", qos);
-        retain(near, "s/both", "near", qos);
-
-        line.refuse(false);
-
-        awaitOnBothSides(Map.of("s/far", "new", "s/near", "new", "s/both", "near"));
-    }
-
-    @Test
-    void aRemoteBrokerThatKeepsTheSessionButNotTheStateGetsItAgain() throws Exception {
-        connect("out");
-        retain(site.client(), "s/a", "on", 1);
-        awaitOnBothSides(Map.of("s/a", "on"));
-        site.await("/queue/messages", 0);
-        cut();
-        retain(remote.client(), "s/a", "", 1);
-
-        line.refuse(false);
-
-        awaitOnBothSides(Map.of("s/a", "on"));
     }
 }

@@ -8,6 +8,7 @@ import io.rotamq.server.bridge.local.LocalNode;
 import io.rotamq.server.bridge.local.LocalSession;
 import io.rotamq.server.bridge.relay.Transfer;
 import io.rotamq.server.bridge.remote.Dialer;
+import io.rotamq.server.bridge.remote.PublishPackets;
 import io.rotamq.server.bridge.remote.RemoteSession;
 import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.config.bridge.BridgeDefinition;
@@ -66,7 +67,7 @@ final class Forwarder implements RemoteLink.Owner {
         this.outbound = new Direction(context, session, log, true, state.id());
         this.inbound = new Direction(context, session, log, false, state.id());
         this.link = new RemoteLink(context, log, outbound, inbound, this);
-        this.mirror = new RetainedMirror(new MirrorOwner(), state.deletions());
+        this.mirror = new RetainedMirror(new MirrorOwner(), state);
         this.retained =
                 new InboundRetained(
                         context.local().node().admin(), session, inbound, outbound, mirror);
@@ -136,7 +137,7 @@ final class Forwarder implements RemoteLink.Owner {
     /** Completes once the remote connection has drained and ended. */
     CompletableFuture<Void> stop() {
         stopping = true;
-        return connect().thenRun(this::saveDeletions);
+        return connect().thenRun(this::saveUnsent);
     }
 
     void close() {
@@ -167,7 +168,7 @@ final class Forwarder implements RemoteLink.Owner {
         }
         mirror.tick(context.now());
         if (link.session() == null || context.now() >= reviewAt) {
-            saveDeletions();
+            saveUnsent();
         }
         if (context.now() >= reviewAt && !stopping) {
             reviewAt = context.now() + REVIEW_MILLIS;
@@ -175,12 +176,10 @@ final class Forwarder implements RemoteLink.Owner {
         }
     }
 
-    private void saveDeletions() {
-        if (!mirror.deletions().isEmpty() || !state.deletions().isEmpty()) {
-            BridgeState next = state.withDeletions(mirror.deletions());
-            if (!next.equals(state)) {
-                var _ = save(next);
-            }
+    private void saveUnsent() {
+        BridgeState next = state.withUnsent(mirror.deletions(), mirror.changes());
+        if (!next.equals(state)) {
+            var _ = save(next);
         }
     }
 
@@ -235,7 +234,7 @@ final class Forwarder implements RemoteLink.Owner {
             inbound.drop(DropReason.SLOW_READER, message, false);
             notRetained(message);
         } else if (superseded(message)) {
-            inbound.forward(withoutRetain(message), acknowledge);
+            inbound.forward(PublishPackets.withoutRetain(message), acknowledge);
             notRetained(message);
         } else {
             inbound.forward(message, acknowledge);
@@ -246,7 +245,7 @@ final class Forwarder implements RemoteLink.Owner {
     /** If each side took the other's retained message, they would only have swapped them. */
     private boolean superseded(Publish message) {
         TopicName topic = message.retain() ? inbound.translate(message.topic()) : null;
-        return topic != null && mirror.willRetain(topic);
+        return topic != null && mirror.willReplace(topic);
     }
 
     private void notRetained(Publish message) {
@@ -259,18 +258,6 @@ final class Forwarder implements RemoteLink.Owner {
     @Override
     public InboundRetained retained() {
         return retained;
-    }
-
-    private static Publish withoutRetain(Publish message) {
-        return new Publish(
-                message.topic(),
-                message.payload(),
-                message.qos(),
-                false,
-                false,
-                0,
-                message.messageExpiry(),
-                message.properties());
     }
 
     void writable() {

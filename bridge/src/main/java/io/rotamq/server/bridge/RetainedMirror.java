@@ -2,6 +2,7 @@ package io.rotamq.server.bridge;
 
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
+import io.rotamq.server.bridge.local.BridgeState;
 import io.rotamq.server.bridge.local.LocalNode;
 import io.rotamq.server.bridge.relay.EchoFilter;
 import java.util.HashMap;
@@ -63,6 +64,9 @@ final class RetainedMirror {
     /** Deleted at QoS 0, and perhaps not there yet; no retained message is left to tell. */
     private final Set<TopicName> deletions = new LinkedHashSet<>();
 
+    /** Two-way topics whose change at QoS 0 has to wait, for a connection or for memory. */
+    private final Set<TopicName> changes = new LinkedHashSet<>();
+
     // Written at QoS 0, and of a kind that the next connection would not send by itself.
     private Set<TopicName> unconfirmed = new HashSet<>();
     private Set<TopicName> confirming = Set.of();
@@ -75,10 +79,12 @@ final class RetainedMirror {
     private boolean drained;
     private boolean allInDoubt;
 
-    RetainedMirror(Owner owner, Set<TopicName> storedDeletions) {
+    RetainedMirror(Owner owner, BridgeState stored) {
         this.owner = owner;
-        deletions.addAll(storedDeletions);
-        inDoubt.addAll(storedDeletions);
+        deletions.addAll(stored.deletions());
+        changes.addAll(stored.changes());
+        inDoubt.addAll(deletions);
+        inDoubt.addAll(changes);
     }
 
     /** Notes a retained message that is passed on, and returns what to run when it is finished. */
@@ -105,10 +111,16 @@ final class RetainedMirror {
         last.refused = false;
         last.absent = false;
         last.unfinished++;
+        if (last.qos0 && !connected) {
+            noteChange(topic);
+        }
         return () -> {
             last.unfinished--;
             if (last.qos0 && (last.deletion || last.twoWay) && !last.refused) {
                 unconfirmed.add(topic);
+                if (last.unfinished == 0 && !inDoubt.contains(topic)) {
+                    changes.remove(topic);
+                }
             }
             acknowledge.run();
         };
@@ -122,9 +134,16 @@ final class RetainedMirror {
         }
     }
 
+    private void noteChange(TopicName topic) {
+        if (changes.size() < MAX_TOPICS && owner.isTwoWay(topic)) {
+            changes.add(topic);
+        }
+    }
+
     /** A retained QoS 0 message was not passed on. */
     void dropped(Publish message) {
         noteDeletion(message);
+        noteChange(message.topic());
         doubt(message.topic());
     }
 
@@ -140,6 +159,7 @@ final class RetainedMirror {
             last.refused = true;
         }
         deletions.remove(topic);
+        changes.remove(topic);
     }
 
     /** The remote broker lacks the message of a two-way topic that was published here. */
@@ -177,8 +197,15 @@ final class RetainedMirror {
     void disconnected() {
         connected = false;
         running = false;
+        unconfirmed.addAll(confirming);
         unconfirmed.forEach(this::doubt);
-        confirming.forEach(this::doubt);
+        unconfirmed.forEach(this::noteChange);
+        sent.forEach(
+                (topic, last) -> {
+                    if (last.qos0 && last.unfinished > 0) {
+                        noteChange(topic);
+                    }
+                });
         unconfirmed = new HashSet<>();
         confirming = Set.of();
     }
@@ -240,6 +267,7 @@ final class RetainedMirror {
 
     private void resolve(TopicName topic, @Nullable Publish present) {
         Sent last = sent.get(topic);
+        changes.remove(topic);
         if (present == null || !isNeeded(present, last)) {
             if (!willRetain(topic) && !unconfirmed.contains(topic) && !confirming.contains(topic)) {
                 deletions.remove(topic);
@@ -273,8 +301,15 @@ final class RetainedMirror {
         return drained && !allInDoubt && inDoubt.isEmpty();
     }
 
+    /** Whether a change made here will replace what the remote broker retains on this topic. */
+    boolean willReplace(TopicName topic) {
+        return willRetain(topic)
+                || changes.contains(topic)
+                || (deletions.contains(topic) && inDoubt.contains(topic));
+    }
+
     /** Whether a retained message of this topic has yet to be accepted by the remote broker. */
-    boolean willRetain(TopicName topic) {
+    private boolean willRetain(TopicName topic) {
         Sent last = sent.get(topic);
         return last != null && last.unfinished > 0;
     }
@@ -282,5 +317,10 @@ final class RetainedMirror {
     /** The oldest first. */
     Set<TopicName> deletions() {
         return deletions;
+    }
+
+    /** The oldest first. */
+    Set<TopicName> changes() {
+        return changes;
     }
 }

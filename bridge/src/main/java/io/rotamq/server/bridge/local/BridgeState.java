@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param outbound the mappings that queued messages may need, though no longer configured
  * @param inbound the mappings that the remote session is subscribed to
  * @param deletions the topics whose retained message was deleted at QoS 0, and may remain there
+ * @param changes the two-way topics that were changed here at QoS 0, and perhaps not there yet
  */
 public record BridgeState(
         long id,
@@ -35,42 +36,64 @@ public record BridgeState(
         long sessionSince,
         Set<TopicMapping> outbound,
         Set<TopicMapping> inbound,
-        Set<TopicName> deletions) {
+        Set<TopicName> deletions,
+        Set<TopicName> changes) {
 
     public static final BridgeState NEW =
-            new BridgeState(0, false, false, 0, Set.of(), Set.of(), Set.of());
+            new BridgeState(0, false, false, 0, Set.of(), Set.of(), Set.of(), Set.of());
 
     /** Each is a subscription, and in a cluster a key in etcd. */
-    private static final int MAX_DELETIONS = 1_000;
+    private static final int MAX_TOPICS = 1_000;
 
     public BridgeState {
         outbound = Set.copyOf(outbound);
         inbound = Set.copyOf(inbound);
         deletions = Set.copyOf(deletions);
+        changes = Set.copyOf(changes);
     }
 
     public BridgeState withIdentity(long nextId, boolean nextPaused) {
         return new BridgeState(
-                nextId, nextPaused, connected, sessionSince, outbound, inbound, deletions);
+                nextId, nextPaused, connected, sessionSince, outbound, inbound, deletions, changes);
     }
 
     public BridgeState withOutbound(Collection<TopicMapping> mappings) {
         return new BridgeState(
-                id, paused, connected, sessionSince, Set.copyOf(mappings), inbound, deletions);
+                id,
+                paused,
+                connected,
+                sessionSince,
+                Set.copyOf(mappings),
+                inbound,
+                deletions,
+                changes);
     }
 
     /** After a connection has settled its subscriptions. */
     public BridgeState withInbound(Set<TopicMapping> mappings) {
-        return new BridgeState(id, paused, true, sessionSince, outbound, mappings, deletions);
+        return new BridgeState(
+                id, paused, true, sessionSince, outbound, mappings, deletions, changes);
     }
 
-    public BridgeState withDeletions(Collection<TopicName> topics) {
-        Set<TopicName> kept = topics.stream().limit(MAX_DELETIONS).collect(Collectors.toSet());
-        return new BridgeState(id, paused, connected, sessionSince, outbound, inbound, kept);
+    public BridgeState withUnsent(Collection<TopicName> deleted, Collection<TopicName> changed) {
+        return new BridgeState(
+                id,
+                paused,
+                connected,
+                sessionSince,
+                outbound,
+                inbound,
+                limited(deleted),
+                limited(changed));
+    }
+
+    private static Set<TopicName> limited(Collection<TopicName> topics) {
+        return topics.stream().limit(MAX_TOPICS).collect(Collectors.toSet());
     }
 
     public BridgeState withSessionSince(long millis) {
-        return new BridgeState(id, paused, connected, millis, outbound, inbound, deletions);
+        return new BridgeState(
+                id, paused, connected, millis, outbound, inbound, deletions, changes);
     }
 
     Set<String> filters(String name) {
@@ -88,6 +111,7 @@ public record BridgeState(
         outbound.forEach(each -> parts.add("out/" + encode(each)));
         inbound.forEach(each -> parts.add("in/" + encode(each)));
         deletions.forEach(each -> parts.add("deleted/" + escape(each)));
+        changes.forEach(each -> parts.add("changed/" + escape(each)));
         return parts.build().map(part -> prefix(name) + part).collect(Collectors.toSet());
     }
 
@@ -113,13 +137,14 @@ public record BridgeState(
                         .orElse(0),
                 mappings(below("out/", parts)),
                 mappings(below("in/", parts)),
-                below("deleted/", parts)
-                        .map(
-                                each ->
-                                        TopicName.parse(
-                                                URLDecoder.decode(each, UTF_8).getBytes(UTF_8)))
-                        .filter(Objects::nonNull)
-                        .collect(Collectors.toSet()));
+                topics(below("deleted/", parts)),
+                topics(below("changed/", parts)));
+    }
+
+    private static Set<TopicName> topics(Stream<String> escaped) {
+        return escaped.map(each -> TopicName.parse(URLDecoder.decode(each, UTF_8).getBytes(UTF_8)))
+                .filter(Objects::nonNull)
+                .collect(Collectors.toSet());
     }
 
     private static String prefix(String name) {

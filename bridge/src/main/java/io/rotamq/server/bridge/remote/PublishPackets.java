@@ -18,11 +18,23 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Measures the broker's PUBLISH, and makes one of the client library's. */
-final class PublishPackets {
+public final class PublishPackets {
 
     private static final int EXPIRY_BYTES = 5;
 
     private PublishPackets() {}
+
+    public static Publish withoutRetain(Publish message) {
+        return new Publish(
+                message.topic(),
+                message.payload(),
+                message.qos(),
+                false,
+                false,
+                0,
+                message.messageExpiry(),
+                message.properties());
+    }
 
     /** The size of its MQTT 5 packet. */
     static long size(Publish message) {

@@ -257,11 +257,12 @@ public final class RemoteSession implements Receiver, RemoteConnection.Listener 
             return;
         }
         Runnable acknowledge = receipt(message.qos(), message.packetId());
-        boolean known = refresh.isReplay(message) && owner.retained().has(message);
-        if (known || echoes.isEcho(message)) {
+        boolean replay = refresh.isReplay(message);
+        if ((replay && owner.retained().has(message)) || echoes.isEcho(message)) {
             acknowledge.run();
         } else if (connection.isOpen()) {
-            owner.received(message, acknowledge);
+            boolean outdated = replay && refresh.isOutdated(message);
+            owner.received(outdated ? PublishPackets.withoutRetain(message) : message, acknowledge);
         }
     }
 
@@ -340,6 +341,7 @@ public final class RemoteSession implements Receiver, RemoteConnection.Listener 
                                                         .matches(message.topic()))) {
             echoes.sent(message, clock.getAsLong());
         }
+        refresh.published(message);
         connection.publish(message);
     }
 

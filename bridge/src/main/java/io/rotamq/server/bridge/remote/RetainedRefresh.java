@@ -62,6 +62,9 @@ final class RetainedRefresh {
     /** Those of them that are being asked for by name. */
     private final Set<TopicName> checking = new HashSet<>();
 
+    /** Those of them that the bridge has published on since it asked. */
+    private final Set<TopicName> outdated = new HashSet<>();
+
     private Step step = Step.NONE;
     private boolean due;
     private long queuedMessages;
@@ -148,6 +151,7 @@ final class RetainedRefresh {
     }
 
     private Step checkNext() {
+        outdated.clear();
         if (missing.isEmpty()) {
             return Step.NONE;
         }
@@ -163,6 +167,18 @@ final class RetainedRefresh {
         checking.forEach(missing::remove);
         checking.clear();
         return Step.SELECTING;
+    }
+
+    /** Takes each outbound message. */
+    void published(Publish message) {
+        if (step == Step.REPLAYING && message.retain() && missing.contains(message.topic())) {
+            outdated.add(message.topic());
+        }
+    }
+
+    /** Whether the remote broker has replaced this copy with a later message of the bridge. */
+    boolean isOutdated(Publish copy) {
+        return outdated.contains(copy.topic());
     }
 
     /** Takes each inbound message, and returns whether it is a copy that was asked for. */
