@@ -6,6 +6,11 @@ interface Acknowledger {
     /** The record's outcome is stored, or the broker has revoked it. */
     void done();
 
+    /** Whether a SUBACK has yet to tell if the broker can take the record back. */
+    default boolean awaitsSuback() {
+        return false;
+    }
+
     /** Leaves a failed record to the broker, as the policy says; false if it cannot take it. */
     default boolean handBack(FailurePolicy policy, String reason) {
         return false;

@@ -65,6 +65,8 @@ final class Dispatcher<T extends Transaction> {
         String reason = "cannot decode " + message + ": " + Printable.of(cause);
         if (settings.onUndecodable() == FailurePolicy.STOP_WORKER) {
             fatal.accept(new WorkerException(reason, cause));
+        } else if (mustWait(delivery, settings.onUndecodable())) {
+            afterBackoff(1, () -> undecodable(message, cause, delivery));
         } else if (!handBack(delivery, settings.onUndecodable(), reason)) {
             LOG.log(Level.WARNING, "Dead letter: " + reason);
             store(() -> gate.deadLetter(message, reason), delivery::done, 1);
@@ -221,6 +223,19 @@ final class Dispatcher<T extends Transaction> {
             retryIsolated(record);
         } else if (settings.onHandlerFailure() == FailurePolicy.STOP_WORKER) {
             fatal.accept(failure);
+        } else {
+            giveUp(record, reason);
+        }
+    }
+
+    /** A job can arrive, and fail, before the SUBACK. */
+    private static boolean mustWait(Acknowledger delivery, FailurePolicy policy) {
+        return policy != FailurePolicy.QUARANTINE && delivery.awaitsSuback();
+    }
+
+    private void giveUp(PendingRecord<T> record, String reason) {
+        if (mustWait(record.delivery, settings.onHandlerFailure())) {
+            afterBackoff(1, () -> giveUp(record, reason));
         } else if (handBack(record.delivery, settings.onHandlerFailure(), reason)) {
             unblock(record);
         } else {

@@ -60,6 +60,13 @@ final class ExplicitJobs {
         disconnected = true;
     }
 
+    /** A job that was revoked before the SUBACK may be a plain group's, and is not done. */
+    void acknowledgeIfConnected(Runnable sendPuback) {
+        if (!disconnected) {
+            sendPuback.run();
+        }
+    }
+
     /** The topic that settles this message, if it has one. */
     @Nullable String settleTopic(Message message) {
         List<Map.Entry<String, String>> properties = message.userProperties();
@@ -178,8 +185,13 @@ final class ExplicitJobs {
         }
 
         @Override
+        public boolean awaitsSuback() {
+            return plain == null && !disconnected;
+        }
+
+        @Override
         public boolean handBack(FailurePolicy policy, String reason) {
-            if (!isCertain()) {
+            if (!isRevoked() && !isCertain()) {
                 return false;
             }
             List<Map.Entry<String, String>> error = List.of(Map.entry(ERROR, errorText(reason)));
@@ -196,7 +208,7 @@ final class ExplicitJobs {
 
         @Override
         public boolean isRevoked() {
-            return disconnected && isCertain();
+            return disconnected && (plain == null || isCertain());
         }
 
         private void settle(

@@ -81,7 +81,8 @@ final class Receiver implements Connector.Listener {
     private Acknowledger delivery(
             Message message, @Nullable String settleTopic, Runnable acknowledge) {
         if (settleTopic != null) {
-            return jobs.hold(message, settleTopic, acks.add(acknowledge), window.jobs::release);
+            Runnable receipt = acks.add(() -> jobs.acknowledgeIfConnected(acknowledge));
+            return jobs.hold(message, settleTopic, receipt, window.jobs::release);
         }
         Runnable finish =
                 acks.add(

@@ -73,6 +73,44 @@ class SettlementTest {
         eventually(() -> assertThat(broker.sent).endsWith("done S1"));
     }
 
+    /** With one commit thread, B1 is applied only after the failure has been handled. */
+    private void failBeforeTheSuback(String shareName) {
+        broker.beforeSuback =
+                () -> {
+                    broker.deliver("A1", "bad");
+                    eventually(() -> assertThat(failuresLeft).hasValueLessThan(Integer.MAX_VALUE));
+                    broker.deliver("B1");
+                    eventually(() -> assertThat(applied).contains("B1"));
+                };
+        start(
+                broker.worker(shareName)
+                        .commitThreads(1)
+                        .onHandlerFailure(1, FailurePolicy.REDELIVER),
+                ordered());
+    }
+
+    @Test
+    void aJobThatFailsBeforeTheSubackGoesBackToItsDurableGroup() {
+        failBeforeTheSuback("durable");
+        eventually(() -> assertThat(broker.sent).contains("retry A1"));
+        assertThat(store.stopped(9)).isEmpty();
+    }
+
+    @Test
+    void aJobThatFailsBeforeTheSubackOfAPlainGroupIsQuarantined() {
+        failBeforeTheSuback("plain");
+        eventually(() -> assertThat(broker.sent).contains("PUBACK A1"));
+        assertThat(store.stopped(9)).hasSize(1);
+    }
+
+    @Test
+    void aJobThatIsUndecodableBeforeTheSubackGoesBackToItsDurableGroup() {
+        broker.beforeSuback = () -> broker.deliver("Ax");
+        start(broker.worker("durable").onUndecodable(FailurePolicy.REDELIVER), ordered());
+        eventually(() -> assertThat(broker.sent).contains("retry Ax"));
+        assertThat(store.deadLetters(9)).isEmpty();
+    }
+
     @Test
     void eachDurableGroupHasAWindowOfItsOwn() {
         start(broker.worker("durable").subscribe("$share/durable/u").receiveMaximum(1), ordered());

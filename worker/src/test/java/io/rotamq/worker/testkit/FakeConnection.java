@@ -22,6 +22,9 @@ public final class FakeConnection implements MqttConnection {
     /** False for another broker. */
     public volatile boolean offersSettlement = true;
 
+    /** Runs between the next SUBSCRIBE and its answer. */
+    public volatile Runnable beforeSuback = () -> {};
+
     private volatile Connector.Listener listener;
 
     public WorkerBuilder worker(String shareName) {
@@ -79,6 +82,9 @@ public final class FakeConnection implements MqttConnection {
 
     @Override
     public int subscribe(Subscription subscription, List<Map.Entry<String, String>> properties) {
+        Runnable once = beforeSuback;
+        beforeSuback = () -> {};
+        once.run();
         boolean explicit = properties.contains(Map.entry("settle", "explicit"));
         return explicit && !subscription.filter().startsWith("$share/durable/") ? 0x83 : 1;
     }
