@@ -112,6 +112,28 @@ class SettlementTest {
     }
 
     @Test
+    void aFailedJobIsNotOvertakenIfTheConnectionEndsBeforeTheSuback() {
+        failuresLeft.set(1);
+        broker.beforeSuback =
+                () -> {
+                    broker.deliver("A3", "bad");
+                    eventually(() -> assertThat(failuresLeft).hasValue(0));
+                    broker.deliver("A7");
+                    broker.drop();
+                    throw new IOException("dropped");
+                };
+        start(
+                broker.worker("durable").onHandlerFailure(1, FailurePolicy.REDELIVER),
+                Gate.streamPosition(store));
+        broker.deliver("A3", "bad");
+        broker.deliver("A7");
+        eventually(() -> assertThat(broker.sent).contains("done A7"));
+        assertThat(applied).containsExactly("bad", "A7");
+        assertThat(broker.sent).containsOnlyOnce("PUBACK A3", "PUBACK A7");
+        assertThat(store.deadLetters(9)).isEmpty();
+    }
+
+    @Test
     void eachDurableGroupHasAWindowOfItsOwn() {
         start(broker.worker("durable").subscribe("$share/durable/u").receiveMaximum(1), ordered());
         Stream.of("S1", "A1").forEach(broker::deliver);

@@ -9,6 +9,7 @@ import io.rotamq.worker.client.MqttConnection;
 import io.rotamq.worker.event.Message;
 import io.rotamq.worker.ledger.PacketInfo;
 import io.rotamq.worker.ledger.Subscription;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,9 +24,14 @@ public final class FakeConnection implements MqttConnection {
     public volatile boolean offersSettlement = true;
 
     /** Runs between the next SUBSCRIBE and its answer. */
-    public volatile Runnable beforeSuback = () -> {};
+    public volatile Step beforeSuback = () -> {};
 
     private volatile Connector.Listener listener;
+
+    /** What the broker does; an exception fails the request. */
+    public interface Step {
+        void run() throws IOException;
+    }
 
     public WorkerBuilder worker(String shareName) {
         Connector connector =
@@ -81,8 +87,9 @@ public final class FakeConnection implements MqttConnection {
     }
 
     @Override
-    public int subscribe(Subscription subscription, List<Map.Entry<String, String>> properties) {
-        Runnable once = beforeSuback;
+    public int subscribe(Subscription subscription, List<Map.Entry<String, String>> properties)
+            throws IOException {
+        Step once = beforeSuback;
         beforeSuback = () -> {};
         once.run();
         boolean explicit = properties.contains(Map.entry("settle", "explicit"));
