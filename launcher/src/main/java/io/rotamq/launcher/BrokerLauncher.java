@@ -64,6 +64,8 @@ public final class BrokerLauncher {
                         Commands.java(
                                 "-XX:TieredStopAtLevel=1",
                                 "-XX:+UseSerialGC",
+                                // Netty encrypts each TLS key into a key store in memory.
+                                "-Dkeystore.pkcs12.keyPbeIterationCount=1",
                                 "-Xmx" + System.getProperty("rotamq.test.heap", "256m"),
                                 testClassPathOptions(),
                                 options,
@@ -102,6 +104,17 @@ public final class BrokerLauncher {
                 "-XX:AOTCache=" + jar.resolveSibling("rotamq.aot"),
                 "-cp",
                 jar + File.pathSeparator + fixtures);
+    }
+
+    /**
+     * If the arguments have a cluster's settings, uses the AOT cache that {@code ./check} trains on
+     * a cluster node. Only for a launcher from {@link #forTests}.
+     */
+    public BrokerLauncher withCacheFor(List<String> arguments) {
+        String cache = System.getProperty("rotamq.test.node-cache");
+        return cache != null && arguments.stream().anyMatch(each -> each.contains("cluster."))
+                ? withJavaOptions(List.of("-XX:AOTCache=" + cache))
+                : this;
     }
 
     /** Runs it through a program that executes its arguments, such as nsenter; may be empty. */

@@ -85,13 +85,11 @@ public final class BrokerProcess implements AutoCloseable {
     }
 
     private static ProcessBuilder builder(BrokerLauncher launcher, Path data, String... settings) {
+        List<String> options =
+                BrokerLauncher.settings(
+                        Commands.of(defaults(List.of(settings)), List.of(settings)));
         return Commands.builder(
-                launcher.command(
-                        "start",
-                        "--data",
-                        data,
-                        BrokerLauncher.settings(
-                                Commands.of(defaults(List.of(settings)), List.of(settings)))));
+                launcher.withCacheFor(options).command("start", "--data", data, options));
     }
 
     /** Leaves out those that would have no effect, and so draw a warning. */

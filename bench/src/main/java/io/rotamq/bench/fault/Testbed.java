@@ -40,6 +40,7 @@ final class Testbed {
             -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3
             -XX:CompileCommand=CompileThresholdScaling,*::*,1.0
             -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:-BytecodeVerificationRemote
+            -Dkeystore.pkcs12.keyPbeIterationCount=1
             """;
 
     /** How long a late node waits for the others, which may rightly be waiting for it. */

@@ -47,7 +47,10 @@ public final class CliProcess implements AutoCloseable {
     public CliProcess(Path directory, List<String> wrapper, List<String> arguments)
             throws IOException {
         List<String> command =
-                BrokerLauncher.forTests(Main.class).through(wrapper).command(arguments);
+                BrokerLauncher.forTests(Main.class)
+                        .withCacheFor(arguments)
+                        .through(wrapper)
+                        .command(arguments);
         log = Files.createTempFile(directory, "stderr", ".txt");
         process =
                 new Child(
