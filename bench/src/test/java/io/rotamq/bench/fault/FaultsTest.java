@@ -70,11 +70,10 @@ class FaultsTest {
     }
 
     private static String run(int expectedStatus, String options) throws Exception {
-        // A distribution's AOT cache shortens every start of a node. The long run, of all faults,
-        // trains a better one.
+        // A distribution's AOT cache shortens every start of a node.
         String jar = System.getProperty("rotamq.test.jar");
         List<String> broker =
-                jar == null || options.contains("--plant") || !options.contains("--faults")
+                jar == null || options.contains("--plant")
                         ? List.of()
                         : List.of("--broker=" + Path.of(jar).getParent().getParent());
         try (Workspace workspace = new Workspace(Path.of("target/faults"))) {
