@@ -398,8 +398,9 @@ class AdoptionTest {
         assertThat(device.received).containsExactly("only direct", "also forwarded");
     }
 
-    @Test
-    void aMovedSessionWaitsUntilItsLostPreviousOwnerIsAdopted() {
+    @ParameterizedTest
+    @ValueSource(longs = {0, 15_000})
+    void aMovedSessionWaitsUntilItsLostPreviousOwnerIsAdopted(long idleMillis) {
         start(1);
         subscribeDevice(3_600).drop();
         ClusterClient publisher = connect("n2", "publisher");
@@ -407,6 +408,7 @@ class AdoptionTest {
         ClusterClient device = connect("n3", "device");
         ClusterWorld.Box dead = world.box("n1");
         kill("n1");
+        world.pass(idleMillis);
 
         publisher.publish("t", 1, "held");
         world.pass(20_000);

@@ -278,9 +278,8 @@ public final class SessionTransfer {
         outbox.snapshotGap = snapshot.history().gap();
         if (snapshot.forwarding() == Forwarding.FOLLOWS) {
             outbox.held = new HeldMessages(snapshot, from, messages.values(), port.now());
-            if (outbox.held.size() > 0) {
-                outbox.schedulePurge();
-            }
+            // Even while nothing is held: the purge stops the wait's clock if that node is away.
+            outbox.schedulePurge();
         }
         SessionRecord imported = snapshot.session();
         state.username(imported.username());

@@ -39,9 +39,9 @@ class LateForwardingTest {
         world.settle();
     }
 
-    /** The client gets both messages once it has stopped waiting for n1. */
+    /** The client gets both messages once it has stopped waiting for n1, which seems alive. */
     private void receiveBoth(ClusterClient client, long silence) {
-        world.links.hold("n1", "n2");
+        world.links.jam("n1", "n2");
         world.pass(silence);
         publishBoth();
         assertThat(client.news()).containsExactly("one", "two");
@@ -108,7 +108,7 @@ class LateForwardingTest {
     @Test
     void aSilenceInWhichTheSessionGotNothingLeavesNoDoubt() {
         moveToN2();
-        world.links.hold("n1", "n2");
+        world.links.jam("n1", "n2");
         world.links.hold("n4", "n2");
         publishBoth();
         world.pass(2 * Deduplicator.MEMORY + 1_000);
