@@ -310,8 +310,17 @@ final class MessageForwarding {
             }
         }
 
-        /** Under steady traffic the queue would never drain if the session stayed subscribed. */
+        /**
+         * The route must outlast the stored subscriptions. Otherwise a restart would subscribe
+         * again, and forward newer messages without those that were published in between.
+         */
         private void routesUpdated() {
+            entry.session().transfer().erasePlainSubscriptions();
+            loop.afterCommit(this::unsubscribe);
+        }
+
+        /** Under steady traffic the queue would never drain if the session stayed subscribed. */
+        private void unsubscribe() {
             flushed = true;
             entry.session().transfer().unsubscribePlain();
             if (pause != null) {

@@ -21,8 +21,10 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -104,7 +106,8 @@ final class MigratingDeliveries {
 
     /**
      * Queues forwarded messages ahead of the {@linkplain HeldMessages held ones} of higher rank. A
-     * held message that is among them takes its place in their order.
+     * held message that is among them takes its place in their order, and so does one that they
+     * have {@linkplain HeldMessages#removeUpTo skipped}.
      */
     void queueAhead(
             HeldMessages held, int rank, List<Message> forwarded, Consumer<Message> deliver) {
@@ -118,14 +121,17 @@ final class MigratingDeliveries {
         }
 
         state.execute(new SessionChange.Dequeued(waiting, Disposition.REASSIGNED));
+        NavigableSet<Long> identities = new TreeSet<>(byIdentity.keySet());
         for (Message message : forwarded) {
-            List<QueuedDelivery> direct = byIdentity.remove(message.identity());
-            if (direct == null) {
-                held.hold(message, rank);
-                deliver.accept(message);
-            } else {
+            boolean arrivedDirectly = identities.contains(message.identity());
+            for (long identity : HeldMessages.removeUpTo(identities, message.identity())) {
+                List<QueuedDelivery> direct = Objects.requireNonNull(byIdentity.remove(identity));
                 direct.forEach(each -> held.hold(each.message(), rank));
                 requeue(direct);
+            }
+            if (!arrivedDirectly) {
+                held.hold(message, rank);
+                deliver.accept(message);
             }
         }
         byIdentity.values().forEach(this::requeue);

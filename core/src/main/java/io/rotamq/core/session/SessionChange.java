@@ -75,6 +75,17 @@ sealed interface SessionChange {
         }
     }
 
+    /** A moved session's subscription loses its record, ahead of its removal. */
+    record SubscriptionErased(SubscriptionFilter filter) implements SessionChange {
+        @Override
+        public void write(SessionRecordWriter writer) {
+            writer.unsubscribed(filter);
+        }
+
+        @Override
+        public void apply(SessionState state) {}
+    }
+
     /**
      * An inbound QoS 2 packet identifier starts ({@code awaitsPubrel}) or stops awaiting its
      * PUBREL.

@@ -244,6 +244,14 @@ public final class SessionTransfer {
         return builder.messagesOnly(MigrationState.LOCAL, outbox.snapshotGap);
     }
 
+    /** Deletes the records of the plain subscriptions, which stay in effect until a restart. */
+    public void erasePlainSubscriptions() {
+        subscriptions.values().stream()
+                .filter(each -> each.member() == null)
+                .forEach(
+                        each -> state.execute(new SessionChange.SubscriptionErased(each.filter())));
+    }
+
     /** Every node routes to the new owner, so nothing more needs to be queued here. */
     public void unsubscribePlain() {
         List.copyOf(subscriptions.values()).stream()

@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
 
@@ -120,6 +121,22 @@ public final class HeldMessages {
     /** Whether a message must stay behind those of that rank. */
     public boolean isBehind(Message message, int rank) {
         return ranks.getOrDefault(message, 0) > rank;
+    }
+
+    /**
+     * Removes and returns the identities of a forwarded message's series up to its own, in order.
+     * Earlier ones that are still held will never be forwarded. That happens if a previous owner's
+     * disk fails as it unsubscribes, and the owner subscribes again after a restart.
+     */
+    public static List<Long> removeUpTo(NavigableSet<Long> identities, long forwarded) {
+        List<Long> removed = new ArrayList<>(1);
+        for (Long each = identities.floor(forwarded);
+                each != null && HighWaterMarks.reaches(forwarded, each);
+                each = identities.lower(each)) {
+            identities.remove(each);
+            removed.add(each);
+        }
+        return removed.reversed();
     }
 
     public int size() {

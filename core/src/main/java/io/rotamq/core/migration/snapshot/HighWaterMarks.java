@@ -29,7 +29,8 @@ final class HighWaterMarks {
         return mark != null && reaches(mark, identity);
     }
 
-    private static boolean reaches(long mark, long identity) {
+    /** Whether a message is of the mark's sequence, and not later than it. */
+    static boolean reaches(long mark, long identity) {
         return Long.compareUnsigned(mark - identity, REACH) < 0;
     }
 

@@ -1,0 +1,123 @@
+package io.rotamq.core.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.core.ClusterClient;
+import io.rotamq.core.ClusterWorld;
+import io.rotamq.core.cluster.ClusterSettings;
+import io.rotamq.core.port.GroupSettings;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * A session moves from n1 to n3. Then n1 restarts with a subscription that it had ended, and
+ * forwards newer messages than those that n3 holds.
+ */
+class ForwardingGapTest {
+    private final ClusterWorld world = new ClusterWorld(1, 2, GroupSettings.DEFAULTS, true);
+    private ClusterClient publisher;
+    private ClusterClient device;
+
+    private ClusterClient connect(String node, String id) {
+        ClusterClient client = world.box(node).client(0, id);
+        world.pass(200);
+        return client;
+    }
+
+    /** n1 stays subscribed until it hears from n4. */
+    private void move(boolean replicated) {
+        world.cluster =
+                new ClusterSettings(2_000, 1_000, 30_000, 2_000, 1_500, 100_000, replicated);
+        List.of("n1", "n2", "n3", "n4").forEach(world::start);
+        world.pass(1_100);
+        publisher = connect("n2", "publisher");
+        connect("n1", "device").subscribe("t", 2);
+        world.pass(200);
+        world.links.hold("n4", "n1");
+        device = connect("n3", "device");
+        assertThat(device.connack.sessionPresent()).isTrue();
+    }
+
+    private void publish(int qos, String text) {
+        publisher.publish("t", qos, text);
+        world.pass(300);
+    }
+
+    /** n1 hears from n4, and dies before its store has the end of the subscription. */
+    private ClusterWorld.Box killN1Unsubscribing() {
+        ClusterWorld.Box dead = world.box("n1");
+        world.links.hold("n1", "n3");
+        world.links.release("n4", "n1");
+        world.pass(500);
+        world.kill("n1");
+        world.links.release("n1", "n3");
+        world.pass(5_000);
+        return dead;
+    }
+
+    private void restartN1(ClusterWorld.Box dead) {
+        world.restart("n1", dead);
+        world.links.hold("n4", "n1");
+        world.pass(500);
+    }
+
+    private void assertAllArriveInOrder() {
+        world.links.release("n4", "n1");
+        world.pass(2_000);
+        publish(1, "4");
+
+        assertThat(device.received.stream().distinct()).containsExactly("1", "2", "3", "4");
+        assertThat(world.dropped()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1", "true, 2", "false, 1", "false, 2"})
+    void orderHoldsIfTheStoreHadStalled(boolean replicated, int qos) {
+        move(replicated);
+        world.box("n1").storing = false;
+        ClusterWorld.Box dead = killN1Unsubscribing();
+        publish(qos, "1");
+        publish(qos, "2");
+        assertThat(device.received).isEmpty();
+
+        restartN1(dead);
+        publish(qos, "3");
+
+        assertAllArriveInOrder();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1", "true, 2", "false, 1", "false, 2"})
+    void orderHoldsIfTheDirectCopiesAreLateToo(boolean replicated, int qos) {
+        move(replicated);
+        world.box("n1").storing = false;
+        ClusterWorld.Box dead = killN1Unsubscribing();
+        world.links.jam("n2", "n3");
+        publish(qos, "1");
+        publish(qos, "2");
+
+        restartN1(dead);
+        publish(qos, "3");
+        world.pass(5_000);
+        world.links.release("n2", "n3");
+
+        assertAllArriveInOrder();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "2, 2", "1, 2", "2, 1"})
+    void orderHoldsIfTheDiskHadFailed(int heldQos, int laterQos) {
+        move(false);
+        world.box("n1").store.fail("bad disk");
+        ClusterWorld.Box dead = killN1Unsubscribing();
+        publish(heldQos, "1");
+        publish(heldQos, "2");
+        assertThat(device.received).isEmpty();
+
+        restartN1(dead);
+        publish(laterQos, "3");
+
+        assertAllArriveInOrder();
+    }
+}
