@@ -15,6 +15,8 @@ import java.util.Set;
  */
 @Internal
 public final class Retirement {
+    private static final long DIGEST_INTERVAL_MILLIS = 2_000;
+
     private final Channels channels;
     private final RegistryAnnouncer announcements;
     private final Host host;
@@ -22,6 +24,7 @@ public final class Retirement {
     private final Set<String> granted = new HashSet<>();
     private Stage stage = Stage.ASKING;
     private long round;
+    private long waitingSince;
 
     private enum Stage {
         ASKING,
@@ -38,6 +41,9 @@ public final class Retirement {
 
         /** Runs an action once every shard has run its queued tasks and committed their writes. */
         void afterCommits(Runnable action);
+
+        /** Sends the digest of the retained messages again. */
+        void repeatDigest(String peer);
     }
 
     public Retirement(
@@ -66,13 +72,29 @@ public final class Retirement {
         return stage == Stage.COMMITTED && announcements.withdrawStore();
     }
 
+    /**
+     * A peer that does not confirm may be waiting for a retained change that will never be sent,
+     * which only a new digest tells it. On the first shard.
+     */
+    public synchronized void tick(long now) {
+        if (stage != Stage.ASKING || emptyShards.cardinality() < host.shards()) {
+            waitingSince = now;
+        } else if (now - waitingSince >= DIGEST_INTERVAL_MILLIS) {
+            waitingSince = now;
+            unconfirmed().forEach(host::repeatDigest);
+        }
+    }
+
+    private List<String> unconfirmed() {
+        return host.peers().stream().filter(peer -> !granted.contains(peer)).toList();
+    }
+
     private void ask() {
         long revision = announcements.settledRevision();
         if (revision == 0) {
             return;
         }
-        List<String> missing =
-                host.peers().stream().filter(peer -> !granted.contains(peer)).toList();
+        List<String> missing = unconfirmed();
         Signal request = new Signal(Signal.RETIRE_REQUEST, revision, Long.toString(round));
         missing.forEach(peer -> request.send(channels, peer));
         if (missing.isEmpty()) {

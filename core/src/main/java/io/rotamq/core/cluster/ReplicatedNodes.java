@@ -228,6 +228,7 @@ public final class ReplicatedNodes {
         cluster.transfers().tick(now, journal);
         boolean healthy = membership.isComplete() && !cluster.isOutdated();
         if (replicated) {
+            retirement.tick(now);
             healthy &=
                     !journal.isUnavailable()
                             && membership.liveOrLost().stream()
@@ -312,6 +313,11 @@ public final class ReplicatedNodes {
         @Override
         public void afterCommits(Runnable action) {
             afterCommitsIf(_ -> true, action);
+        }
+
+        @Override
+        public void repeatDigest(String peer) {
+            cluster.retained().repeatDigest(peer);
         }
     }
 }

@@ -43,7 +43,10 @@ final class PeerSync {
     private final Set<String> requests = new LinkedHashSet<>();
 
     /** Versions that the peer advertised and has not sent yet. */
-    private final Map<String, Version> awaited = new ConcurrentHashMap<>();
+    private final Map<String, Offer> awaited = new ConcurrentHashMap<>();
+
+    /** The number of complete digests that the peer has sent. */
+    private long digestsReceived;
 
     /** The latest topic of the digest that is being sent; null if none is. */
     private @Nullable String digested;
@@ -56,6 +59,9 @@ final class PeerSync {
         this.link = link;
         this.topics = topics;
     }
+
+    /** An advertised version, and the number of the digest that it came in or before. */
+    private record Offer(Version version, long digest) {}
 
     /** Earlier frames may be lost: resends the digest and the open requests. */
     void up() {
@@ -93,6 +99,13 @@ final class PeerSync {
         }
     }
 
+    /** Resends the digest, unless that would delay changes or restart a digest. */
+    void digestIfIdle() {
+        if (digested == null && unsent.isEmpty()) {
+            digest();
+        }
+    }
+
     /** Queues changes to send. While the link is down, the next digest covers them. */
     void enqueue(List<String> more) {
         if (up) {
@@ -111,13 +124,34 @@ final class PeerSync {
     /** Requests newer versions that the peer advertised. */
     void offered(List<Known> more) {
         for (Known known : more) {
-            awaited.put(known.topic(), known.version());
+            awaited.put(known.topic(), new Offer(known.version(), digestsReceived));
             requests.add(known.topic());
         }
         flush();
     }
 
-    /** Requests topics that an unreachable peer had advertised. */
+    /**
+     * Ends the wait for versions that the peer's digest has not offered again. Either this node has
+     * caught up by another way, or the peer no longer has them, so they would never be sent.
+     *
+     * @return the topics whose version this node still lacks
+     */
+    Set<String> digestEnded() {
+        Set<String> lacking = new LinkedHashSet<>();
+        awaited.forEach(
+                (topic, offer) -> {
+                    if (offer.digest() < digestsReceived) {
+                        awaited.remove(topic);
+                        if (topics.wants(topic, offer.version())) {
+                            lacking.add(topic);
+                        }
+                    }
+                });
+        digestsReceived++;
+        return lacking;
+    }
+
+    /** Requests topics that another peer had advertised and cannot send. */
     void request(Set<String> more) {
         if (up) {
             requests.addAll(more);
@@ -130,8 +164,8 @@ final class PeerSync {
      * asked.
      */
     boolean willSend(Known known) {
-        Version coming = awaited.get(known.topic());
-        return up && coming != null && coming.compareTo(known.version()) >= 0;
+        Offer coming = awaited.get(known.topic());
+        return up && coming != null && coming.version().compareTo(known.version()) >= 0;
     }
 
     boolean hasSentDigest() {
@@ -144,9 +178,9 @@ final class PeerSync {
 
     /** A change has arrived from the peer; true if it had been requested. Any shard. */
     boolean arrived(String topic, Version version) {
-        Version expected = awaited.get(topic);
+        Offer expected = awaited.get(topic);
         return expected != null
-                && version.compareTo(expected) >= 0
+                && version.compareTo(expected.version()) >= 0
                 && awaited.remove(topic, expected);
     }
 

@@ -3,7 +3,9 @@ package io.rotamq.core.retained;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Frame.RetainedDigest.Known;
 import io.rotamq.core.link.Link;
+import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -92,6 +94,15 @@ public final class RetainedReplication {
         if (!wanted.isEmpty()) {
             sync(peer).offered(wanted);
         }
+        if (digest.last()) {
+            redirect(peer, sync(peer).digestEnded());
+        }
+    }
+
+    /** Makes a peer request again what it lacks, and stop waiting for anything else. */
+    @Internal
+    public void repeatDigest(String peer) {
+        sync(peer).digestIfIdle();
     }
 
     public void wanted(String peer, Frame.RetainedWanted wanted) {
@@ -106,9 +117,12 @@ public final class RetainedReplication {
     public void down(String peer) {
         PeerSync sync = sync(peer);
         sync.down();
-        Set<String> awaited = Set.copyOf(sync.awaited());
-        if (!awaited.isEmpty()) {
-            others(peer).forEach(other -> other.request(awaited));
+        redirect(peer, new LinkedHashSet<>(sync.awaited()));
+    }
+
+    private void redirect(String peer, Set<String> topics) {
+        if (!topics.isEmpty()) {
+            others(peer).forEach(other -> other.request(topics));
         }
     }
 
