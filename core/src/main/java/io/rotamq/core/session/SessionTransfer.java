@@ -14,7 +14,6 @@ import io.rotamq.core.migration.snapshot.Deduplicator;
 import io.rotamq.core.migration.snapshot.HeldMessages;
 import io.rotamq.core.migration.snapshot.SnapshotBuilder;
 import io.rotamq.core.migration.snapshot.SnapshotMessages;
-import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
@@ -116,28 +115,6 @@ public final class SessionTransfer {
                 .anyMatch(each -> each.record(SessionSnapshot.SESSION).queuesPlain());
     }
 
-    /** False for a QoS 2 message that another node has sent before; else records its receipt. */
-    static boolean isFirstCopy(Session session, SessionPort port, Message message) {
-        Receipts receipts = port.sessionReceipts();
-        StoredMessage stored = message.stored();
-        if (receipts == null || (stored == null && !session.isDurable())) {
-            return true;
-        }
-        long scope = session.isDurable() ? session.storeId() : Receipts.scope(session.clientId());
-        if (receipts.isDuplicate(scope, message.identity(), message.arrival())) {
-            return false;
-        }
-        receipts.add(scope, message.identity(), message.arrival());
-        if (session.isDurable()) {
-            receipts.put(batch(port), scope, message.identity(), stored == null ? 0 : stored.id());
-        }
-        return true;
-    }
-
-    private static Batch batch(SessionPort port) {
-        return Objects.requireNonNull(port.messageStore()).journal().record();
-    }
-
     /** After a crash, the copy that loses a migration forwards its whole queue to the other. */
     private void renewReceipts(Receipts receipts, int lowestQos) {
         for (QueuedDelivery delivery :
@@ -145,7 +122,7 @@ public final class SessionTransfer {
             receipts.add(session.storeId(), delivery.message().identity(), 0);
             if (delivery.qos() == 2 && delivery.ref() != null) {
                 receipts.put(
-                        batch(port),
+                        SessionReceipts.batch(port),
                         session.storeId(),
                         delivery.message().identity(),
                         delivery.ref().stored().id());
@@ -320,7 +297,7 @@ public final class SessionTransfer {
         if (receipts != null) {
             for (long identity : snapshot.history().seen()) {
                 receipts.add(session.storeId(), identity, 0);
-                receipts.put(batch(port), session.storeId(), identity, 0);
+                receipts.put(SessionReceipts.batch(port), session.storeId(), identity, 0);
             }
             renewReceipts(receipts, 2);
         }
@@ -431,7 +408,7 @@ public final class SessionTransfer {
         } else if ((deduplicator == null
                         || ((following || !deduplicator.isSentDirectly(message))
                                 && deduplicator.admits(message)))
-                && isNew(message)) {
+                && SessionReceipts.isNewForwarded(session, port, message)) {
             boolean certainlyNew =
                     ((following || port.hasAllReceipts(session.clientId()))
                                     && message.qos() == 2
@@ -456,13 +433,6 @@ public final class SessionTransfer {
             port.meter().count(Counter.CLUSTER_UNCERTAIN);
         }
         outbox.deliverPlain(message, grant);
-    }
-
-    private boolean isNew(Message forwarded) {
-        Receipts receipts = port.sessionReceipts();
-        return receipts == null
-                || (!receipts.contains(session.storeId(), forwarded.identity())
-                        && (forwarded.qos() < 2 || isFirstCopy(session, port, forwarded)));
     }
 
     private boolean matches(Message message) {
