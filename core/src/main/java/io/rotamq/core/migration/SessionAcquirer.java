@@ -276,7 +276,7 @@ final class SessionAcquirer {
             if (before != null
                     && recorded != null
                     && router.owners.leftWillDue(before, mode != FetchMode.ALL)) {
-                ownership.publishPrevious(recorded);
+                publishForgotten(ownership, before, recorded, mode);
             }
         } else if (before == null
                 && !(router.isReplicated(entry) && (mode == FetchMode.NOTHING || wiped))
@@ -308,6 +308,7 @@ final class SessionAcquirer {
                 && !before.hasWill(entry.deferredWill());
     }
 
+    /** Only a client's acquisition has claimed the will; any other has left it in the record. */
     private static void publishForgotten(
             Ownership ownership, OwnerRecord before, Will will, FetchMode mode) {
         if (mode.hasClient()) {

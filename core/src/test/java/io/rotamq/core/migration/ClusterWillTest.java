@@ -7,10 +7,13 @@ import io.rotamq.core.ClusterWorld;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.registry.Registry;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -184,6 +187,36 @@ class ClusterWillTest {
         crash("n2", true);
 
         assertThat(witness.news()).hasSize(20);
+    }
+
+    /** A will that is published without a claim stays in the record, for any node to repeat. */
+    @Test
+    void aWillIsClaimedIfItsSessionExpiresWhileARestartedNodeRegistersIt() {
+        for (int steps = 0; steps < 100; steps++) {
+            world = new ClusterWorld(1, 1, GroupSettings.DEFAULTS, true, "n1", "n2", "n3");
+            ClusterClient witness = witness();
+            new ClusterClient(world.box("n1").node, 0, "a").connect(100, 1, false, will(0));
+            world.settle();
+            List<String> records = new ArrayList<>();
+            world.registries.observe(
+                    change -> {
+                        if (change instanceof Registry.Change.Written(var entry)) {
+                            records.add(entry.value());
+                        }
+                    });
+            ClusterWorld.Box killed = world.box("n1");
+            world.kill("n1");
+            world.restart("n1", killed);
+            world.work(steps);
+
+            world.skip(1_100);
+            world.pass(10_000);
+
+            assertThat(witness.news()).as("after %d steps", steps).containsExactly("gone");
+            assertThat(records)
+                    .as("after %d steps", steps)
+                    .anyMatch(record -> record.contains("claimed-by="));
+        }
     }
 
     @Test
