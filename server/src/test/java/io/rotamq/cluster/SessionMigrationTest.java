@@ -204,4 +204,24 @@ class SessionMigrationTest {
             // Closed already.
         }
     }
+
+    @Test
+    @DisplayName("a will precedes the first message of the next connection, at any node")
+    void willPrecedesTheReturn() {
+        RawClient witness = nodes.n1.v5();
+        witness.subscribe(SubscribePacket.id(1).filter(crew.topic, 1));
+        ConnectPacket connect = lasting().will(WillMessage.of(crew.topic, "offline"));
+        RawClient device = nodes.n1.client(connect);
+
+        for (int i = 0; i < 12; i++) {
+            device = nodes.all().get(i / 4).client(connect);
+            device.publish(crew.topic, "online", 0);
+
+            assertThat(hold(witness, 2))
+                    .extracting(Received::text)
+                    .containsExactly("offline", "online");
+        }
+        device.leave();
+        witness.leave();
+    }
 }

@@ -306,6 +306,31 @@ public final class ConnectHandler {
                     connect, client, noRoom, "the sessions take as much memory as they may");
             return;
         }
+        configureTransport(connect, client);
+        sessions.connected(opened.entry(), expiry, connect.will());
+        sessions.wills().store(opened.entry(), connect.will());
+        AckHandler.settleExplicitly(
+                opened.entry().session(), policy.settlesAll(connect), loop.clock().wallMillis());
+        client.attach(connect, opened.entry(), login.identity());
+        if (LoginRenewal.isAgreed(connect, login.identity())) {
+            client.allow(new LoginRenewal(client, loop, authenticator, connect));
+        }
+        Connack connack = policy.connack(connect, opened);
+        PreviousWillWait.begin(
+                opened.entry(),
+                client,
+                () -> {
+                    if (acquired
+                            || loop.storage().written() != since
+                            || sessions.isEnding(clientId)) {
+                        acceptAfterCommit(connect, connack, client);
+                    } else {
+                        accept(connect, connack, client);
+                    }
+                });
+    }
+
+    private void configureTransport(Connect connect, ClientConnection client) {
         ConnectProperties requested = connect.properties();
         int aliases =
                 Math.min(
@@ -317,20 +342,6 @@ public final class ConnectHandler {
                         requested.maximumPacketSize(),
                         aliases,
                         requested.requestProblemInformation());
-        sessions.connected(opened.entry(), expiry, connect.will());
-        sessions.wills().store(opened.entry(), connect.will());
-        AckHandler.settleExplicitly(
-                opened.entry().session(), policy.settlesAll(connect), loop.clock().wallMillis());
-        client.attach(connect, opened.entry(), login.identity());
-        if (LoginRenewal.isAgreed(connect, login.identity())) {
-            client.allow(new LoginRenewal(client, loop, authenticator, connect));
-        }
-        Connack connack = policy.connack(connect, opened);
-        if (acquired || loop.storage().written() != since || sessions.isEnding(clientId)) {
-            acceptAfterCommit(connect, connack, client);
-        } else {
-            accept(connect, connack, client);
-        }
     }
 
     /** A session that is only offered must not keep a worker from emptying a full disk. */

@@ -46,6 +46,15 @@ public interface ClusterSessions {
         void publish(Runnable settled);
     }
 
+    /** Follows the pending claims of a session's wills. */
+    interface ClaimListener {
+        /** Each will has been published here, or taken by another node. */
+        void decided();
+
+        /** The registry does not answer. May be repeated until {@link #decided}. */
+        void delayed();
+    }
+
     /** The outcome of an acquisition. */
     interface AcquireCallback {
         /** This node owns the session and has its state. */
@@ -65,6 +74,12 @@ public interface ClusterSessions {
 
         /** Runs {@code publish} on the shard, unless another node took the will from the record. */
         void claim(long expiry, Will will, WillPublisher publish);
+
+        /** Whether a due will waits for the registry. */
+        boolean isClaiming();
+
+        /** Call while {@link #isClaiming}; replaces the listener of an earlier connection. */
+        void awaitClaims(ClaimListener listener);
 
         /** Whether other nodes may have read that will from the record. */
         boolean hasExposed(Will will);

@@ -1,5 +1,6 @@
 package io.rotamq.core.migration;
 
+import io.rotamq.core.lifecycle.ClusterSessions.ClaimListener;
 import io.rotamq.core.lifecycle.ClusterSessions.Registration;
 import io.rotamq.core.lifecycle.ClusterSessions.WillPublisher;
 import io.rotamq.mqtt.Will;
@@ -36,6 +37,7 @@ final class Ownership implements Registration {
     private long epoch;
     private boolean lost;
     private @Nullable Runnable onSettled;
+    private @Nullable ClaimListener claimListener;
     private @Nullable Will withdrawn;
 
     /** Whether the first change may already have been applied. */
@@ -209,6 +211,19 @@ final class Ownership implements Registration {
         claim(expiry, will, settled -> loop.publish(will, clientId, settled));
     }
 
+    @Override
+    public boolean isClaiming() {
+        return !steps.isEmpty() && steps.stream().anyMatch(step -> step.due() != null);
+    }
+
+    @Override
+    public void awaitClaims(ClaimListener listener) {
+        claimListener = listener;
+        if (inDoubt || owners.writeBlocker() != null) {
+            listener.delayed();
+        }
+    }
+
     boolean isPersistent() {
         return written.isPersistent();
     }
@@ -301,6 +316,9 @@ final class Ownership implements Registration {
     }
 
     private void retry() {
+        if (claimListener != null) {
+            loop.execute(claimListener::delayed);
+        }
         if (inDoubt) {
             loop.schedule(RETRY_MILLIS, this::write);
         } else {
@@ -310,6 +328,10 @@ final class Ownership implements Registration {
     }
 
     private void next() {
+        if (claimListener != null && !isClaiming()) {
+            loop.execute(claimListener::decided);
+            claimListener = null;
+        }
         if (steps.isEmpty() && hasPublishedWills()) {
             steps.add(new Step(written, null));
         }

@@ -1,0 +1,135 @@
+package io.rotamq.core.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.core.ClusterClient;
+import io.rotamq.core.ClusterWorld;
+import io.rotamq.core.port.GroupSettings;
+import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.Will;
+import io.rotamq.mqtt.topic.TopicName;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A device retains "online" when it has connected, and its will retains "offline". */
+class WillOrderTest {
+    private static final Will OFFLINE =
+            new Will(
+                    TopicName.of("status"),
+                    "offline".getBytes(StandardCharsets.UTF_8),
+                    1,
+                    true,
+                    0,
+                    -1,
+                    new byte[0]);
+
+    private ClusterWorld world;
+    private ClusterClient witness;
+
+    private void start(long seed) {
+        world = new ClusterWorld(seed, 1, GroupSettings.DEFAULTS, true, "n1", "n2", "n3");
+        witness = world.box("n3").client(0, "witness");
+        world.settle();
+        witness.subscribe("status", 1);
+        world.settle();
+    }
+
+    private ClusterClient connect(String node, long expiry) {
+        return new ClusterClient(world.box(node).node, 0, "device")
+                .connect(100, expiry, expiry == 0, OFFLINE);
+    }
+
+    /** Publishes in the step in which the CONNACK arrives. */
+    private void announce(ClusterClient device) {
+        for (int i = 0; i < 1_000 && device.connack == null; i++) {
+            world.work(1);
+        }
+        for (int i = 0; i < 100 && device.connack == null; i++) {
+            world.pass(50);
+        }
+        assertThat(device.connack.reasonCode()).isEqualTo(ReasonCode.SUCCESS);
+        device.retain("status", 1, "online");
+    }
+
+    private void assertOnline(int steps) {
+        world.pass(5_000);
+        ClusterClient reader = world.box("n2").client(0, "reader");
+        world.settle();
+        reader.subscribe("status", 1);
+        world.settle();
+        assertThat(reader.news()).as("retained, after %d steps", steps).containsExactly("online");
+        assertThat(witness.news()).as("after %d steps", steps).containsExactly("offline", "online");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n1, 0", "n1, 3600", "n2, 0", "n2, 3600"})
+    void theWillOfAConnectionThatIsTakenOverComesFirst(String node, long expiry) {
+        start(1);
+        connect("n1", expiry);
+        world.settle();
+
+        announce(connect(node, expiry));
+
+        assertOnline(0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n1, 0", "n1, 3600", "n2, 0", "n2, 3600"})
+    void theWillOfAConnectionThatHasJustBrokenComesFirst(String node, long expiry) {
+        for (int steps = 0; steps < 30; steps++) {
+            start(steps);
+            ClusterClient first = connect("n1", expiry);
+            world.settle();
+            first.drop();
+            world.work(steps);
+
+            announce(connect(node, expiry));
+
+            assertOnline(steps);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0", "2", "3600"})
+    void theWillFromBeforeARestartComesFirst(long expiry) {
+        for (int steps = 0; steps < 60; steps++) {
+            start(steps);
+            connect("n1", expiry);
+            world.settle();
+            ClusterWorld.Box killed = world.box("n1");
+            world.kill("n1");
+            world.restart("n1", killed);
+            world.work(steps);
+
+            announce(connect("n1", expiry));
+
+            assertOnline(steps);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "0, 10000", "3600, 0", "3600, 10000"})
+    void aClientThatReturnedWhileTheRegistryWasAwayReconnectsAfterItsWill(long expiry, long away) {
+        start(1);
+        connect("n1", expiry);
+        world.settle();
+        world.boxes().forEach(box -> box.registry.partition());
+        world.pass(away);
+        ClusterClient device = connect("n1", expiry);
+        announce(device);
+        world.pass(1_000);
+        assertThat(witness.news()).containsExactly("online");
+
+        world.boxes().forEach(box -> box.registry.heal());
+        world.pass(10_000);
+        assertThat(device.isClosed()).isTrue();
+        assertThat(witness.news()).containsOnly("offline");
+        ClusterClient again = connect("n1", expiry);
+        announce(again);
+        world.pass(10_000);
+
+        assertThat(again.isClosed()).isFalse();
+        assertThat(witness.news()).containsExactly("online");
+    }
+}
