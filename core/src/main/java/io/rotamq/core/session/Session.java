@@ -392,7 +392,8 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
     /** Delivers a message for its plain subscriptions, unless it is a duplicate. */
     void deliver(Message message, Grant grant) {
         if ((deduplicator == null || deduplicator.admitsDirect(message))
-                && (message.qos() < 2 || SessionReceipts.isFirstCopy(this, port, message))) {
+                && (message.qos() < 2
+                        || SessionTransfer.isFirstCopy(this, port, message, message.arrival()))) {
             outbox.deliverDirect(message, grant);
         }
     }

@@ -14,6 +14,7 @@ import io.rotamq.core.migration.snapshot.Deduplicator;
 import io.rotamq.core.migration.snapshot.HeldMessages;
 import io.rotamq.core.migration.snapshot.SnapshotBuilder;
 import io.rotamq.core.migration.snapshot.SnapshotMessages;
+import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
@@ -115,6 +116,28 @@ public final class SessionTransfer {
                 .anyMatch(each -> each.record(SessionSnapshot.SESSION).queuesPlain());
     }
 
+    /** False for a QoS 2 message that another node has sent before; else records its receipt. */
+    static boolean isFirstCopy(Session session, SessionPort port, Message message, long arrival) {
+        Receipts receipts = port.sessionReceipts();
+        StoredMessage stored = message.stored();
+        if (receipts == null || (stored == null && !session.isDurable())) {
+            return true;
+        }
+        long scope = session.isDurable() ? session.storeId() : Receipts.scope(session.clientId());
+        if (receipts.isDuplicate(scope, message.identity(), message.arrival())) {
+            return false;
+        }
+        receipts.add(scope, message.identity(), arrival);
+        if (session.isDurable()) {
+            receipts.put(batch(port), scope, message.identity(), stored == null ? 0 : stored.id());
+        }
+        return true;
+    }
+
+    private static Batch batch(SessionPort port) {
+        return Objects.requireNonNull(port.messageStore()).journal().record();
+    }
+
     /** After a crash, the copy that loses a migration forwards its whole queue to the other. */
     private void renewReceipts(Receipts receipts, int lowestQos) {
         for (QueuedDelivery delivery :
@@ -122,7 +145,7 @@ public final class SessionTransfer {
             receipts.add(session.storeId(), delivery.message().identity(), 0);
             if (delivery.qos() == 2 && delivery.ref() != null) {
                 receipts.put(
-                        SessionReceipts.batch(port),
+                        batch(port),
                         session.storeId(),
                         delivery.message().identity(),
                         delivery.ref().stored().id());
@@ -297,7 +320,7 @@ public final class SessionTransfer {
         if (receipts != null) {
             for (long identity : snapshot.history().seen()) {
                 receipts.add(session.storeId(), identity, 0);
-                receipts.put(SessionReceipts.batch(port), session.storeId(), identity, 0);
+                receipts.put(batch(port), session.storeId(), identity, 0);
             }
             renewReceipts(receipts, 2);
         }
@@ -408,7 +431,7 @@ public final class SessionTransfer {
         } else if ((deduplicator == null
                         || ((following || !deduplicator.isSentDirectly(message))
                                 && deduplicator.admits(message)))
-                && SessionReceipts.isNewForwarded(session, port, message)) {
+                && isNew(message)) {
             boolean certainlyNew =
                     ((following || port.hasAllReceipts(session.clientId()))
                                     && message.qos() == 2
@@ -433,6 +456,14 @@ public final class SessionTransfer {
             port.meter().count(Counter.CLUSTER_UNCERTAIN);
         }
         outbox.deliverPlain(message, grant);
+    }
+
+    /** Records no arrival number, since another shard may give the direct copy the same one. */
+    private boolean isNew(Message forwarded) {
+        Receipts receipts = port.sessionReceipts();
+        return receipts == null
+                || (!receipts.contains(session.storeId(), forwarded.identity())
+                        && (forwarded.qos() < 2 || isFirstCopy(session, port, forwarded, 0)));
     }
 
     private boolean matches(Message message) {
