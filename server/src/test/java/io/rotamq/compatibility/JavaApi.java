@@ -18,6 +18,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -28,20 +29,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The classes and members that one module links to in another, and the worker library's public API.
- * One per line: {@code Class}, {@code Class member:descriptor}, {@code Class extends Supertype}, or
- * {@code Class requires methods} for a type that is implemented elsewhere. Whatever is marked
- * {@code @Internal}, or needs a type that is, is left out.
+ * The classes and members that one module's jar links to in another, and the worker library's
+ * public API. One per line: {@code Class}, {@code Class member:descriptor}, {@code Class extends
+ * Supertype}, or {@code Class requires methods} for a type that is implemented elsewhere. Whatever
+ * is marked {@code @Internal}, or needs a type that is, is left out.
  */
 final class JavaApi {
     private static final String REQUIRES = "requires";
     private static final String EXTENDS = "extends";
-    private static final String WORKER_LIBRARY = "Lio/rotamq/worker/";
+    private static final String WORKER_LIBRARY = "io/rotamq/worker/";
     private static final Pattern TYPE_NAME = Pattern.compile("io[./]rotamq[\\w./$]+");
 
     private final Set<String> lines = new TreeSet<>();
     private final Set<Class<?>> usedTypes = new HashSet<>();
-    private String ownPrefix = "";
+    private final Set<ClassDesc> typesOfCurrentJar = new HashSet<>();
 
     private JavaApi() {}
 
@@ -103,17 +104,20 @@ final class JavaApi {
     }
 
     private void scanJar(Path jar) throws IOException {
+        List<ClassModel> classes = new ArrayList<>();
         try (FileSystem zip = FileSystems.newFileSystem(jar);
                 Stream<Path> files = Files.walk(zip.getPath("/"))) {
             for (Path file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
-                ownPrefix = "L" + file.subpath(0, 3) + "/";
-                scan(ClassFile.of().parse(file));
+                classes.add(ClassFile.of().parse(file));
             }
         }
+        typesOfCurrentJar.clear();
+        classes.forEach(model -> typesOfCurrentJar.add(model.thisClass().asSymbol()));
+        classes.forEach(this::scan);
     }
 
     private void scan(ClassModel model) {
-        if (ownPrefix.equals(WORKER_LIBRARY)) {
+        if (model.thisClass().asInternalName().startsWith(WORKER_LIBRARY)) {
             offeredToUsers(load(model.thisClass().asInternalName().replace('/', '.')));
         }
         Stream.concat(model.superclass().stream(), model.interfaces().stream())
@@ -192,7 +196,7 @@ final class JavaApi {
 
     private Optional<Class<?>> foreign(ClassDesc type) {
         String descriptor = type.descriptorString();
-        return descriptor.startsWith("Lio/rotamq/") && !descriptor.startsWith(ownPrefix)
+        return descriptor.startsWith("Lio/rotamq/") && !typesOfCurrentJar.contains(type)
                 ? Optional.of(load(type.packageName() + "." + type.displayName()))
                 : Optional.empty();
     }

@@ -31,6 +31,8 @@ final class OperationsSurface {
             GET /api/v1/bridges/cloud
             GET /api/v1/bridges/none
             GET /api/v1/bridges/cloud/dead-letters
+            GET /api/v1/bridges/cloud/dead-letters/errors
+            POST /api/v1/bridges/cloud/skip {}
             POST /api/v1/bridges/cloud/dead-letters/discard {"all":true}
             POST /api/v1/bridges/cloud/dead-letters/redrive {"all":true}
             POST /api/v1/users {"name":"u","generate":true}
@@ -60,6 +62,7 @@ final class OperationsSurface {
             delayed cancel --all --admin=URL
             bridges list --admin=URL
             bridges show none --admin=URL
+            bridges skip cloud --admin=URL
             bridges resume cloud --admin=URL
             bridges pause cloud --admin=URL
             bridges dead-letters cloud --admin=URL

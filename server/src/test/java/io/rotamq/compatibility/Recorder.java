@@ -31,9 +31,16 @@ final class Recorder {
         Files.write(output.resolve("groups-api.txt"), GroupsSurface.probe(empty(scratch)));
         Files.write(output.resolve("runner.txt"), RunnerSurface.probe(empty(scratch)));
         Files.write(output.resolve("operations-api.txt"), OperationsSurface.probe(empty(scratch)));
+        Files.write(output.resolve("jobs-api.txt"), JobsSurface.probe(empty(scratch)));
         Files.write(output.resolve("chart.txt"), ChartSurface.of(Path.of("deploy/helm")));
         record(SampleStandalone::write, scratch, output.resolve("rows.zip"));
         record(SampleFolder::write, scratch, output.resolve("folder.zip"));
+        record(SampleJobs::write, scratch, output.resolve("jobs.zip"));
+        record(SampleRunner::write, scratch, output.resolve("runner.zip"));
+        record(
+                directory -> new SampleContexts(directory).write(),
+                scratch,
+                output.resolve("contexts.zip"));
         record(SampleQueues::write, scratch, output.resolve("queues.zip"));
         record(SampleState::write, scratch, output.resolve("files.zip"));
         record(SampleStreams::write, scratch, output.resolve("streams.zip"));

@@ -19,7 +19,10 @@ enum Release {
     SECOND("95ac57b"),
     /** It has no gate, delayed messages, bridges, runtime users, cluster folder or chart. */
     THIRD("fac5a5a9"),
-    FOURTH("244088a5");
+    /** It has no parked jobs, attempt history, contexts, backup archives or database output. */
+    FOURTH("244088a5"),
+    /** Version 1.0.0. */
+    FIFTH("3a60549f");
 
     /** Requests that were refused and are now served, with what must hold instead. */
     private static final Map<String, String> NOW_ACCEPTED =
@@ -37,10 +40,16 @@ enum Release {
         this.commit = commit;
     }
 
-    /** This release and the later ones, of which the default check takes only the latest. */
+    /** This release and the later ones. The default check leaves out those before the fourth. */
     List<Release> andLater() {
-        List<Release> all = Stream.of(values()).filter(each -> each.compareTo(this) >= 0).toList();
-        return FullCheck.IS_ON ? all : List.of(all.getLast());
+        return Stream.of(values())
+                .filter(each -> each.isAtLeast(this))
+                .filter(each -> FullCheck.IS_ON || each.isAtLeast(FOURTH))
+                .toList();
+    }
+
+    boolean isAtLeast(Release other) {
+        return compareTo(other) >= 0;
     }
 
     List<String> lines(String list) throws IOException {

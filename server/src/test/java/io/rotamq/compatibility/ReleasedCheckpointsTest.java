@@ -15,19 +15,19 @@ import io.rotamq.worker.jdbc.JdbcStore;
 import io.rotamq.worker.jdbc.JdbcTransaction;
 import io.rotamq.worker.store.Checkpoint;
 import io.rotamq.worker.store.DeadLetter;
-import io.rotamq.worker.testkit.Postgres;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A worker continues from what a release's library stored ({@link SampleCheckpoints}). */
+/**
+ * A worker continues from what a release's library stored ({@link SampleCheckpoints}), and the
+ * runner from what a release's runner stored ({@link SampleRunner}).
+ */
+@Timeout(180)
 class ReleasedCheckpointsTest {
     @TempDir Path directory;
     private final List<Event> applied = new ArrayList<>();
@@ -47,15 +47,26 @@ class ReleasedCheckpointsTest {
     @EnumSource(mode = EXCLUDE, names = "FIRST")
     void postgresTablesOpenWhole(Release release) throws Exception {
         release.unpack("worker.zip", directory);
-        String url = Postgres.shared().newSchema();
-        try (Connection connection = DriverManager.getConnection(url);
-                Statement statement = connection.createStatement()) {
-            statement.execute(Files.readString(directory.resolve(SampleCheckpoints.POSTGRES)));
-        }
 
-        try (JdbcStore store = JdbcStore.open(url)) {
+        try (JdbcStore store = JdbcStore.open(SampleCheckpoints.loadDump(directory))) {
             assertWhole(store);
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "FIFTH")
+    void theRunnerAppliesEachJobOnceInSqlite(Release release) throws Exception {
+        release.unpack("runner.zip", directory);
+
+        SampleRunner.assertWhole(directory, SampleRunner.Database.SQLITE);
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "FIFTH")
+    void theRunnerAppliesEachJobOnceInPostgres(Release release) throws Exception {
+        release.unpack("runner.zip", directory);
+
+        SampleRunner.assertWhole(directory, SampleRunner.Database.POSTGRES);
     }
 
     private void assertWhole(JdbcStore store) {

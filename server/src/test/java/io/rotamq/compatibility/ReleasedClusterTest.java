@@ -20,7 +20,7 @@ class ReleasedClusterTest {
 
     @TempDir Path directory;
 
-    /** The fast check opens the latest only: each takes a cluster of processes. */
+    /** The fast check leaves out the oldest: each takes a cluster of processes. */
     static List<Release> releases() {
         return Release.SECOND.andLater();
     }
@@ -93,7 +93,7 @@ class ReleasedClusterTest {
     void aClusterFolderStartsWithItsDataAndItsOwnEtcd(Release release) throws Exception {
         release.unpack("folder.zip", directory);
 
-        assertFolderWhole();
+        assertFolderWhole(release);
     }
 
     @Tag("full")
@@ -101,19 +101,36 @@ class ReleasedClusterTest {
     @EnumSource(from = "FOURTH")
     void theBackupOfOneNodeOfAFolderRestoresWhole(Release release) throws Exception {
         release.unpack("folder.zip", directory);
+        restoreFolder("backup");
+
+        assertFolderWhole(release);
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @EnumSource(from = "FIFTH")
+    void theBackupArchiveOfAFolderRestoresWhole(Release release) throws Exception {
+        release.unpack("folder.zip", directory);
+        restoreFolder(SampleBroker.ARCHIVE);
+
+        assertFolderWhole(release);
+    }
+
+    private void restoreFolder(String backup) throws Exception {
         for (String node : SampleCluster.NODES) {
             Files.move(directory.resolve(node), directory.resolve(node + ".lost"));
         }
-        Cli.output("restore", directory + "/backup", "--data=" + directory.resolve("n1"));
-
-        assertFolderWhole();
+        Cli.output("restore", directory + "/" + backup, "--data=" + directory.resolve("n1"));
     }
 
-    private void assertFolderWhole() throws Exception {
+    private void assertFolderWhole(Release release) throws Exception {
         try (SampleFolder cluster = new SampleFolder(directory)) {
             cluster.startAll();
 
             cluster.assertWhole();
+            if (release.isAtLeast(Release.FIFTH)) {
+                cluster.assertParkedJobs();
+            }
         }
     }
 

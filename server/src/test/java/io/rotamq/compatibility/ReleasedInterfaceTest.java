@@ -2,11 +2,15 @@ package io.rotamq.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,11 +79,22 @@ class ReleasedInterfaceTest {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource(from = "FOURTH")
-    void theRoutesOfPoolsTheGateDelaysBridgesAndAccessRemain(
-            Release release, @TempDir Path directory) throws Exception {
-        release.assertNothingLost("operations-api.txt", OperationsSurface.probe(directory));
+    @Test
+    void theRoutesOfPoolsTheGateDelaysBridgesAndAccessRemain(@TempDir Path directory)
+            throws Exception {
+        Set<String> current = OperationsSurface.probe(directory);
+        for (Release release : Release.FOURTH.andLater()) {
+            release.assertNothingLost("operations-api.txt", current);
+        }
+    }
+
+    @Test
+    void theRoutesAndCommandsOfJobsArchivesContextsAndBatchesRemain(@TempDir Path directory)
+            throws Exception {
+        Set<String> current = JobsSurface.probe(directory);
+        for (Release release : Release.FIFTH.andLater()) {
+            release.assertNothingLost("jobs-api.txt", current);
+        }
     }
 
     @ParameterizedTest
@@ -107,6 +122,24 @@ class ReleasedInterfaceTest {
         assertThat(release.lines("java-api.txt"))
                 .filteredOn(line -> !JavaApi.holds(line))
                 .isEmpty();
+    }
+
+    @Test
+    void aTypeOfTheSamePackageIsRecordedOnlyIfItIsInAnotherJar(@TempDir Path lib) throws Exception {
+        try (ZipOutputStream jar =
+                new ZipOutputStream(Files.newOutputStream(lib.resolve("rotamq-sample.jar")))) {
+            for (Class<?> type : List.of(ChartSurface.class, Recorder.class)) {
+                String file = type.getName().replace('.', '/') + ".class";
+                jar.putNextEntry(new ZipEntry(file));
+                try (InputStream bytes = type.getResourceAsStream("/" + file)) {
+                    bytes.transferTo(jar);
+                }
+            }
+        }
+
+        assertThat(JavaApi.usedAcrossModules(lib))
+                .contains(OpenApiSurface.class.getName())
+                .doesNotContain(ChartSurface.class.getName());
     }
 
     @Test

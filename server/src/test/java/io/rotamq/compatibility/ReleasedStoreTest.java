@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The files that a release's standalone broker wrote open whole. The default check opens the stores
- * of every release, and the backups of the latest.
+ * of every release, and the backups of those that {@link Release#andLater} selects.
  */
 @Timeout(180)
 class ReleasedStoreTest {
@@ -52,7 +52,7 @@ class ReleasedStoreTest {
     @MethodSource("releases")
     void aBackupRestoresWholeAndSurvivesAnotherRestart(Release release) throws Exception {
         release.unpack("files.zip", directory);
-        restore();
+        restore("backup");
         start("--data=restored", SampleState.USERS);
         assertThat(broker.stop()).isZero();
         broker.close();
@@ -76,7 +76,7 @@ class ReleasedStoreTest {
     @MethodSource("releasesWithStreams")
     void aBackupOfStreamsRestoresWholeBesideItsColdTier(Release release) throws Exception {
         release.unpack("streams.zip", directory);
-        restore();
+        restore("backup");
 
         start(SampleStreams.options("--data=restored"));
 
@@ -117,7 +117,7 @@ class ReleasedStoreTest {
     @MethodSource("releasesWithPages")
     void aBackupWithPagesRestoresWhole(Release release) throws Exception {
         release.unpack("queues.zip", directory);
-        restore();
+        restore("backup");
 
         start(SampleQueues.options("--data=restored"));
 
@@ -136,9 +136,34 @@ class ReleasedStoreTest {
     @EnumSource(from = "FOURTH")
     void aBackupWithRowsAndABridgeRestoresWhole(Release release) throws Exception {
         release.unpack("rows.zip", directory);
-        restore();
+        restore("backup");
 
         SampleStandalone.assertWhole(directory, "restored");
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "FIFTH")
+    void parkedJobsAndTheErrorsOfAttemptsOpenWhole(Release release) throws Exception {
+        release.unpack("jobs.zip", directory);
+
+        SampleJobs.assertWhole(directory, "data");
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "FIFTH")
+    void aBackupArchiveRestoresWhole(Release release) throws Exception {
+        release.unpack("jobs.zip", directory);
+        restore(SampleBroker.ARCHIVE);
+
+        SampleJobs.assertWhole(directory, "restored");
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "FIFTH")
+    void savedContextsStillLogIn(Release release) throws Exception {
+        release.unpack("contexts.zip", directory);
+
+        new SampleContexts(directory).assertWhole();
     }
 
     private Cli whoAmI(String name) throws IOException {
@@ -151,10 +176,10 @@ class ReleasedStoreTest {
                 "--admin=" + broker.adminUrl());
     }
 
-    private void restore() {
+    private void restore(String backup) {
         Cli.output(
                 "restore",
-                directory.resolve("backup").toString(),
+                directory.resolve(backup).toString(),
                 "--data=" + directory.resolve("restored"));
     }
 

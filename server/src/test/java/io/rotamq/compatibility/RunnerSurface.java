@@ -118,7 +118,9 @@ final class RunnerSurface {
 
     /** Without the values that differ between runs. */
     private void add(String line) {
-        lines.add(line.replaceFirst("(?i)^(\\w+ (job[-_\\w]*[-_]id|host|user-agent)=).*", "$1"));
+        lines.add(
+                line.replaceFirst(
+                        "(?i)^(\\w+ (job[-_\\w]*[-_]id|job[-_]time|host|user-agent)=).*", "$1"));
     }
 
     private CliProcess work(String share, String... options) throws IOException {

@@ -1,10 +1,12 @@
 package io.rotamq.compatibility;
 
+import io.rotamq.launcher.Commands;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.server.cli.CliProcess;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -19,6 +21,8 @@ import tools.jackson.databind.json.JsonMapper;
  * @param adminFlags how commands reach its admin port
  */
 record SampleBroker(CliProcess process, List<String> adminFlags) {
+    static final String ARCHIVE = "backup.zip";
+
     static SampleBroker open(CliProcess process) throws IOException {
         return new SampleBroker(process, List.of("--admin=" + process.adminUrl()));
     }
@@ -36,6 +40,21 @@ record SampleBroker(CliProcess process, List<String> adminFlags) {
                 .readTree(
                         Cli.output(
                                 Stream.concat(words, adminFlags.stream()).toArray(String[]::new)));
+    }
+
+    void downloadBackup(Path directory) {
+        Cli.output(
+                Commands.of("backup", "--download", directory.resolve(ARCHIVE), adminFlags)
+                        .toArray(String[]::new));
+    }
+
+    JsonNode deadLetters(String group) {
+        return json("groups dead-letters " + group).required("items");
+    }
+
+    /** Joins the group whose topics begin with its name. */
+    RawClient worker(String group) throws IOException {
+        return subscriber(group + "-worker", "$share/" + group + "/" + group + "/#");
     }
 
     RawClient client(String clientId) throws IOException {

@@ -9,6 +9,7 @@ import io.rotamq.worker.gate.Bootstrap;
 import io.rotamq.worker.gate.Gate;
 import io.rotamq.worker.jdbc.JdbcStore;
 import io.rotamq.worker.jdbc.JdbcTransaction;
+import io.rotamq.worker.testkit.Fixtures;
 import io.rotamq.worker.testkit.Postgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,8 +55,15 @@ final class SampleCheckpoints {
         gate.deadLetter(message("garbage"), "undecodable");
     }
 
+    /** Loads the directory's dump into a new schema, and returns its URL. */
+    static String loadDump(Path directory) throws Exception {
+        String url = Postgres.shared().newSchema();
+        Fixtures.execute(url, Files.readString(directory.resolve(POSTGRES)));
+        return url;
+    }
+
     /** Plain statements that load into the current schema. */
-    private static String dump(String url, Path directory) throws Exception {
+    static String dump(String url, Path directory) throws Exception {
         String[] parts = url.substring("jdbc:".length()).split("&currentSchema=", 2);
         return Programs.output(
                         directory,

@@ -23,11 +23,12 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * A cluster from {@code rotamq cluster init}, with its own etcd: {@link SampleAccess}, {@link
- * SampleRows}, {@link SampleBridge}, and a stream whose partitions have moved to other slots.
+ * SampleRows}, {@link SampleBridge}, the parked jobs of {@link SampleJobs}, and a stream whose
+ * partitions have moved to other slots.
  */
 final class SampleFolder extends TestCluster {
     /** etcd's data holds these addresses. Other tests take their ports from another range. */
-    private static final String PEERS = "n1=127.0.0.1:11703,n2=127.0.0.1:11713,n3=127.0.0.1:11723";
+    private static final String PEERS = "n1=127.0.0.1:11743,n2=127.0.0.1:11753,n3=127.0.0.1:11763";
 
     /** The files with what {@code init} prints only once, and with the slots of the partitions. */
     private static final String TOKEN = "admin.token";
@@ -48,7 +49,10 @@ final class SampleFolder extends TestCluster {
         this.bridge = new SampleBridge(directory);
     }
 
-    /** Writes the folder, one node's backup, and the data of nodes that are killed together. */
+    /**
+     * Writes the folder, a backup and a backup archive, and the data of nodes that are killed
+     * together.
+     */
     static List<String> write(Path directory) throws Exception {
         String printed = Cli.output("cluster", "init", "--peers", PEERS, "-o", directory + "/conf");
         Files.writeString(directory.resolve(TOKEN), valueAfter("admin token:", printed));
@@ -60,6 +64,7 @@ final class SampleFolder extends TestCluster {
         List<String> files = new ArrayList<>(NODES);
         files.addAll(List.of("conf", "backup", TOKEN, PASSWORD, SLOTS));
         files.addAll(List.of(SampleAccess.CREDENTIALS, SampleBridge.CLIENT_ID));
+        files.addAll(List.of(SampleBroker.ARCHIVE, SampleJobs.FAILING_JOB));
         return files;
     }
 
@@ -106,11 +111,13 @@ final class SampleFolder extends TestCluster {
         first.json("streams update moved --slots=3");
         publishToEachKey("after");
         Files.write(directory.resolve(SLOTS), slots());
+        new SampleJobs(first, directory).fillParked();
         bridge.fill(nodes.get(1));
         new SampleRows(nodes.getLast()).fill();
         awaitSettled();
         Stream<String> backup = Stream.of("backup", directory.resolve("backup").toString());
         Cli.output(Stream.concat(backup, first.adminFlags().stream()).toArray(String[]::new));
+        nodes.get(1).downloadBackup(directory);
     }
 
     /** Consumes the state, each part through another node than it was written through. */
@@ -135,6 +142,10 @@ final class SampleFolder extends TestCluster {
         }
         new SampleRows(nodes.getFirst()).assertWhole();
         bridge.assertWhole(nodes.getLast());
+    }
+
+    void assertParkedJobs() throws IOException {
+        new SampleJobs(nodes.getLast(), directory).assertParked();
     }
 
     private List<String> slots() {

@@ -43,7 +43,7 @@ final class SampleRows {
         List.of("1", "3", "4").forEach(number -> publish("meters/stopped", number));
         await().until(() -> gaps().at("/0/stopped").asBoolean(false));
 
-        RawClient worker = worker("retried");
+        RawClient worker = broker.worker("retried");
         List.of("delayed", "behind").forEach(job -> publish("retried/a", job));
         worker.send(
                 AckPacket.puback(worker.delivery().packetId())
@@ -66,7 +66,7 @@ final class SampleRows {
         assertThat(gaps().at("/0/stopped").asBoolean()).isTrue();
         List.of("2", "3").forEach(number -> publish("meters/current", number));
         broker.json("streams gaps meters --skip=stopped");
-        List<Received> readings = worker("meters").receive(6);
+        List<Received> readings = broker.worker("meters").receive(6);
         assertThat(texts(readings, "meters/current")).containsExactly("1", "2", "3");
         assertThat(texts(readings, "meters/stopped")).containsExactly("1", "3", "4");
 
@@ -74,17 +74,17 @@ final class SampleRows {
         assertThat(broker.json("streams read later").findValuesAsString("topic"))
                 .contains("later/due")
                 .doesNotContain("later/cancelled");
-        assertThat(worker("later").receive().text()).isEqualTo("due");
+        assertThat(broker.worker("later").receive().text()).isEqualTo("due");
     }
 
     /** What holds in the first day after the recording. */
     void assertUnexpired() throws IOException {
         List.of("first", "second").forEach(id -> publish("once/a", id));
-        assertThat(worker("once").receive(2))
+        assertThat(broker.worker("once").receive(2))
                 .map(Received::text)
                 .containsExactly("first", "second");
 
-        RawClient worker = worker("retried");
+        RawClient worker = broker.worker("retried");
         publish("retried/b", "other key");
         assertThat(worker.receive().text()).as("ahead of the delayed key").isEqualTo("other key");
         assertThat(broker.json("streams show retried").path("messages").asInt()).isEqualTo(3);
@@ -98,10 +98,6 @@ final class SampleRows {
 
     private List<String> delayedTopics() {
         return broker.json("delayed list").findValuesAsString("topic");
-    }
-
-    private RawClient worker(String pool) throws IOException {
-        return broker.subscriber(pool + "-worker", "$share/" + pool + "/" + pool + "/#");
     }
 
     private void publish(String topic, String id) {

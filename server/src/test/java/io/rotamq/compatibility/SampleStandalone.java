@@ -1,12 +1,9 @@
 package io.rotamq.compatibility;
 
-import io.rotamq.launcher.FakeClock;
 import io.rotamq.server.cli.CliProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 
 /**
@@ -14,8 +11,6 @@ import java.util.List;
  * be made to last, so it is opened under a clock that shows an hour after the recording.
  */
 final class SampleStandalone {
-    private static final String RECORDED = "recorded-at";
-
     private SampleStandalone() {}
 
     /** Writes a backup, and the data directory of a broker that is killed. */
@@ -27,16 +22,14 @@ final class SampleStandalone {
             new SampleRows(broker).fill();
             SampleState.backUp(process, directory.resolve("backup"));
         }
-        Files.writeString(directory.resolve(RECORDED), Instant.now().toString());
-        return List.of("data", "backup", RECORDED, SampleBridge.CLIENT_ID);
+        RecordingClock.save(directory);
+        return List.of("data", "backup", RecordingClock.FILE, SampleBridge.CLIENT_ID);
     }
 
     static void assertWhole(Path directory, String data) throws IOException {
-        Instant recorded = Instant.parse(Files.readString(directory.resolve(RECORDED)));
-        FakeClock clock = new FakeClock(directory.resolve("clock"));
-        clock.set(Duration.between(Instant.now(), recorded).plusHours(1));
         try (SampleBridge bridge = new SampleBridge(directory);
-                CliProcess process = start(directory, bridge, clock.wrapper(), data)) {
+                CliProcess process =
+                        start(directory, bridge, RecordingClock.wrapper(directory), data)) {
             SampleBroker broker = SampleBroker.open(process);
             SampleRows rows = new SampleRows(broker);
             rows.assertWhole();

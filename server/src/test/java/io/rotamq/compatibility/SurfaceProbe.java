@@ -10,6 +10,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -53,7 +54,11 @@ final class SurfaceProbe implements AutoCloseable {
     }
 
     void commands(String commands) {
-        commands.lines().forEach(this::command);
+        commands(Map.of(), commands);
+    }
+
+    void commands(Map<String, String> environment, String commands) {
+        commands.lines().forEach(command -> command(environment, command));
     }
 
     /**
@@ -66,10 +71,10 @@ final class SurfaceProbe implements AutoCloseable {
             if (line.startsWith("# TYPE ")) {
                 lines.add("metric " + line.substring("# TYPE ".length()));
             } else if (!line.startsWith("#") && line.contains("{")) {
-                // The advice in these labels is prose, which may change as error messages may.
+                // Advice is prose, which may change as error messages may. The version changes too.
                 String series =
                         line.substring(0, line.lastIndexOf(' '))
-                                .replaceAll("\\b(cause|fix)=\"[^\"]*\"", "$1");
+                                .replaceAll("\\b(cause|fix|version)=\"[^\"]*\"", "$1");
                 String labels = series.replaceAll("=\"[^\"]*\"", "");
                 lines.add("metric " + (series.matches(stable) ? series : labels));
             }
@@ -94,7 +99,7 @@ final class SurfaceProbe implements AutoCloseable {
     }
 
     /** A null says nothing about the field's type. */
-    private void fields(String path, JsonNode node) {
+    void fields(String path, JsonNode node) {
         lines.add(node.isNull() ? path : path + " " + node.getNodeType());
         node.properties().forEach(field -> fields(path + "." + field.getKey(), field.getValue()));
         if (node.isArray()) {
@@ -102,9 +107,9 @@ final class SurfaceProbe implements AutoCloseable {
         }
     }
 
-    private void command(String command) {
+    private void command(Map<String, String> environment, String command) {
         String[] arguments = Stream.of(command.split(" ")).map(this::expand).toArray(String[]::new);
-        lines.add("exit " + Cli.run(arguments).status() + " " + command);
+        lines.add("exit " + Cli.run(environment, arguments).status() + " " + command);
     }
 
     private HttpResponse<String> send(String request) throws Exception {
