@@ -65,7 +65,7 @@ class GetStartedTest {
 
     @Test
     void aPlainGroupsWorkersTakeTurnsAndStayWhenItBecomesDurable() throws IOException {
-        Page page = Page.read("docs/get-started/group-or-stream.md");
+        Page page = Page.read("docs/concepts/groups-and-streams.md");
         startBroker();
         terminal.run(page.next());
         Terminal first = sandbox.openTerminal();
