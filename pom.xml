@@ -24,7 +24,7 @@
     <module>formats</module>
     <module>core</module>
     <module>storage</module>
-    <module>launcher</module>
+    <module>testkit</module>
     <module>cluster</module>
     <module>replication</module>
     <module>worker</module>
@@ -185,7 +185,7 @@
       </dependency>
       <dependency>
         <groupId>io.rotamq</groupId>
-        <artifactId>rotamq-launcher</artifactId>
+        <artifactId>rotamq-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -39,7 +39,7 @@
     </dependency>
     <dependency>
       <groupId>io.rotamq</groupId>
-      <artifactId>rotamq-launcher</artifactId>
+      <artifactId>rotamq-testkit</artifactId>
     </dependency>
     <dependency>
       <groupId>io.rotamq</groupId>

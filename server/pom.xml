@@ -193,7 +193,7 @@
     </dependency>
     <dependency>
       <groupId>io.rotamq</groupId>
-      <artifactId>rotamq-launcher</artifactId>
+      <artifactId>rotamq-testkit</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

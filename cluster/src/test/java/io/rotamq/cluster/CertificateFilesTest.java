@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.core.cluster.RecordingListener;
 import io.rotamq.formats.tls.PemReader;
-import io.rotamq.launcher.EtcdProcess;
+import io.rotamq.testkit.process.EtcdProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import io.rotamq.cluster.EtcdSettings.Login;
 import io.rotamq.cluster.EtcdSettings.Tls;
 import io.rotamq.cluster.etcd.EtcdOptions;
 import io.rotamq.core.registry.Registry.State;
-import io.rotamq.launcher.EtcdProcess;
+import io.rotamq.testkit.process.EtcdProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.etcd.jetcd.api.WatchResponse;
 import io.rotamq.core.cluster.Outcome;
 import io.rotamq.core.registry.Registry.Write;
-import io.rotamq.launcher.EtcdProcess;
+import io.rotamq.testkit.process.EtcdProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

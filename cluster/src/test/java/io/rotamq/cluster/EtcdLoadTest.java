@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.cluster.Outcome;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.core.registry.Registry.Write;
-import io.rotamq.launcher.EtcdProcess;
+import io.rotamq.testkit.process.EtcdProcess;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import static io.rotamq.cluster.Node.until;
 import static io.rotamq.cluster.Node.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.EtcdProcess;
+import io.rotamq.testkit.process.EtcdProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.rotamq.cluster;
 
 import io.rotamq.core.cluster.RegistryContract;
 import io.rotamq.core.registry.Registry;
-import io.rotamq.launcher.EtcdProcess;
+import io.rotamq.testkit.process.EtcdProcess;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

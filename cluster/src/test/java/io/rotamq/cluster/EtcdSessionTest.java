@@ -4,7 +4,7 @@ import static io.rotamq.cluster.Node.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.cluster.EtcdSettings.Login;
-import io.rotamq.launcher.EtcdProcess;
+import io.rotamq.testkit.process.EtcdProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.rotamq.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.EtcdProcess;
+import io.rotamq.testkit.process.EtcdProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

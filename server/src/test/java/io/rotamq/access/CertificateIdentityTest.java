@@ -3,10 +3,10 @@ package io.rotamq.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rotamq.launcher.FreePort;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.SubscribePacket;
+import io.rotamq.testkit.process.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

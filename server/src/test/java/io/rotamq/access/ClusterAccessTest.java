@@ -3,9 +3,9 @@ package io.rotamq.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.process.EtcdProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

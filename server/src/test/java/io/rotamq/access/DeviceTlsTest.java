@@ -2,13 +2,13 @@ package io.rotamq.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.Commands;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.BrokerProcess;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.SubscribePacket;
+import io.rotamq.testkit.process.Commands;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;

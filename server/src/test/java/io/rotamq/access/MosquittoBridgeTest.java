@@ -3,7 +3,6 @@ package io.rotamq.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.launcher.FreePort;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
@@ -11,6 +10,7 @@ import io.rotamq.testkit.Received;
 import io.rotamq.testkit.SubscribePacket;
 import io.rotamq.testkit.TestBroker;
 import io.rotamq.testkit.WillMessage;
+import io.rotamq.testkit.process.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

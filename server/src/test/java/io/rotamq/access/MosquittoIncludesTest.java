@@ -2,13 +2,13 @@ package io.rotamq.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.FreePort;
 import io.rotamq.server.Broker;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.server.config.Assignment;
 import io.rotamq.server.config.ConfigurationReader;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.process.FreePort;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,12 +3,12 @@ package io.rotamq.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.clients.Certificate;
-import io.rotamq.launcher.FreePort;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.TestBroker;
 import io.rotamq.testkit.Type;
 import io.rotamq.testkit.WebSocketClient;
+import io.rotamq.testkit.process.FreePort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

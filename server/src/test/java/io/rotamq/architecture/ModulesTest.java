@@ -217,7 +217,7 @@ class ModulesTest {
         noClasses()
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage("io.rotamq.launcher..")
+                .resideInAPackage("io.rotamq.testkit..")
                 .check(Production.CLASSES);
     }
 

@@ -11,7 +11,7 @@ final class Production {
                     .withImportOption(new ImportOption.DoNotIncludeTests())
                     // What modules lend to the tests of others.
                     .withImportOption(location -> !location.contains("-tests.jar"))
-                    .withImportOption(location -> !location.contains("/io/rotamq/launcher/"))
+                    .withImportOption(location -> !location.contains("/io/rotamq/testkit/"))
                     .importPackages("io.rotamq");
 
     private Production() {}

@@ -2,13 +2,13 @@ package io.rotamq.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.Wait;
 import io.rotamq.manual.Page;
 import io.rotamq.manual.Sandbox;
 import io.rotamq.manual.Terminal;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.process.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.rotamq.bridge;
 
 import io.rotamq.dashboard.BrowserSuite;
-import io.rotamq.launcher.FreePort;
+import io.rotamq.testkit.process.FreePort;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

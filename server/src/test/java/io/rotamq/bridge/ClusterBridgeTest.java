@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rotamq.cluster.TcpRelay;
-import io.rotamq.launcher.EtcdProcess;
-import io.rotamq.launcher.FreePort;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.BrokerProcess;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.process.EtcdProcess;
+import io.rotamq.testkit.process.FreePort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -2,7 +2,6 @@ package io.rotamq.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.Workspace;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
@@ -10,6 +9,7 @@ import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
 import io.rotamq.testkit.SubscribePacket;
+import io.rotamq.testkit.process.Workspace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

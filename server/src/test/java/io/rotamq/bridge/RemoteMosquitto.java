@@ -1,11 +1,11 @@
 package io.rotamq.bridge;
 
-import io.rotamq.launcher.Child;
-import io.rotamq.launcher.FreePort;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.SubscribePacket;
+import io.rotamq.testkit.process.Child;
+import io.rotamq.testkit.process.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.cluster.TcpRelay;
 import io.rotamq.durability.SmallDisk;
-import io.rotamq.launcher.FakeClock;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.server.cli.CliProcess;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.BrokerProcess;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
+import io.rotamq.testkit.process.FakeClock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

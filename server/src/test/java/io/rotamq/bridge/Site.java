@@ -4,7 +4,6 @@ import static io.rotamq.server.api.ApiBroker.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.DropReason;
-import io.rotamq.launcher.FreePort;
 import io.rotamq.server.api.ApiBroker;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.server.config.settings.Configuration;
@@ -12,6 +11,7 @@ import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.SubscribePacket;
+import io.rotamq.testkit.process.FreePort;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;

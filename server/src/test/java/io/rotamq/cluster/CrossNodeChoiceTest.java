@@ -4,11 +4,11 @@ import static io.rotamq.cluster.Balance.eachOnce;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.SubscribePacket;
+import io.rotamq.testkit.process.EtcdProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

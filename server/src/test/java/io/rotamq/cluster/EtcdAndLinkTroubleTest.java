@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.core.port.Counter;
-import io.rotamq.launcher.EtcdProcess;
-import io.rotamq.launcher.FreePort;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.Await;
 import io.rotamq.testkit.BrokerProcess;
@@ -15,6 +13,8 @@ import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
 import io.rotamq.testkit.SubscribePacket;
 import io.rotamq.testkit.TestBroker;
+import io.rotamq.testkit.process.EtcdProcess;
+import io.rotamq.testkit.process.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package io.rotamq.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.launcher.FreePort;
 import io.rotamq.server.api.ApiBroker;
+import io.rotamq.testkit.process.FreePort;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,7 +3,6 @@ package io.rotamq.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.launcher.FreePort;
 import io.rotamq.testkit.Await;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.PublishPacket;
@@ -11,6 +10,7 @@ import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
 import io.rotamq.testkit.Type;
 import io.rotamq.testkit.WillMessage;
+import io.rotamq.testkit.process.FreePort;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

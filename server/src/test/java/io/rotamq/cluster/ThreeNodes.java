@@ -3,10 +3,10 @@ package io.rotamq.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.launcher.EtcdProcess;
-import io.rotamq.launcher.FreePort;
 import io.rotamq.testkit.TcpSocket;
 import io.rotamq.testkit.TestCluster;
+import io.rotamq.testkit.process.EtcdProcess;
+import io.rotamq.testkit.process.FreePort;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;

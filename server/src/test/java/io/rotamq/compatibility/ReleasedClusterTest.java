@@ -3,8 +3,8 @@ package io.rotamq.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.EnumSource.Mode.EXCLUDE;
 
-import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.server.cli.Cli;
+import io.rotamq.testkit.process.EtcdProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
-import io.rotamq.launcher.FreePort;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.server.cli.CliProcess;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Property;
 import io.rotamq.testkit.PublishPacket;
+import io.rotamq.testkit.process.FreePort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

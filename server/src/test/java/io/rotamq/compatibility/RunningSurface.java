@@ -1,9 +1,9 @@
 package io.rotamq.compatibility;
 
-import io.rotamq.launcher.EtcdProcess;
-import io.rotamq.launcher.FreePort;
 import io.rotamq.server.cli.CliProcess;
 import io.rotamq.testkit.ConnectPacket;
+import io.rotamq.testkit.process.EtcdProcess;
+import io.rotamq.testkit.process.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rotamq.cluster.supervisor.Peer;
-import io.rotamq.launcher.EtcdProcess;
-import io.rotamq.launcher.FreePort;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.server.cli.CliProcess;
 import io.rotamq.testkit.BrokerProcess;
@@ -15,6 +13,8 @@ import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
 import io.rotamq.testkit.TestCluster;
+import io.rotamq.testkit.process.EtcdProcess;
+import io.rotamq.testkit.process.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

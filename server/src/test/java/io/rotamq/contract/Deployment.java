@@ -2,9 +2,9 @@ package io.rotamq.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.testkit.ClusterNode;
 import io.rotamq.testkit.TestCluster;
+import io.rotamq.testkit.process.EtcdProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rotamq.cluster.supervisor.Peer;
-import io.rotamq.launcher.FreePort;
 import io.rotamq.server.folder.ClusterFolder;
 import io.rotamq.testkit.TestBroker;
+import io.rotamq.testkit.process.FreePort;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -2,13 +2,13 @@ package io.rotamq.durability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.Commands;
-import io.rotamq.launcher.Wait;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.BrokerProcess;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Numbered;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.process.Commands;
+import io.rotamq.testkit.process.Wait;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,7 +3,6 @@ package io.rotamq.durability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.rotamq.launcher.FreePort;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.BrokerProcess;
 import io.rotamq.testkit.ConnectPacket;
@@ -11,6 +10,7 @@ import io.rotamq.testkit.Numbered;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
+import io.rotamq.testkit.process.FreePort;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

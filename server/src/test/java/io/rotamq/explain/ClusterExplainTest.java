@@ -6,12 +6,12 @@ import static io.rotamq.explain.Operator.row;
 import static io.rotamq.explain.Operator.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.SubscribePacket;
 import io.rotamq.testkit.TestBroker;
+import io.rotamq.testkit.process.EtcdProcess;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.launcher.Child;
-import io.rotamq.launcher.Commands;
-import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.BrokerProcess;
+import io.rotamq.testkit.process.Child;
+import io.rotamq.testkit.process.Commands;
+import io.rotamq.testkit.process.EtcdProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,11 +3,11 @@ package io.rotamq.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.rotamq.launcher.BrokerLauncher;
-import io.rotamq.launcher.Wait;
 import io.rotamq.manual.Page.Step;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.process.BrokerLauncher;
+import io.rotamq.testkit.process.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,12 +2,12 @@ package io.rotamq.manual;
 
 import static java.util.stream.Collectors.joining;
 
-import io.rotamq.launcher.BrokerLauncher;
-import io.rotamq.launcher.Child;
-import io.rotamq.launcher.Commands;
-import io.rotamq.launcher.FreePort;
-import io.rotamq.launcher.Workspace;
 import io.rotamq.server.cli.Main;
+import io.rotamq.testkit.process.BrokerLauncher;
+import io.rotamq.testkit.process.Child;
+import io.rotamq.testkit.process.Commands;
+import io.rotamq.testkit.process.FreePort;
+import io.rotamq.testkit.process.Workspace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

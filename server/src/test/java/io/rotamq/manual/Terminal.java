@@ -3,9 +3,9 @@ package io.rotamq.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.launcher.Child;
-import io.rotamq.launcher.Wait;
 import io.rotamq.manual.Page.Step;
+import io.rotamq.testkit.process.Child;
+import io.rotamq.testkit.process.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.rotamq.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.FreePort;
 import io.rotamq.manual.Page.Step;
+import io.rotamq.testkit.process.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

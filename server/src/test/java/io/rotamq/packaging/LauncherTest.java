@@ -2,12 +2,12 @@ package io.rotamq.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.FreePort;
 import io.rotamq.server.cli.Main;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
 import io.rotamq.testkit.TestBroker;
+import io.rotamq.testkit.process.FreePort;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

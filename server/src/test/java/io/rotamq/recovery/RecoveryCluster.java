@@ -3,12 +3,12 @@ package io.rotamq.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.cluster.supervisor.Peer;
-import io.rotamq.launcher.FreePort;
 import io.rotamq.server.folder.ClusterFolder;
 import io.rotamq.storage.integrity.DurableFiles;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.ClusterNode;
 import io.rotamq.testkit.TestCluster;
+import io.rotamq.testkit.process.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,10 +2,10 @@ package io.rotamq.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.BrokerLauncher;
-import io.rotamq.launcher.Child;
-import io.rotamq.launcher.Wait;
 import io.rotamq.server.cli.Main;
+import io.rotamq.testkit.process.BrokerLauncher;
+import io.rotamq.testkit.process.Child;
+import io.rotamq.testkit.process.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,10 +2,10 @@ package io.rotamq.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.BrokerLauncher;
-import io.rotamq.launcher.Child;
-import io.rotamq.launcher.Commands;
-import io.rotamq.launcher.Wait;
+import io.rotamq.testkit.process.BrokerLauncher;
+import io.rotamq.testkit.process.Child;
+import io.rotamq.testkit.process.Commands;
+import io.rotamq.testkit.process.Wait;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

@@ -2,8 +2,8 @@ package io.rotamq.testkit;
 
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.launcher.Commands;
-import io.rotamq.launcher.EtcdProcess;
+import io.rotamq.testkit.process.Commands;
+import io.rotamq.testkit.process.EtcdProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

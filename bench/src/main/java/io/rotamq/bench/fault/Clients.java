@@ -5,7 +5,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.rotamq.bench.fault.history.Checker;
 import io.rotamq.bench.fault.history.Event;
 import io.rotamq.bench.fault.history.Subscription;
-import io.rotamq.launcher.Wait;
+import io.rotamq.testkit.process.Wait;
 import io.rotamq.tools.client.BrokerAddress;
 import java.io.IOException;
 import java.io.PrintWriter;

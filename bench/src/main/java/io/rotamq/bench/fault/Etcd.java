@@ -1,6 +1,6 @@
 package io.rotamq.bench.fault;
 
-import io.rotamq.launcher.EtcdProcess;
+import io.rotamq.testkit.process.EtcdProcess;
 import java.io.IOException;
 
 /** The etcd of a testbed, which a fault can stop and empty. */

@@ -2,9 +2,9 @@ package io.rotamq.bench.fault;
 
 import io.rotamq.bench.fault.history.Subscription;
 import io.rotamq.bench.process.Node;
-import io.rotamq.launcher.BrokerLauncher;
-import io.rotamq.launcher.Wait;
-import io.rotamq.launcher.Workspace;
+import io.rotamq.testkit.process.BrokerLauncher;
+import io.rotamq.testkit.process.Wait;
+import io.rotamq.testkit.process.Workspace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.rotamq.bench.fault;
 
-import io.rotamq.launcher.Commands;
+import io.rotamq.testkit.process.Commands;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.rotamq.bench.fault;
 
-import io.rotamq.launcher.Wait;
+import io.rotamq.testkit.process.Wait;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.rotamq.bench.fault;
 
 import io.rotamq.bench.process.Node;
-import io.rotamq.launcher.Commands;
-import io.rotamq.launcher.Wait;
-import io.rotamq.launcher.Workspace;
+import io.rotamq.testkit.process.Commands;
+import io.rotamq.testkit.process.Wait;
+import io.rotamq.testkit.process.Workspace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

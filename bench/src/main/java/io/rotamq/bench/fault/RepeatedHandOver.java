@@ -2,7 +2,7 @@ package io.rotamq.bench.fault;
 
 import io.rotamq.bench.process.Node;
 import io.rotamq.core.registry.RendezvousHash;
-import io.rotamq.launcher.Wait;
+import io.rotamq.testkit.process.Wait;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.rotamq.bench.fault;
 
-import io.rotamq.launcher.Commands;
-import io.rotamq.launcher.Wait;
-import io.rotamq.launcher.Workspace;
+import io.rotamq.testkit.process.Commands;
+import io.rotamq.testkit.process.Wait;
+import io.rotamq.testkit.process.Workspace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,7 +1,7 @@
 package io.rotamq.bench.measure;
 
 import io.rotamq.bench.process.Node;
-import io.rotamq.launcher.Wait;
+import io.rotamq.testkit.process.Wait;
 import io.rotamq.tools.bench.load.Phase;
 import io.rotamq.tools.bench.load.RunListener;
 import io.rotamq.tools.bench.report.Result;

@@ -1,7 +1,7 @@
 package io.rotamq.bench.process;
 
-import io.rotamq.launcher.EtcdProcess;
-import io.rotamq.launcher.Wait;
+import io.rotamq.testkit.process.EtcdProcess;
+import io.rotamq.testkit.process.Wait;
 import io.rotamq.tools.client.BrokerAddress;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.rotamq.bench.process;
 
-import io.rotamq.launcher.Commands;
-import io.rotamq.launcher.Workspace;
+import io.rotamq.testkit.process.Commands;
+import io.rotamq.testkit.process.Workspace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.regex.Pattern;

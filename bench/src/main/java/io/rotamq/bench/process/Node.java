@@ -2,11 +2,11 @@ package io.rotamq.bench.process;
 
 import static java.util.Objects.requireNonNull;
 
-import io.rotamq.launcher.BrokerLauncher;
-import io.rotamq.launcher.Child;
-import io.rotamq.launcher.Commands;
-import io.rotamq.launcher.Wait;
-import io.rotamq.launcher.Workspace;
+import io.rotamq.testkit.process.BrokerLauncher;
+import io.rotamq.testkit.process.Child;
+import io.rotamq.testkit.process.Commands;
+import io.rotamq.testkit.process.Wait;
+import io.rotamq.testkit.process.Workspace;
 import io.rotamq.tools.client.BrokerAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;

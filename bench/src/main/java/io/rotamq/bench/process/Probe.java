@@ -11,7 +11,7 @@ import io.netty.handler.codec.mqtt.MqttMessageBuilders;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttQoS;
-import io.rotamq.launcher.Wait;
+import io.rotamq.testkit.process.Wait;
 import io.rotamq.tools.client.BrokerAddress;
 import io.rotamq.tools.client.Connection;
 import io.rotamq.tools.client.Endpoint;

@@ -1,6 +1,6 @@
 package io.rotamq.bench.process;
 
-import io.rotamq.launcher.Child;
+import io.rotamq.testkit.process.Child;
 import io.rotamq.tools.client.BrokerAddress;
 import java.util.List;
 

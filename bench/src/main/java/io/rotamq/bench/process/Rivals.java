@@ -2,11 +2,11 @@ package io.rotamq.bench.process;
 
 import static java.util.Objects.requireNonNull;
 
-import io.rotamq.launcher.Child;
-import io.rotamq.launcher.Commands;
-import io.rotamq.launcher.FreePort;
-import io.rotamq.launcher.KafkaProcess;
-import io.rotamq.launcher.Workspace;
+import io.rotamq.testkit.process.Child;
+import io.rotamq.testkit.process.Commands;
+import io.rotamq.testkit.process.FreePort;
+import io.rotamq.testkit.process.KafkaProcess;
+import io.rotamq.testkit.process.Workspace;
 import io.rotamq.tools.client.BrokerAddress;
 import java.io.File;
 import java.io.IOException;

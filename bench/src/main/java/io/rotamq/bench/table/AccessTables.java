@@ -7,7 +7,7 @@ import io.rotamq.bench.measure.Sample;
 import io.rotamq.bench.process.HttpEndpoint;
 import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Probe;
-import io.rotamq.launcher.Wait;
+import io.rotamq.testkit.process.Wait;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

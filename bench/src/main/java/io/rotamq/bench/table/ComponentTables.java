@@ -2,9 +2,9 @@ package io.rotamq.bench.table;
 
 import io.rotamq.bench.StoreFigures;
 import io.rotamq.bench.measure.Harness;
-import io.rotamq.launcher.Child;
-import io.rotamq.launcher.Commands;
-import io.rotamq.launcher.Wait;
+import io.rotamq.testkit.process.Child;
+import io.rotamq.testkit.process.Commands;
+import io.rotamq.testkit.process.Wait;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -6,7 +6,7 @@ import io.rotamq.bench.measure.Sample;
 import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Target;
-import io.rotamq.launcher.Wait;
+import io.rotamq.testkit.process.Wait;
 import io.rotamq.tools.bench.load.Phase;
 import io.rotamq.tools.bench.load.ProcessUsage;
 import io.rotamq.tools.bench.load.RunListener;

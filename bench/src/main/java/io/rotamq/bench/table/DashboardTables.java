@@ -4,7 +4,7 @@ import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Sample;
 import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Probe;
-import io.rotamq.launcher.Child;
+import io.rotamq.testkit.process.Child;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.process.Cluster;
 import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Probe;
-import io.rotamq.launcher.Wait;
+import io.rotamq.testkit.process.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import io.rotamq.bench.measure.Comparison;
 import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.process.Target;
-import io.rotamq.launcher.Commands;
+import io.rotamq.testkit.process.Commands;
 import java.io.IOException;
 import java.util.List;
 

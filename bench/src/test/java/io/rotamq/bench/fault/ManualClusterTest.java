@@ -3,11 +3,11 @@ package io.rotamq.bench.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.rotamq.launcher.BrokerLauncher;
-import io.rotamq.launcher.Child;
-import io.rotamq.launcher.Commands;
-import io.rotamq.launcher.Wait;
-import io.rotamq.launcher.Workspace;
+import io.rotamq.testkit.process.BrokerLauncher;
+import io.rotamq.testkit.process.Child;
+import io.rotamq.testkit.process.Commands;
+import io.rotamq.testkit.process.Wait;
+import io.rotamq.testkit.process.Workspace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.bench.page.Machine;
 import io.rotamq.bench.page.Manual;
-import io.rotamq.launcher.Commands;
+import io.rotamq.testkit.process.Commands;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -3,7 +3,7 @@ package io.rotamq.cluster.supervisor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rotamq.launcher.Workspace;
+import io.rotamq.testkit.process.Workspace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.rotamq.cluster.supervisor.SupervisorStatus.State;
 import io.rotamq.formats.tls.CertificateAuthority;
-import io.rotamq.launcher.FreePort;
+import io.rotamq.testkit.process.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

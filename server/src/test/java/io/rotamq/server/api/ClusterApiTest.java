@@ -2,13 +2,13 @@ package io.rotamq.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
 import io.rotamq.testkit.SubscribePacket;
+import io.rotamq.testkit.process.EtcdProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

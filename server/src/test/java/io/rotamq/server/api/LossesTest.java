@@ -3,12 +3,12 @@ package io.rotamq.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.Node;
-import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Property;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.process.EtcdProcess;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;

@@ -2,9 +2,9 @@ package io.rotamq.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.server.api.access.TokensFile;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.process.EtcdProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

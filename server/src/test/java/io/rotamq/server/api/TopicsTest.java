@@ -2,8 +2,8 @@ package io.rotamq.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.server.api.access.TokensFile;
+import io.rotamq.testkit.process.EtcdProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

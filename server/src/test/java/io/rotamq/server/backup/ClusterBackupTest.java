@@ -4,14 +4,14 @@ import static io.rotamq.testkit.TestCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rotamq.launcher.BrokerLauncher;
-import io.rotamq.launcher.Commands;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.ClusterNode;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.TestBroker;
 import io.rotamq.testkit.TestCluster;
+import io.rotamq.testkit.process.BrokerLauncher;
+import io.rotamq.testkit.process.Commands;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,11 +3,11 @@ package io.rotamq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.launcher.FakeClock;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Property;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.process.FakeClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;

@@ -3,9 +3,9 @@ package io.rotamq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.rotamq.launcher.FreePort;
 import io.rotamq.server.Broker;
 import io.rotamq.server.cli.terminal.CommandContext;
+import io.rotamq.testkit.process.FreePort;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;

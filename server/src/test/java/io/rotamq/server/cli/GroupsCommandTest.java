@@ -2,12 +2,12 @@ package io.rotamq.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.FreePort;
 import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.TestBroker;
+import io.rotamq.testkit.process.FreePort;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -2,8 +2,8 @@ package io.rotamq.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.BrokerLauncher;
-import io.rotamq.launcher.Commands;
+import io.rotamq.testkit.process.BrokerLauncher;
+import io.rotamq.testkit.process.Commands;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -3,7 +3,6 @@ package io.rotamq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.launcher.FreePort;
 import io.rotamq.server.Broker;
 import io.rotamq.server.cli.connection.ConfiguredPorts;
 import io.rotamq.server.cli.terminal.CommandContext;
@@ -11,6 +10,7 @@ import io.rotamq.server.config.Assignment;
 import io.rotamq.server.config.ConfigurationReader;
 import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.storage.RocksDbStore;
+import io.rotamq.testkit.process.FreePort;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;

@@ -3,10 +3,10 @@ package io.rotamq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.TestBroker;
+import io.rotamq.testkit.process.EtcdProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.rotamq.server.cli;
 
-import io.rotamq.launcher.Commands;
 import io.rotamq.testkit.FullCheck;
 import io.rotamq.testkit.TestBroker;
 import io.rotamq.testkit.TestCluster;
+import io.rotamq.testkit.process.Commands;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;

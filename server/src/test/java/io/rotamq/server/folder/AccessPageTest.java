@@ -3,12 +3,12 @@ package io.rotamq.server.folder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.cluster.supervisor.Peer;
-import io.rotamq.launcher.FreePort;
-import io.rotamq.launcher.Workspace;
 import io.rotamq.server.Broker;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.server.config.Assignment;
 import io.rotamq.server.config.ConfigurationReader;
+import io.rotamq.testkit.process.FreePort;
+import io.rotamq.testkit.process.Workspace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,13 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.rotamq.cluster.supervisor.Peer;
 import io.rotamq.formats.tls.PemReader;
-import io.rotamq.launcher.Commands;
-import io.rotamq.launcher.FreePort;
-import io.rotamq.launcher.Workspace;
 import io.rotamq.server.Broker;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.server.config.Assignment;
 import io.rotamq.server.config.ConfigurationReader;
+import io.rotamq.testkit.process.Commands;
+import io.rotamq.testkit.process.FreePort;
+import io.rotamq.testkit.process.Workspace;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

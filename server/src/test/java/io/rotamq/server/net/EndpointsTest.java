@@ -3,11 +3,11 @@ package io.rotamq.server.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rotamq.launcher.FreePort;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.process.FreePort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.rotamq.core.port.Store;
 import io.rotamq.core.stream.catalog.CatalogVersion;
-import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.server.api.Nodes;
 import io.rotamq.server.backup.ClusterBackup;
 import io.rotamq.server.status.Durability.BackedUp;
@@ -17,6 +16,7 @@ import io.rotamq.storage.Backup;
 import io.rotamq.storage.StoreView;
 import io.rotamq.storage.integrity.DurableFiles;
 import io.rotamq.testkit.FullCheck;
+import io.rotamq.testkit.process.EtcdProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

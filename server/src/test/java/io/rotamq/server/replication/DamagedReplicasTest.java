@@ -6,7 +6,6 @@ import static io.rotamq.server.replication.ReplicationNodes.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.replication.Replication;
 import io.rotamq.replication.placement.GroupName;
 import io.rotamq.replication.placement.RecordSet;
@@ -16,6 +15,7 @@ import io.rotamq.storage.RocksDbStore;
 import io.rotamq.storage.StorageSettings;
 import io.rotamq.storage.Sync;
 import io.rotamq.storage.integrity.DurableFiles;
+import io.rotamq.testkit.process.EtcdProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

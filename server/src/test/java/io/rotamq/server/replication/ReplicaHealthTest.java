@@ -4,12 +4,12 @@ import static io.rotamq.server.replication.ReplicationNodes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.replication.placement.GroupName;
 import io.rotamq.replication.placement.RecordSet;
 import io.rotamq.storage.integrity.DurableFiles;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.TestBroker;
+import io.rotamq.testkit.process.EtcdProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -5,9 +5,9 @@ import static io.rotamq.server.replication.ReplicationNodes.keys;
 import static io.rotamq.server.replication.ReplicationNodes.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.EtcdProcess;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.storage.integrity.DurableFiles;
+import io.rotamq.testkit.process.EtcdProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.rotamq.server.tuning;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.Commands;
+import io.rotamq.testkit.process.Commands;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.List;

@@ -5,12 +5,12 @@ import static io.rotamq.workers.database.DatabasePool.TABLE;
 import static io.rotamq.workers.runner.RunningWork.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.BrokerLauncher;
-import io.rotamq.launcher.Child;
-import io.rotamq.launcher.Commands;
-import io.rotamq.launcher.Wait;
 import io.rotamq.server.cli.Main;
 import io.rotamq.testkit.TestBroker;
+import io.rotamq.testkit.process.BrokerLauncher;
+import io.rotamq.testkit.process.Child;
+import io.rotamq.testkit.process.Commands;
+import io.rotamq.testkit.process.Wait;
 import io.rotamq.worker.testkit.Fixtures;
 import io.rotamq.worker.testkit.Postgres;
 import io.rotamq.workers.runner.RunningWork;

@@ -3,7 +3,6 @@ package io.rotamq.workers.database;
 import static io.rotamq.workers.runner.RunningWork.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.Commands;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.ConnectPacket;
@@ -12,6 +11,7 @@ import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.TestBroker;
 import io.rotamq.testkit.Type;
+import io.rotamq.testkit.process.Commands;
 import io.rotamq.worker.testkit.Fixtures;
 import io.rotamq.workers.runner.RunningWork;
 import java.io.IOException;

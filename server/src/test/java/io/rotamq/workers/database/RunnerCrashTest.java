@@ -4,9 +4,9 @@ import static io.rotamq.workers.database.DatabasePool.TABLE;
 import static io.rotamq.workers.runner.RunningWork.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.Child;
 import io.rotamq.testkit.BrokerProcess;
 import io.rotamq.testkit.TestBroker;
+import io.rotamq.testkit.process.Child;
 import io.rotamq.worker.testkit.Fixtures;
 import io.rotamq.worker.testkit.Postgres;
 import io.rotamq.workers.runner.RunningWork;

@@ -1,9 +1,9 @@
 package io.rotamq.workers.database;
 
-import io.rotamq.launcher.BrokerLauncher;
-import io.rotamq.launcher.Child;
-import io.rotamq.launcher.Commands;
 import io.rotamq.server.cli.Main;
+import io.rotamq.testkit.process.BrokerLauncher;
+import io.rotamq.testkit.process.Child;
+import io.rotamq.testkit.process.Commands;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

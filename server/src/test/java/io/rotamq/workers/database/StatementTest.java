@@ -3,8 +3,8 @@ package io.rotamq.workers.database;
 import static io.rotamq.workers.database.DatabasePool.TABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.Commands;
 import io.rotamq.testkit.TestBroker;
+import io.rotamq.testkit.process.Commands;
 import io.rotamq.worker.testkit.Postgres;
 import io.rotamq.workers.runner.RunningWork;
 import java.io.IOException;

@@ -7,11 +7,11 @@ import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.Commands;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.TestBroker;
+import io.rotamq.testkit.process.Commands;
 import io.rotamq.workers.runner.Pool;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,10 +3,10 @@ package io.rotamq.workers.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.clients.Certificate;
-import io.rotamq.launcher.Commands;
-import io.rotamq.launcher.FreePort;
-import io.rotamq.launcher.KafkaProcess;
-import io.rotamq.launcher.Workspace;
+import io.rotamq.testkit.process.Commands;
+import io.rotamq.testkit.process.FreePort;
+import io.rotamq.testkit.process.KafkaProcess;
+import io.rotamq.testkit.process.Workspace;
 import io.rotamq.workers.runner.RunningWork;
 import java.io.IOException;
 import java.nio.file.Files;

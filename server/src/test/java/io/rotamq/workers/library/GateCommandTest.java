@@ -2,8 +2,8 @@ package io.rotamq.workers.library;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.FreePort;
 import io.rotamq.server.cli.Cli;
+import io.rotamq.testkit.process.FreePort;
 import io.rotamq.tools.gate.GateCommand;
 import io.rotamq.worker.event.DeviceKey;
 import io.rotamq.worker.event.Event;

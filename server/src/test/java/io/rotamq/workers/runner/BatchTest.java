@@ -4,11 +4,11 @@ import static io.rotamq.workers.runner.RunningWork.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.FreePort;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.TestBroker;
+import io.rotamq.testkit.process.FreePort;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

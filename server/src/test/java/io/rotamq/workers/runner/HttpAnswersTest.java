@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.clients.Certificate;
-import io.rotamq.launcher.Child;
-import io.rotamq.launcher.Commands;
-import io.rotamq.launcher.FreePort;
 import io.rotamq.testkit.Property;
 import io.rotamq.testkit.PublishPacket;
+import io.rotamq.testkit.process.Child;
+import io.rotamq.testkit.process.Commands;
+import io.rotamq.testkit.process.FreePort;
 import io.rotamq.workers.trial.TrialBrokers;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -3,11 +3,11 @@ package io.rotamq.workers.runner;
 import static io.rotamq.workers.runner.RunningWork.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.BrokerLauncher;
-import io.rotamq.launcher.Child;
-import io.rotamq.launcher.Commands;
 import io.rotamq.server.cli.Main;
 import io.rotamq.testkit.TestBroker;
+import io.rotamq.testkit.process.BrokerLauncher;
+import io.rotamq.testkit.process.Child;
+import io.rotamq.testkit.process.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

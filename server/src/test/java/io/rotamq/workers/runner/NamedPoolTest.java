@@ -2,10 +2,10 @@ package io.rotamq.workers.runner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.Commands;
 import io.rotamq.testkit.Guard;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.TestBroker;
+import io.rotamq.testkit.process.Commands;
 import io.rotamq.workers.trial.TrialBrokers;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,10 +3,10 @@ package io.rotamq.workers.runner;
 import static io.rotamq.workers.runner.RunningWork.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.Commands;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.process.Commands;
 import io.rotamq.workers.trial.TrialBrokers;
 import java.nio.file.Path;
 import java.util.List;

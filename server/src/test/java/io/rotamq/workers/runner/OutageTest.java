@@ -4,7 +4,7 @@ import static io.rotamq.workers.runner.Pool.jobs;
 import static io.rotamq.workers.runner.RunningWork.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.FreePort;
+import io.rotamq.testkit.process.FreePort;
 import io.rotamq.workers.trial.TrialBrokers;
 import java.io.IOException;
 import java.nio.file.Files;

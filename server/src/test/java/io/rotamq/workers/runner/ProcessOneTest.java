@@ -3,12 +3,12 @@ package io.rotamq.workers.runner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.rotamq.launcher.BrokerLauncher;
-import io.rotamq.launcher.Child;
-import io.rotamq.launcher.Commands;
 import io.rotamq.server.cli.Main;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.TestBroker;
+import io.rotamq.testkit.process.BrokerLauncher;
+import io.rotamq.testkit.process.Child;
+import io.rotamq.testkit.process.Commands;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

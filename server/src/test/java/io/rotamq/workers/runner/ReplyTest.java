@@ -3,13 +3,13 @@ package io.rotamq.workers.runner;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.Child;
-import io.rotamq.launcher.Commands;
 import io.rotamq.testkit.Property;
 import io.rotamq.testkit.Props;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
+import io.rotamq.testkit.process.Child;
+import io.rotamq.testkit.process.Commands;
 import io.rotamq.workers.trial.TrialBrokers;
 import java.io.IOException;
 import java.nio.file.Path;

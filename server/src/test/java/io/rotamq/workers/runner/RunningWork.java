@@ -3,7 +3,7 @@ package io.rotamq.workers.runner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.launcher.Commands;
+import io.rotamq.testkit.process.Commands;
 import io.rotamq.tools.work.WorkCommand;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -3,13 +3,13 @@ package io.rotamq.workers.runner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.cluster.SlowRelay;
-import io.rotamq.launcher.Commands;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.Property;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.TestBroker;
+import io.rotamq.testkit.process.Commands;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;

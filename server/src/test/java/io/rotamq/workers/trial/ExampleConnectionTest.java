@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
-import io.rotamq.launcher.Child;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.testkit.Guard;
 import io.rotamq.testkit.TestBroker;
+import io.rotamq.testkit.process.Child;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

@@ -3,9 +3,9 @@ package io.rotamq.workers.trial;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.Child;
-import io.rotamq.launcher.Commands;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.process.Child;
+import io.rotamq.testkit.process.Commands;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -2,13 +2,13 @@ package io.rotamq.workers.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.Child;
-import io.rotamq.launcher.Wait;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
+import io.rotamq.testkit.process.Child;
+import io.rotamq.testkit.process.Wait;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

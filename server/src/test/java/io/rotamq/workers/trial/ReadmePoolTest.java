@@ -3,12 +3,12 @@ package io.rotamq.workers.trial;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
-import io.rotamq.launcher.Child;
-import io.rotamq.launcher.Commands;
-import io.rotamq.launcher.FreePort;
-import io.rotamq.launcher.Wait;
 import io.rotamq.manual.Page;
 import io.rotamq.manual.Sandbox;
+import io.rotamq.testkit.process.Child;
+import io.rotamq.testkit.process.Commands;
+import io.rotamq.testkit.process.FreePort;
+import io.rotamq.testkit.process.Wait;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

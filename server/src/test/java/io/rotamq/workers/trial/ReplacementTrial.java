@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.rotamq.launcher.Child;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.process.Child;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -4,7 +4,6 @@ import static io.rotamq.workers.runner.RunningWork.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.stream.Stream;
-import io.rotamq.launcher.Commands;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.AckPacket;
 import io.rotamq.testkit.Admin;
@@ -12,6 +11,7 @@ import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.Property;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.process.Commands;
 import io.rotamq.workers.runner.RunningWork;
 import java.io.IOException;
 import java.nio.file.Files;

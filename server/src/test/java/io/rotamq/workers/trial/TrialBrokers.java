@@ -2,13 +2,13 @@ package io.rotamq.workers.trial;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.launcher.Commands;
-import io.rotamq.launcher.EtcdProcess;
-import io.rotamq.launcher.FreePort;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.ClusterNode;
 import io.rotamq.testkit.TestBroker;
 import io.rotamq.testkit.TestCluster;
+import io.rotamq.testkit.process.Commands;
+import io.rotamq.testkit.process.EtcdProcess;
+import io.rotamq.testkit.process.FreePort;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.rotamq.launcher.Child;
-import io.rotamq.launcher.Wait;
+import io.rotamq.testkit.process.Child;
+import io.rotamq.testkit.process.Wait;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -3,7 +3,7 @@ package io.rotamq.storage.cold;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.rotamq.launcher.FreePort;
+import io.rotamq.testkit.process.FreePort;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;

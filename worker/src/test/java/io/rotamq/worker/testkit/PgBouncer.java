@@ -3,7 +3,7 @@ package io.rotamq.worker.testkit;
 import static io.rotamq.worker.testkit.Fixtures.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.FreePort;
+import io.rotamq.testkit.process.FreePort;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.rotamq.worker.testkit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.launcher.FreePort;
+import io.rotamq.testkit.process.FreePort;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.rotamq.bench.table.cluster;
 import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.process.Node;
-import io.rotamq.launcher.Wait;
+import io.rotamq.testkit.process.Wait;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

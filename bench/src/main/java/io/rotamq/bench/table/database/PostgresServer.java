@@ -1,10 +1,10 @@
 package io.rotamq.bench.table.database;
 
 import io.rotamq.bench.measure.Harness;
-import io.rotamq.launcher.Child;
-import io.rotamq.launcher.Commands;
-import io.rotamq.launcher.FreePort;
-import io.rotamq.launcher.Workspace;
+import io.rotamq.testkit.process.Child;
+import io.rotamq.testkit.process.Commands;
+import io.rotamq.testkit.process.FreePort;
+import io.rotamq.testkit.process.Workspace;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;

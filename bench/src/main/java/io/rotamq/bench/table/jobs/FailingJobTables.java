@@ -5,7 +5,7 @@ import io.rotamq.bench.measure.Column;
 import io.rotamq.bench.measure.Comparison;
 import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.process.Node;
-import io.rotamq.launcher.Wait;
+import io.rotamq.testkit.process.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

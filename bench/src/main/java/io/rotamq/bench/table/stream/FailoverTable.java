@@ -7,7 +7,7 @@ import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.process.Cluster;
 import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Probe;
-import io.rotamq.launcher.Wait;
+import io.rotamq.testkit.process.Wait;
 import io.rotamq.tools.bench.report.Figure;
 import io.rotamq.tools.client.BrokerAddress;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.rotamq.bench.table.stream;
 import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Sample;
 import io.rotamq.bench.process.Node;
-import io.rotamq.launcher.Wait;
+import io.rotamq.testkit.process.Wait;
 import io.rotamq.tools.bench.report.MessageResult;
 import java.io.IOException;
 import java.util.ArrayList;

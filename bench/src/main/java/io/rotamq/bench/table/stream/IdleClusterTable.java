@@ -5,7 +5,7 @@ import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.measure.Usage;
 import io.rotamq.bench.process.Cluster;
-import io.rotamq.launcher.Wait;
+import io.rotamq.testkit.process.Wait;
 import io.rotamq.tools.bench.load.ProcessUsage;
 import java.io.IOException;
 import java.time.Duration;

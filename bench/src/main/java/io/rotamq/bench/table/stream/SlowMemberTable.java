@@ -8,7 +8,7 @@ import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.process.Node;
-import io.rotamq.launcher.Wait;
+import io.rotamq.testkit.process.Wait;
 import io.rotamq.tools.bench.load.ProcessUsage;
 import io.rotamq.tools.client.Connection;
 import io.rotamq.tools.client.Endpoint;

@@ -10,7 +10,7 @@
     <version>1.0.0</version>
   </parent>
 
-  <artifactId>rotamq-launcher</artifactId>
-  <name>RotaMQ launcher</name>
+  <artifactId>rotamq-testkit</artifactId>
+  <name>RotaMQ test kit</name>
   <description>Starts etcd and broker processes for tests and benchmarks; not shipped</description>
 </project>

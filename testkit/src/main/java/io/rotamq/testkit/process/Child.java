@@ -1,4 +1,4 @@
-package io.rotamq.launcher;
+package io.rotamq.testkit.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

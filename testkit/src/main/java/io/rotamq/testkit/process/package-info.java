@@ -1,5 +1,5 @@
 /** Starts etcd and broker processes for tests and benchmarks. Not shipped. */
 @NullMarked
-package io.rotamq.launcher;
+package io.rotamq.testkit.process;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.rotamq.launcher;
+package io.rotamq.testkit.process;
 
 import java.io.IOException;
 import java.time.Duration;
