@@ -29,6 +29,7 @@
     <module>replication</module>
     <module>worker</module>
     <module>tools</module>
+    <module>runner</module>
     <module>common</module>
     <module>bridge</module>
     <module>commands</module>
@@ -207,6 +208,11 @@
       <dependency>
         <groupId>io.rotamq</groupId>
         <artifactId>rotamq-tools</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.rotamq</groupId>
+        <artifactId>rotamq-runner</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

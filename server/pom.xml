@@ -117,6 +117,10 @@
     </dependency>
     <dependency>
       <groupId>io.rotamq</groupId>
+      <artifactId>rotamq-runner</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.rotamq</groupId>
       <artifactId>rotamq-common</artifactId>
     </dependency>
     <dependency>

@@ -205,7 +205,7 @@ class ModulesTest {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(
-                        "io.rotamq.bench..", "io.rotamq.tools..", "io.rotamq.worker..")
+                        "io.rotamq.bench..", "io.rotamq.tools..", "io.rotamq.runner..", "io.rotamq.worker..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.rotamq.bench..", "io.rotamq.worker..")
@@ -271,7 +271,7 @@ class ModulesTest {
     void theWorkerLibraryAndTheToolsKnowNoBrokerModule() {
         noClasses()
                 .that()
-                .resideInAnyPackage("io.rotamq.worker..", "io.rotamq.tools..")
+                .resideInAnyPackage("io.rotamq.worker..", "io.rotamq.tools..", "io.rotamq.runner..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(

@@ -1,6 +1,8 @@
 package io.rotamq.server.cli;
 
 import io.rotamq.formats.tls.TlsRuntime;
+import io.rotamq.runner.WorkCommand;
+import io.rotamq.runner.gate.GateCommand;
 import io.rotamq.server.Broker;
 import io.rotamq.server.cli.access.AclCommand;
 import io.rotamq.server.cli.access.CertCommand;
@@ -28,9 +30,7 @@ import io.rotamq.server.cli.terminal.PasswordPrompt;
 import io.rotamq.server.config.parser.Suggestions;
 import io.rotamq.server.folder.InitCommand;
 import io.rotamq.tools.bench.BenchCommand;
-import io.rotamq.tools.gate.GateCommand;
 import io.rotamq.tools.qualify.QualifyCommand;
-import io.rotamq.tools.work.WorkCommand;
 import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;

@@ -2,9 +2,9 @@ package io.rotamq.workers.library;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.runner.gate.GateCommand;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.process.FreePort;
-import io.rotamq.tools.gate.GateCommand;
 import io.rotamq.worker.event.DeviceKey;
 import io.rotamq.worker.event.Event;
 import io.rotamq.worker.gate.Bootstrap;

@@ -3,8 +3,8 @@ package io.rotamq.workers.runner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rotamq.runner.WorkCommand;
 import io.rotamq.testkit.process.Commands;
-import io.rotamq.tools.work.WorkCommand;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;

@@ -1,0 +1,494 @@
+package io.rotamq.runner;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.handler.codec.mqtt.MqttMessageBuilders;
+import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttProperties.UserProperty;
+import io.netty.handler.codec.mqtt.MqttPublishMessage;
+import io.rotamq.runner.SessionEnd.Kind;
+import io.rotamq.runner.handler.Outcome;
+import io.rotamq.tools.client.Connection;
+import io.rotamq.tools.client.Endpoint;
+import io.rotamq.tools.client.Packets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One connection from CONNECT to its end: passes deliveries to the dispatcher and their results to
+ * the broker, and leaves without cost to the jobs at a stop or pause. Used on the event loop only.
+ */
+final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
+    /** In CONNECT, asks RotaMQ for a session that keeps a plain group until a successor joins. */
+    private static final String KEEP_GROUP = "rotamq-keep-group";
+
+    private static final int HANDSHAKE_SECONDS = 20;
+    private static final int CLOSE_SECONDS = 1;
+    private static final int EMPTY_POLL_MILLIS = 250;
+
+    final CompletableFuture<SessionEnd> ended = new CompletableFuture<>();
+
+    private final EventLoop loop;
+    private final WorkSettings settings;
+    private final Dispatcher dispatcher;
+    private final WorkStatus status;
+    private final Listener listener;
+    private final KeepAlive keepAlive = new KeepAlive();
+
+    /** Deliveries that wait for SUBACK to say how to settle them. */
+    private final List<MqttPublishMessage> early = new ArrayList<>();
+
+    private @Nullable Connection connection;
+    private @Nullable Accepted accepted;
+    private @Nullable Terms terms;
+    private @Nullable Future<?> timer;
+
+    /** Set once the runner has begun to leave. */
+    private @Nullable Kind leaving;
+
+    /** How long the broker keeps the session; 0 before CONNACK. Read by any thread. */
+    volatile long sessionSeconds;
+
+    private boolean flushScheduled;
+    private boolean reading = true;
+    private boolean receivingPacket;
+    private boolean unsubscribed;
+    private boolean unsubscribing;
+    private boolean finalPingSent;
+    private boolean disconnected;
+
+    /** The parts that depend on the CONNACK. */
+    private record Accepted(
+            Subscription subscription,
+            Publishes publishes,
+            Settlements settlements,
+            Replies replies,
+            boolean renewsLogins) {}
+
+    /** What the runner learns of its group. */
+    interface Listener {
+        /** At the first SUBACK, and when the group has become durable or changed its type. */
+        void subscribed(Subscription subscription);
+
+        /** With {@code --until-empty}: the group has no unfinished job. */
+        void empty();
+    }
+
+    BrokerSession(
+            EventLoop loop,
+            WorkSettings settings,
+            Dispatcher dispatcher,
+            WorkStatus status,
+            Listener listener) {
+        this.loop = loop;
+        this.settings = settings;
+        this.dispatcher = dispatcher;
+        this.status = status;
+        this.listener = listener;
+    }
+
+    /**
+     * @param resume whether a broker has granted this runner a session before
+     */
+    void start(Connection opened, Endpoint endpoint, boolean resume) {
+        connection = opened;
+        WorkSettings.Client client = settings.client();
+        WorkSettings.Source source = settings.source();
+        MqttMessage connect =
+                Packets.connect(
+                        endpoint,
+                        client.id(),
+                        !client.persistent() && !resume,
+                        client.sessionExpirySeconds(),
+                        settings.jobs().window(),
+                        client.keepAliveSeconds());
+        if (client.ownId() && source.isShared() && !source.needsDurableGroup()) {
+            Packets.properties(connect).add(new UserProperty(KEEP_GROUP, source.text()));
+        }
+        if (endpoint.password() != null) {
+            LoginRenewal.offer(connect);
+        }
+        send(connect);
+        awaitSubAck(0);
+    }
+
+    /** The jobs of a resumed session come first, which takes long on a slow line. */
+    private void awaitSubAck(int earlyJobs) {
+        loop.schedule(
+                () -> {
+                    if (terms != null || ended.isDone()) {
+                        return;
+                    }
+                    if (accepted != null && (receivingPacket || early.size() > earlyJobs)) {
+                        awaitSubAck(early.size());
+                    } else {
+                        end(Kind.LOST, "no answer within " + HANDSHAKE_SECONDS + " s");
+                    }
+                },
+                HANDSHAKE_SECONDS,
+                TimeUnit.SECONDS);
+    }
+
+    @Override
+    public void progressed() {
+        receivingPacket = true;
+        keepAlive.progressed();
+    }
+
+    @Override
+    public void received(MqttMessage packet) {
+        if (ended.isDone()) {
+            return;
+        }
+        receivingPacket = false;
+        keepAlive.received(packet);
+        switch (packet.fixedHeader().messageType()) {
+            case CONNACK -> connected(packet);
+            case SUBACK -> {
+                if (Packets.packetId(packet) == GroupLookup.PACKET_ID) {
+                    lookedUp(packet);
+                } else {
+                    subscriptionAnswered(packet);
+                }
+            }
+            case PUBLISH -> deliver((MqttPublishMessage) packet);
+            case PUBACK -> accepted().publishes().answered(packet);
+            case AUTH -> LoginRenewal.answered(packet, status);
+            case UNSUBACK -> unsubscribing = false;
+            case PINGRESP -> {}
+            case DISCONNECT -> end(Kind.ofDisconnect(packet), Packets.reason(packet));
+            default -> end(Kind.LOST, "unexpected " + packet.fixedHeader().messageType());
+        }
+        continueLeaving();
+    }
+
+    @Override
+    public void closed(String cause) {
+        end(terms == null ? Kind.ofEarlyClose(cause) : Kind.LOST, cause);
+    }
+
+    /** Replaces the token before it expires, so that running jobs keep their connection. */
+    void renewLogin(byte[] password) {
+        if (accepted != null && accepted.renewsLogins() && !ended.isDone()) {
+            send(LoginRenewal.auth(password));
+        }
+    }
+
+    /** Stops taking jobs. The connection ends when those that it holds are drained. */
+    void drain() {
+        if (terms == null) {
+            end(Kind.DRAINED, "stopped");
+        } else if (leaving == null) {
+            leaving = Kind.DRAINED;
+        }
+        continueLeaving();
+    }
+
+    /**
+     * Begins to leave if the runner is paused and the broker can take its jobs back, and takes the
+     * next step if it is leaving. The answer to a last PINGREQ shows that the broker has read all
+     * PUBACKs and sent all jobs.
+     */
+    void continueLeaving() {
+        if (terms == null || disconnected || ended.isDone()) {
+            return;
+        }
+        limitReading();
+        if (leaving == null && dispatcher.pause.isOn() && status.running == 0 && takesJobsBack()) {
+            leaving = Kind.PAUSED;
+            dispatcher.leaving(true);
+        }
+        if (leaving == null || accepted().subscription().isPending()) {
+            return;
+        }
+        if (!unsubscribed && !keepsSubscription()) {
+            unsubscribed = true;
+            unsubscribing = true;
+            send(Packets.unsubscribe(Subscription.PACKET_ID, accepted().subscription().filter()));
+        }
+        if (unsubscribing
+                || leaving == Kind.DRAINED && !dispatcher.isDrained()
+                || !accepted().publishes().isConfirmed()) {
+            finalPingSent = false;
+        } else if (!finalPingSent) {
+            finalPingSent = true;
+            send(MqttMessage.PINGREQ);
+        } else if (keepAlive.arePingsAnswered()) {
+            disconnect();
+        }
+    }
+
+    /** Leaves normally, so that the broker returns the remaining jobs without blaming them. */
+    void disconnect() {
+        if (terms == null) {
+            end(Kind.DRAINED, "stopped");
+        } else if (!disconnected && !ended.isDone()) {
+            accepted().settlements().releaseFinished();
+            boolean returns = terms.results() && (leaving == Kind.PAUSED || !unsubscribed);
+            send(
+                    MqttMessageBuilders.disconnect()
+                            .reasonCode((byte) 0)
+                            .properties(returns ? Settlements.result(Settlements.RETURN) : null)
+                            .build());
+            disconnected = true;
+            // Closing a socket with unread jobs resets it, which can lose the DISCONNECT.
+            loop.schedule(() -> closed("stopped"), CLOSE_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    @Override
+    public void ended(ReceivedJob delivery, Outcome outcome) {
+        if (ended.isDone()) {
+            return;
+        }
+        if (delivery.replyTo == null
+                || outcome instanceof Outcome.Retry && !delivery.isLastAttempt()) {
+            settle(delivery, outcome);
+        } else {
+            accepted().replies().reply(delivery, outcome, () -> settle(delivery, outcome));
+            limitReading();
+        }
+    }
+
+    @Override
+    public int maxAttempts() {
+        if (leaving == null && !ended.isDone()) {
+            accepted().subscription().refresh();
+        }
+        return terms().maxAttempts();
+    }
+
+    @Override
+    public void handBack(ReceivedJob delivery, Duration delay) {
+        if (!ended.isDone()) {
+            accepted().settlements().handBack(delivery, delay);
+            limitReading();
+        }
+    }
+
+    /** A plain group's backlog ends with its last subscription, so a lasting session keeps it. */
+    private boolean keepsSubscription() {
+        return !terms().explicit() && terms().persistent();
+    }
+
+    private boolean takesJobsBack() {
+        return terms().explicit() || terms().persistent() && terms().results();
+    }
+
+    private void connected(MqttMessage connAck) {
+        if (Packets.reasonCode(connAck) != 0) {
+            refused(connAck);
+            return;
+        }
+        int granted = Packets.property(connAck, MqttProperties.SERVER_KEEP_ALIVE, 0);
+        long period = 500L * (granted > 0 ? granted : settings.client().keepAliveSeconds());
+        timer =
+                loop.scheduleWithFixedDelay(
+                        () -> checkBroker(period), period, period, MILLISECONDS);
+        sessionSeconds =
+                Integer.toUnsignedLong(
+                        Packets.property(
+                                connAck,
+                                MqttProperties.SESSION_EXPIRY_INTERVAL,
+                                settings.client().sessionExpirySeconds()));
+        Publishes publishes =
+                new Publishes(
+                        this::send,
+                        Packets.property(connAck, MqttProperties.RECEIVE_MAXIMUM, 65_535));
+        accepted =
+                new Accepted(
+                        new Subscription(settings, connAck, sessionSeconds > 0, this::send),
+                        publishes,
+                        new Settlements(
+                                loop,
+                                this::send,
+                                publishes,
+                                dispatcher,
+                                status,
+                                connAck,
+                                cause -> end(Kind.LOST, cause)),
+                        new Replies(publishes, status, settings.jobs().reply().maxBytes(), connAck),
+                        LoginRenewal.isAgreed(connAck));
+    }
+
+    private void subscriptionAnswered(MqttMessage subAck) {
+        Subscription subscription = accepted().subscription();
+        if (!subscription.answered(subAck)) {
+            if (Packets.reasonCode(subAck) < Packets.FAILURE) {
+                end(Kind.REFUSED, Subscription.shortcoming(subAck));
+            } else {
+                refused(subAck);
+            }
+            return;
+        }
+        Terms before = terms;
+        terms = subscription.terms();
+        if (terms == null) {
+            return;
+        }
+        if (before == null
+                || before.explicit() != terms.explicit()
+                || !before.type().equals(terms.type())) {
+            status.subscribed = true;
+            status.explicit = terms.explicit();
+            listener.subscribed(subscription);
+        }
+        if (before == null && settings.source().untilEmpty()) {
+            askIfEmpty();
+        }
+        early.forEach(this::submit);
+        early.clear();
+    }
+
+    private void lookedUp(MqttMessage subAck) {
+        if (terms == null) {
+            String problem = accepted().subscription().found(subAck);
+            if (problem != null) {
+                end(Kind.REFUSED, problem);
+            }
+        } else if (GroupLookup.isEmpty(subAck)) {
+            listener.empty();
+        } else {
+            loop.schedule(this::askIfEmpty, EMPTY_POLL_MILLIS, MILLISECONDS);
+        }
+    }
+
+    private void askIfEmpty() {
+        if (leaving != null || ended.isDone()) {
+            return;
+        }
+        if (dispatcher.held() == 0) {
+            send(GroupLookup.request(accepted().subscription().filter()));
+        } else {
+            loop.schedule(this::askIfEmpty, EMPTY_POLL_MILLIS, MILLISECONDS);
+        }
+    }
+
+    private void refused(MqttMessage packet) {
+        end(Kind.ofRefusal(packet), Packets.reason(packet));
+    }
+
+    private void deliver(MqttPublishMessage publish) {
+        if (terms == null || !early.isEmpty() || awaitsNewTerms(publish)) {
+            early.add(publish);
+        } else {
+            submit(publish);
+        }
+    }
+
+    /** A group's type and limits can change, and a plain one can be made durable. */
+    private boolean awaitsNewTerms(MqttMessage publish) {
+        if (!terms().results() || leaving != null) {
+            return false;
+        }
+        boolean madeDurable = !terms().explicit() && ReceivedJob.isFromStream(publish);
+        if (madeDurable) {
+            accepted().subscription().streamSeen();
+        }
+        accepted().subscription().refresh();
+        return madeDurable && accepted().subscription().isPending();
+    }
+
+    private void submit(MqttPublishMessage publish) {
+        if (disconnected
+                || leaving != null && keepsSubscription() && Packets.packetId(publish) != 0) {
+            return; // it goes back with the connection
+        }
+        ReceivedJob delivery = new ReceivedJob(publish, terms(), settings.jobs(), this);
+        String refused = delivery.refusedResponseTopic();
+        if (refused != null) {
+            status.failedReplies.incrementAndGet();
+            status.log("cannot reply to " + delivery + ": --reply does not allow " + refused);
+        }
+        accepted().settlements().received(delivery);
+        limitReading();
+    }
+
+    private void settle(ReceivedJob delivery, Outcome outcome) {
+        accepted().settlements().settle(delivery, outcome);
+        limitReading();
+    }
+
+    /** Receive Maximum limits neither bytes, nor messages that were published at QoS 0. */
+    private void limitReading() {
+        boolean room =
+                !dispatcher.isFull()
+                        && (terms().explicit()
+                                || !accepted().publishes().isConfirmed()
+                                || accepted().settlements().unsettled()
+                                        <= settings.jobs().window());
+        if (room != reading && connection != null) {
+            reading = room;
+            connection.setReading(room);
+        }
+    }
+
+    private void checkBroker(long periodMillis) {
+        if (reading && keepAlive.isOverdue(periodMillis)) {
+            end(Kind.LOST, "no answer to PINGREQ");
+        } else {
+            send(MqttMessage.PINGREQ);
+        }
+    }
+
+    /** The packets of one turn of the event loop share a system call. */
+    private void send(MqttMessage packet) {
+        if (disconnected) {
+            return;
+        }
+        Connection open = Objects.requireNonNull(connection);
+        keepAlive.sent(packet);
+        open.write(packet);
+        if (!flushScheduled) {
+            flushScheduled = true;
+            loop.execute(
+                    () -> {
+                        flushScheduled = false;
+                        open.flush();
+                    });
+        }
+    }
+
+    private Accepted accepted() {
+        return Objects.requireNonNull(accepted, "a packet came before CONNACK");
+    }
+
+    private Terms terms() {
+        return Objects.requireNonNull(terms);
+    }
+
+    private void end(Kind kind, String cause) {
+        if (ended.isDone()) {
+            return;
+        }
+        status.subscribed = false;
+        if (timer != null) {
+            timer.cancel(false);
+        }
+        if (accepted != null) {
+            // Jobs that the broker may have dropped with the session run on: a repeat beats a loss.
+            dispatcher.abandon(
+                    accepted.settlements().close().stream()
+                            .filter(ReceivedJob::isKeptByBroker)
+                            .toList());
+        }
+        dispatcher.leaving(false);
+        if (connection != null) {
+            connection.flush();
+            connection.close();
+        }
+        ended.complete(
+                new SessionEnd(
+                        disconnected ? Objects.requireNonNullElse(leaving, Kind.DRAINED) : kind,
+                        cause,
+                        terms != null));
+    }
+}

@@ -1,0 +1,281 @@
+package io.rotamq.runner;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.handler.codec.mqtt.MqttMessageBuilders;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttQoS;
+import io.rotamq.runner.handler.Outcome;
+import io.rotamq.tools.client.Packets;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.SequencedSet;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the broker what became of one connection's deliveries. Used on the event loop only.
+ *
+ * <p>PUBACKs must follow the order of arrival [MQTT-4.6.0-2]. Without explicit settlement each
+ * therefore waits for its own job and all earlier ones. With it, a PUBACK only makes room for
+ * another delivery, so the oldest is sent whenever any job ends: Receive Maximum then bounds the
+ * jobs held, and a long job delays no other.
+ */
+final class Settlements {
+    static final String RETURN = "return";
+
+    private static final Result DONE = new Result("done", null);
+    private static final Result EXTEND = new Result("extend", null);
+    private static final long MIN_EXTENSION_MILLIS = 20;
+
+    /** More than a settlement takes besides its error. */
+    private static final int ENVELOPE_BYTES = 512;
+
+    private static final int MIN_ERROR_BYTES = 32;
+
+    private final EventLoop loop;
+    private final Consumer<MqttMessage> out;
+    private final Consumer<String> disconnect;
+    private final Publishes publishes;
+    private final Dispatcher dispatcher;
+    private final WorkStatus status;
+
+    private final SequencedSet<ReceivedJob> unsettled = new LinkedHashSet<>();
+    private final Map<ReceivedJob, Future<?>> extensions = new HashMap<>();
+    private final Queue<ReceivedJob> unacknowledged = new ArrayDeque<>();
+
+    /** The results other than done that wait for their PUBACK. */
+    private final Map<ReceivedJob, Result> negative = new HashMap<>();
+
+    private final PartitionOrder order = new PartitionOrder();
+    private final int maxErrorBytes;
+    private int credit;
+
+    /**
+     * @param error null unless the job has failed
+     */
+    private record Result(String text, @Nullable String error) {}
+
+    Settlements(
+            EventLoop loop,
+            Consumer<MqttMessage> out,
+            Publishes publishes,
+            Dispatcher dispatcher,
+            WorkStatus status,
+            MqttMessage connAck,
+            Consumer<String> disconnect) {
+        this.disconnect = disconnect;
+        int maxPacketBytes = Packets.property(connAck, MqttProperties.MAXIMUM_PACKET_SIZE, 0);
+        maxErrorBytes =
+                maxPacketBytes > 0
+                        ? Math.clamp(
+                                maxPacketBytes - ENVELOPE_BYTES,
+                                MIN_ERROR_BYTES,
+                                ErrorText.MAX_BYTES)
+                        : ErrorText.MAX_BYTES;
+        this.loop = loop;
+        this.out = out;
+        this.publishes = publishes;
+        this.dispatcher = dispatcher;
+        this.status = status;
+    }
+
+    /**
+     * Hands a delivery to the dispatcher. Waiting jobs are extended too, since a deadline counts
+     * from the delivery.
+     */
+    void received(ReceivedJob delivery) {
+        unsettled.add(delivery);
+        if (delivery.packetId != 0) {
+            unacknowledged.add(delivery);
+        }
+        if (delivery.partitionOrdered && !order.admits(delivery.partition(), delivery.offset())) {
+            returnForOrder(delivery);
+            return;
+        }
+        if (delivery.ackTimeoutMillis > 0) {
+            long period = Math.max(delivery.ackTimeoutMillis / 3, MIN_EXTENSION_MILLIS);
+            extensions.put(
+                    delivery,
+                    loop.scheduleWithFixedDelay(
+                            () -> request(delivery, EXTEND), period, period, MILLISECONDS));
+        }
+        dispatcher.submit(delivery);
+    }
+
+    void settle(ReceivedJob delivery, Outcome outcome) {
+        switch (outcome) {
+            case Outcome.Done _ -> settle(delivery, DONE);
+            case Outcome.Dead(String cause) ->
+                    fail(delivery, "dead " + Replies.printable(cause), cause);
+            case Outcome.Retry(String cause, Duration delay, _) -> {
+                fail(delivery, delay == null ? "retry" : "retry " + delay.toMillis() + "ms", cause);
+                if (delivery.partitionOrdered) {
+                    order.returned(delivery.partition(), delivery.offset());
+                    dispatcher.withdrawSuccessors(delivery).forEach(this::returnForOrder);
+                }
+            }
+            default -> throw new IllegalArgumentException("not an end");
+        }
+    }
+
+    private void fail(ReceivedJob delivery, String text, String cause) {
+        settle(
+                delivery,
+                new Result(text, ErrorText.of(cause, delivery.errorOutput, maxErrorBytes)));
+    }
+
+    private void returnForOrder(ReceivedJob delivery) {
+        status.returned.incrementAndGet();
+        order.returned(delivery.partition(), delivery.offset());
+        handBack(delivery, PartitionOrder.RETURN_DELAY);
+    }
+
+    /** Gives a job back without an attempt, to come again after the delay. */
+    void handBack(ReceivedJob delivery, Duration delay) {
+        settle(delivery, new Result(RETURN + " " + delay.toMillis() + "ms", null));
+    }
+
+    /** Before a DISCONNECT: returns the unfinished jobs that finished ones wait behind. */
+    void releaseFinished() {
+        List<ReceivedJob> unfinished = new ArrayList<>();
+        int ahead = 0;
+        for (ReceivedJob each : unacknowledged) {
+            if (each.settleTopic != null) {
+                continue;
+            }
+            if (!unsettled.contains(each)) {
+                ahead = unfinished.size();
+            } else if (each.terms.results()) {
+                unfinished.add(each);
+            } else {
+                break;
+            }
+        }
+        dispatcher.abandon(unfinished.subList(0, ahead));
+        unfinished.subList(0, ahead).forEach(each -> settle(each, new Result(RETURN, null)));
+    }
+
+    private void settle(ReceivedJob delivery, Result result) {
+        if (!unsettled.contains(delivery)) {
+            return; // the broker has refused an extension while its reply was being sent
+        }
+        if (delivery.settleTopic != null) {
+            request(delivery, result);
+        } else if (delivery.packetId != 0 && !result.equals(DONE)) {
+            negative.put(delivery, result);
+        }
+        forget(delivery);
+    }
+
+    private void answered(ReceivedJob delivery, String text, MqttMessage pubAck) {
+        if (Packets.reasonCode(pubAck) < Packets.FAILURE) {
+            return;
+        }
+        status.refusedSettlements.incrementAndGet();
+        status.log(
+                "the broker refused '"
+                        + text
+                        + "' for "
+                        + delivery
+                        + ": "
+                        + Packets.reason(pubAck));
+        if (unsettled.contains(delivery) && delivery.partitionOrdered) {
+            // Its successors must not run without it, and some may be in its batch.
+            disconnect.accept("the broker has taken back a job of an ordered partition");
+        } else if (unsettled.contains(delivery)) {
+            dispatcher.abandon(List.of(delivery));
+            forget(delivery);
+        }
+    }
+
+    /** Deliveries whose job has not ended. */
+    int unsettled() {
+        return unsettled.size();
+    }
+
+    /** Ends with the connection, and returns the deliveries whose job has not ended. */
+    List<ReceivedJob> close() {
+        extensions.values().forEach(timer -> timer.cancel(false));
+        return List.copyOf(unsettled);
+    }
+
+    private void forget(ReceivedJob delivery) {
+        unsettled.remove(delivery);
+        Future<?> extension = extensions.remove(delivery);
+        if (extension != null) {
+            extension.cancel(false);
+        }
+        credit += delivery.settleTopic == null ? 0 : 1;
+        for (ReceivedJob oldest = unacknowledged.peek();
+                oldest != null;
+                oldest = unacknowledged.peek()) {
+            if (oldest.settleTopic == null ? unsettled.contains(oldest) : credit == 0) {
+                return;
+            }
+            credit -= oldest.settleTopic == null ? 0 : 1;
+            unacknowledged.remove();
+            out.accept(pubAck(oldest, negative.remove(oldest)));
+        }
+    }
+
+    private static MqttMessage pubAck(ReceivedJob delivery, @Nullable Result negativeResult) {
+        if (negativeResult == null || !delivery.terms.results()) {
+            return Packets.acknowledgement(
+                    MqttMessageType.PUBACK,
+                    delivery.packetId,
+                    negativeResult == null ? 0 : Packets.FAILURE);
+        }
+        return MqttMessageBuilders.pubAck()
+                .packetId(delivery.packetId)
+                .reasonCode((byte) Packets.FAILURE)
+                .properties(withError(result(negativeResult.text()), negativeResult))
+                .build();
+    }
+
+    /** The properties that give RotaMQ a result in a PUBACK or DISCONNECT. */
+    static MqttProperties result(String text) {
+        MqttProperties properties = new MqttProperties();
+        properties.add(new MqttProperties.UserProperty(ReceivedJob.SETTLE_PROPERTY, text));
+        return properties;
+    }
+
+    private static MqttProperties withError(MqttProperties properties, Result result) {
+        if (result.error() != null) {
+            properties.add(new MqttProperties.UserProperty("rotamq-error", result.error()));
+        }
+        return properties;
+    }
+
+    private void request(ReceivedJob delivery, Result result) {
+        String topic = Objects.requireNonNull(delivery.settleTopic);
+        if (result.equals(DONE) && delivery.isBatched()) {
+            // Nothing follows from the answer, and QoS 1 would pace a batch by Receive Maximum.
+            publishes.sendAtQos0(Packets.publish(0, topic, result.text(), 0, false, 0));
+            return;
+        }
+        publishes.send(
+                packetId ->
+                        MqttMessageBuilders.publish()
+                                .messageId(packetId)
+                                .topicName(topic)
+                                .qos(MqttQoS.AT_LEAST_ONCE)
+                                .properties(withError(new MqttProperties(), result))
+                                .payload(Unpooled.wrappedBuffer(result.text().getBytes(UTF_8)))
+                                .build(),
+                pubAck -> answered(delivery, result.text(), pubAck));
+    }
+}

@@ -1,0 +1,109 @@
+package io.rotamq.runner.database;
+
+import io.rotamq.runner.handler.Job;
+import io.rotamq.runner.handler.JobGroup;
+import io.rotamq.worker.event.DeviceKey;
+import io.rotamq.worker.event.Event;
+import io.rotamq.worker.event.Message;
+import io.rotamq.worker.event.StreamPosition;
+import io.rotamq.worker.jdbc.JdbcStore;
+import io.rotamq.worker.position.JobOrigin;
+import io.rotamq.worker.store.Checkpoint;
+import io.rotamq.worker.store.Lease;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Says which checkpoint a job of one group belongs to. A checkpoint's generation is a digest of the
+ * group, the stream and the partition, so pools and brokers can share a table. Thread-safe.
+ */
+final class Checkpoints {
+    /** The gate needs no payload: a job brings its effect. */
+    private static final Message NO_MESSAGE = new Message("", new byte[0], List.of());
+
+    private static final long PER_PARTITION = 1;
+    private static final long PER_KEY = 2;
+
+    private final JobGroup group;
+    private final String scope;
+    private final Set<Long> checkedStreams = ConcurrentHashMap.newKeySet();
+
+    /** So that no job pays for a digest. */
+    private final Map<Source, Long> generations = new ConcurrentHashMap<>();
+
+    private record Source(long streamId, int partition) {}
+
+    /**
+     * @param name that of {@code --checkpoint}, or empty
+     */
+    Checkpoints(JobGroup group, String name) {
+        this.group = group;
+        scope = group.filter() + "\0" + name + "\0";
+    }
+
+    Event position(Job job) {
+        Source source = new Source(job.streamId(), job.partition());
+        long generation = generations.computeIfAbsent(source, this::generation);
+        return Event.of(StreamPosition.device(key(job)), generation, job.offset(), NO_MESSAGE);
+    }
+
+    private long generation(Source source) {
+        String stream = Long.toString(source.streamId());
+        return event(new StreamPosition(stream, source.partition(), 0, "")).key().generation();
+    }
+
+    JobOrigin origin(Job job) {
+        Instant time = job.time();
+        return new JobOrigin(
+                job.isRedriven() ? position(job.id(), job) : null,
+                position(job.metadata().get("after-dead-letter"), job),
+                time == null ? 0 : time.toEpochMilli());
+    }
+
+    private @Nullable Event position(@Nullable String id, Job job) {
+        return id == null
+                ? null
+                : StreamPosition.ofJobId(id, key(job)).map(this::event).orElse(null);
+    }
+
+    private String key(Job job) {
+        return group.ordersKeys() ? String.valueOf(job.key()) : "partition:" + job.partition();
+    }
+
+    private Event event(StreamPosition at) {
+        return new StreamPosition(scope + at.streamId(), at.partition(), at.offset(), at.key())
+                .event(NO_MESSAGE);
+    }
+
+    /**
+     * Throws IllegalArgumentException if the group had another kind of checkpoints, for under the
+     * new kind every job would look new.
+     */
+    void checkKind(Job job, JdbcStore store) {
+        if (checkedStreams.contains(job.streamId())) {
+            return;
+        }
+        DeviceKey key =
+                event(new StreamPosition(Long.toString(job.streamId()), -1, 0, "pool:kind")).key();
+        long wanted = group.ordersKeys() ? PER_KEY : PER_PARTITION;
+        try (Lease<?> lease = store.acquire(List.of(key))) {
+            long stored = lease.checkpoint(key).next();
+            if (stored == Checkpoint.UNKNOWN) {
+                lease.commit(List.of(new Checkpoint(key, wanted, new byte[0], 0, 0, null)));
+            } else if (stored != wanted) {
+                throw new IllegalArgumentException(
+                        "the database has this group's checkpoints per "
+                                + (stored == PER_KEY ? "key" : "partition")
+                                + ", and the group is "
+                                + group.type()
+                                + " now, so jobs could be applied twice. Change its type back, or"
+                                + " start new checkpoints with --checkpoint NAME");
+            }
+        }
+        checkedStreams.add(job.streamId());
+    }
+}

@@ -1,0 +1,119 @@
+package io.rotamq.runner.database;
+
+import static io.rotamq.tools.client.OptionValues.require;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.rotamq.runner.output.Output;
+import io.rotamq.runner.output.OutputOptions;
+import io.rotamq.worker.jdbc.JdbcOptions;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of {@code rotamq work} for a database; a picocli mixin. */
+public final class DatabaseOptions implements OutputOptions {
+    private static final int MAX_STATEMENT_BYTES = 1 << 20;
+
+    /** A runner never pauses inside a transaction, so a frozen one can lose its locks early. */
+    private static final Duration LEASE = Duration.ofSeconds(10);
+
+    @Option(
+            names = "--database",
+            paramLabel = "URL",
+            description =
+                    "Run a statement for each job, exactly once, in postgresql://USER@HOST/NAME, a"
+                            + " JDBC URL or a SQLite file. PGHOST, PGPASSWORD, ~/.pgpass and the"
+                            + " like fill in the rest.")
+    private @Nullable String database;
+
+    @Option(
+            names = "--sql",
+            paramLabel = "STATEMENT",
+            description =
+                    "The statement. Its parameters are :payload, :bytes, :topic, :key, :time,"
+                            + " :publisher, :id and :properties.")
+    private @Nullable String sql;
+
+    @Option(names = "--sql-file", paramLabel = "FILE", description = "A file with the statement.")
+    private @Nullable Path sqlFile;
+
+    @Option(
+            names = "--database-password-file",
+            paramLabel = "FILE",
+            description = "The database's password, read again for each connection.")
+    private @Nullable Path passwordFile;
+
+    @Option(
+            names = "--at-least-once",
+            description =
+                    "Keep no checkpoints, so a job may be applied twice. For shared and plain"
+                            + " groups, and other brokers.")
+    private boolean atLeastOnce;
+
+    @Option(
+            names = "--checkpoint",
+            paramLabel = "NAME",
+            description =
+                    "Keep the group's checkpoints under this name. With a new name, a replay is"
+                            + " applied again.")
+    private @Nullable String checkpoint;
+
+    @Option(
+            names = "--table-prefix",
+            paramLabel = "PREFIX",
+            description = "Starts the names of the checkpoints' tables (default: rotamq_).")
+    private @Nullable String tablePrefix;
+
+    @Override
+    public @Nullable Output output(Consumer<String> log) {
+        if (database == null) {
+            require(
+                    !atLeastOnce
+                            && Stream.of(sql, sqlFile, passwordFile, checkpoint, tablePrefix)
+                                    .allMatch(Objects::isNull),
+                    "--sql, --sql-file, --database-password-file, --at-least-once, --checkpoint and"
+                            + " --table-prefix need --database");
+            return null;
+        }
+        require((sql == null) != (sqlFile == null), "--database needs either --sql or --sql-file");
+        require(
+                !atLeastOnce || checkpoint == null && tablePrefix == null,
+                "--at-least-once keeps no checkpoints, so it takes neither --checkpoint nor"
+                        + " --table-prefix");
+        DatabaseAddress address = DatabaseAddress.parse(database, System.getenv());
+        if (passwordFile != null) {
+            require(address.isPostgres(), "SQLite takes no --database-password-file");
+            address = address.withPasswordFile(passwordFile);
+        }
+        JdbcOptions options = JdbcOptions.DEFAULT.withLease(LEASE);
+        return new DatabaseOutput(
+                address,
+                StatementScanner.scan(
+                        sql != null ? sql : read(Objects.requireNonNull(sqlFile)),
+                        address.isPostgres()),
+                tablePrefix == null ? options : options.withTablePrefix(tablePrefix),
+                atLeastOnce ? null : Objects.requireNonNullElse(checkpoint, ""),
+                log);
+    }
+
+    private static String read(Path file) {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(MAX_STATEMENT_BYTES + 1);
+            require(bytes.length <= MAX_STATEMENT_BYTES, "--sql-file is larger than 1 MiB");
+            return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+        } catch (CharacterCodingException e) {
+            throw new IllegalArgumentException("--sql-file " + file + " is not in UTF-8", e);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("cannot read --sql-file " + file + ": " + e, e);
+        }
+    }
+}

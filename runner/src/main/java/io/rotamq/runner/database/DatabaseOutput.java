@@ -1,0 +1,222 @@
+package io.rotamq.runner.database;
+
+import static io.rotamq.tools.client.OptionValues.require;
+
+import io.rotamq.runner.handler.Job;
+import io.rotamq.runner.handler.JobGroup;
+import io.rotamq.runner.handler.Outcome;
+import io.rotamq.runner.output.Output;
+import io.rotamq.worker.gate.HandlerException;
+import io.rotamq.worker.jdbc.JdbcOptions;
+import io.rotamq.worker.jdbc.JdbcStore;
+import io.rotamq.worker.store.StoreException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the statement for each job, a batch in a transaction, and judges failures. Thread-safe. */
+final class DatabaseOutput implements Output {
+    private static final int TRIES_UNDER_CONTENTION = 5;
+
+    private final DatabaseAddress address;
+    private final JobStatement statement;
+    private final @Nullable String checkpointName;
+    private final Consumer<String> log;
+    private final JdbcStore store;
+    private final RepeatLog repeats;
+    private final StoreLog storeLog;
+    private final boolean needsDetails;
+    private volatile boolean hasTables;
+    private volatile @Nullable Writer writer;
+
+    /**
+     * @param checkpointName null to keep no checkpoints, and so apply a job at least once
+     */
+    DatabaseOutput(
+            DatabaseAddress address,
+            JobStatement statement,
+            JdbcOptions options,
+            @Nullable String checkpointName,
+            Consumer<String> log) {
+        this.address = address;
+        this.statement = statement;
+        this.checkpointName = checkpointName;
+        this.log = log;
+        store = JdbcStore.of(address.url(), address::connect, options);
+        needsDetails =
+                statement.parameters().contains(Parameter.TIME)
+                        || statement.parameters().contains(Parameter.PUBLISHER);
+        storeLog = StoreLog.to(log);
+        repeats = new RepeatLog(log);
+    }
+
+    @Override
+    public @Nullable String probe() throws InterruptedException {
+        return interruptibly(
+                () -> {
+                    try {
+                        StatementCheck.run(store, statement, address.isPostgres());
+                    } catch (StoreException e) {
+                        return cause(Failure.of(e));
+                    }
+                    return checkpointName == null || hasTables ? null : createTables();
+                });
+    }
+
+    /** Only at the start: tables that vanish later must not come back empty unnoticed. */
+    private @Nullable String createTables() {
+        try {
+            store.createSchema();
+            hasTables = true;
+            return null;
+        } catch (StoreException e) {
+            return "cannot create the tables for checkpoints: " + cause(Failure.of(e));
+        }
+    }
+
+    private String cause(Failure failure) {
+        return address.url().replaceFirst("^jdbc:", "") + ": " + failure.message();
+    }
+
+    @Override
+    public void joined(JobGroup group) {
+        if (!group.durable()) {
+            List<Parameter> unknown =
+                    List.of(Parameter.ID, Parameter.KEY, Parameter.TIME, Parameter.PUBLISHER);
+            statement.parameters().stream()
+                    .filter(unknown::contains)
+                    .distinct()
+                    .forEach(
+                            each ->
+                                    log.accept(
+                                            each.label() + " is NULL: the group is not durable"));
+        }
+        if (checkpointName == null) {
+            writer = this::applyWithoutCheckpoint;
+            return;
+        }
+        require(
+                group.ordersKeys() || group.ordersPartitions(),
+                (group.durable()
+                                ? "the group's type is " + group.type()
+                                : "this is no durable group of RotaMQ")
+                        + ", so a repeated job cannot be told from a new one. Use a durable group"
+                        + " of type failover or key_shared, or give --at-least-once");
+        writer = new GatedWriter(store, statement, new Checkpoints(group, checkpointName), repeats);
+    }
+
+    private Outcome applyWithoutCheckpoint(List<Job> batch) {
+        store.transact(
+                transaction -> {
+                    for (Job job : batch) {
+                        transaction.batch(statement.sql(), statement.values(job));
+                    }
+                });
+        return Outcome.DONE;
+    }
+
+    @Override
+    public Outcome write(List<Job> batch) throws InterruptedException {
+        Writer current = Objects.requireNonNull(writer, "a job came before its group");
+        if (needsDetails && batch.stream().anyMatch(DatabaseOutput::lacksDetails)) {
+            return new Outcome.Unavailable(
+                    "the statement has :time or :publisher, which this broker's release does not"
+                            + " give; upgrade all of its nodes");
+        }
+        return Objects.requireNonNull(interruptibly(() -> write(current, batch)));
+    }
+
+    private static boolean lacksDetails(Job job) {
+        return job.streamId() >= 0 && !job.metadata().containsKey("time");
+    }
+
+    private Outcome write(Writer current, List<Job> batch) {
+        for (int tries = 1; ; tries++) {
+            Failure failure;
+            try {
+                return current.apply(batch);
+            } catch (IllegalArgumentException e) {
+                return new Outcome.Misconfigured(String.valueOf(e.getMessage()));
+            } catch (StoreException | HandlerException e) {
+                failure = Failure.of(e);
+            }
+            statement.renew();
+            if (batch.size() > 1 || tries >= triesAlone(failure)) {
+                return judge(failure, current, batch);
+            }
+        }
+    }
+
+    /** A job is blamed only for a failure of a statement that has just been prepared. */
+    private static int triesAlone(Failure failure) {
+        return switch (failure.kind()) {
+            case CONTENTION -> TRIES_UNDER_CONTENTION;
+            case BAD_JOB, FAILED_JOB, BAD_STATEMENT -> 2;
+            case UNAVAILABLE -> 1;
+        };
+    }
+
+    private Outcome judge(Failure failure, Writer current, List<Job> batch) {
+        boolean alone = batch.size() == 1;
+        Outcome retry = new Outcome.Retry(failure.message(), null);
+        return switch (failure.kind()) {
+            case BAD_JOB ->
+                    alone
+                            ? unlessUnavailable(
+                                    () -> current.refuse(batch.getFirst(), failure.message()))
+                            : new Outcome.Dead(failure.message());
+            // The statement was accepted, so a syntax error now is in a value, such as a tsquery.
+            case FAILED_JOB, BAD_STATEMENT -> retry;
+            // Smaller batches hold fewer locks.
+            case CONTENTION -> alone ? new Outcome.Unavailable(cause(failure)) : retry;
+            case UNAVAILABLE -> unlessUnavailable(() -> unavailable(failure));
+        };
+    }
+
+    private Outcome unavailable(Failure failure) {
+        if (!failure.isLockTimeout()) {
+            return new Outcome.Unavailable(cause(failure));
+        }
+        store.endExpiredLeases();
+        return new Outcome.Unavailable(
+                "another transaction, perhaps a frozen runner's, holds a lock in "
+                        + cause(failure));
+    }
+
+    private Outcome unlessUnavailable(Supplier<Outcome> step) {
+        try {
+            return step.get();
+        } catch (StoreException | HandlerException e) {
+            return new Outcome.Unavailable(cause(Failure.of(e)));
+        }
+    }
+
+    /** Only on a virtual thread does an interrupt end the wait for a socket, by closing it. */
+    private static <R> @Nullable R interruptibly(Callable<@Nullable R> work)
+            throws InterruptedException {
+        FutureTask<@Nullable R> task = new FutureTask<>(work);
+        Thread thread = Thread.ofVirtual().name("database").start(task);
+        try {
+            return task.get();
+        } catch (InterruptedException e) {
+            thread.interrupt();
+            throw e;
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException known
+                    ? known
+                    : new IllegalStateException(e.getCause());
+        }
+    }
+
+    @Override
+    public void close() {
+        repeats.flush();
+        store.close();
+        storeLog.close();
+    }
+}

@@ -1,0 +1,13 @@
+package io.rotamq.runner.gate;
+
+import io.rotamq.worker.annotation.Internal;
+import picocli.CommandLine.Command;
+
+/** {@code rotamq gate}, which only groups its subcommands. */
+@Internal
+@Command(
+        name = "gate",
+        description =
+                "List and resume the devices that the worker gate of the Java library has stopped.",
+        subcommands = {ListCommand.class, ResumeCommand.class})
+public final class GateCommand {}

@@ -1,0 +1,37 @@
+package io.rotamq.runner.handler;
+
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.Supplier;
+
+/**
+ * A job or batch that a handler has started.
+ *
+ * @param outcome completes on any thread, also after a stop
+ * @param stop gives the job up; to be called on the event loop
+ * @param errorOutput the end of what it has written about its failures
+ */
+public record Execution(
+        CompletableFuture<Outcome> outcome, Runnable stop, Supplier<String> errorOutput) {
+    static final Outcome STOPPED = new Outcome.Retry("stopped", null);
+
+    /** Runs work that blocks on a thread of its own. A stop interrupts it. */
+    public static Execution onThread(
+            ThreadFactory threads, Callable<Outcome> work, Supplier<String> errorOutput) {
+        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+        Runnable task =
+                () -> {
+                    try {
+                        outcome.complete(work.call());
+                    } catch (InterruptedException e) {
+                        outcome.complete(STOPPED);
+                    } catch (Exception e) {
+                        outcome.completeExceptionally(e);
+                    }
+                };
+        Thread thread = threads.newThread(task);
+        thread.start();
+        return new Execution(outcome, thread::interrupt, errorOutput);
+    }
+}

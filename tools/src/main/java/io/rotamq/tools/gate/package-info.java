@@ -1,5 +1,0 @@
-/** {@code rotamq gate}: lists and resumes stopped devices in a Java worker pool's database. */
-@NullMarked
-package io.rotamq.tools.gate;
-
-import org.jspecify.annotations.NullMarked;

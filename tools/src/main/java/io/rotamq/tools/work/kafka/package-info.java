@@ -1,7 +1,0 @@
-/** The output of {@code rotamq work} that forwards jobs to a Kafka topic. */
-@Internal
-@NullMarked
-package io.rotamq.tools.work.kafka;
-
-import io.rotamq.worker.annotation.Internal;
-import org.jspecify.annotations.NullMarked;
