@@ -1,5 +1,9 @@
 package io.rotamq.server;
 
+import io.rotamq.bridge.BridgeMetrics;
+import io.rotamq.bridge.BridgeRoutes;
+import io.rotamq.bridge.Bridges;
+import io.rotamq.bridge.local.LocalNode;
 import io.rotamq.core.Node;
 import io.rotamq.core.Shard;
 import io.rotamq.core.port.Authenticator;
@@ -11,10 +15,6 @@ import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.server.admin.AdminServer;
 import io.rotamq.server.adoption.Adoptions;
 import io.rotamq.server.api.Route;
-import io.rotamq.server.bridge.BridgeMetrics;
-import io.rotamq.server.bridge.BridgeRoutes;
-import io.rotamq.server.bridge.Bridges;
-import io.rotamq.server.bridge.local.LocalNode;
 import io.rotamq.server.clock.ClockMonitor;
 import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.config.settings.Configuration;

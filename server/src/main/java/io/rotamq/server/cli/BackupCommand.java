@@ -1,11 +1,11 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.commands.remote.AdminClient;
+import io.rotamq.commands.remote.JsonApiCommand;
+import io.rotamq.commands.terminal.CommandContext;
+import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.server.backup.BackupArchive;
-import io.rotamq.server.cli.remote.AdminClient;
-import io.rotamq.server.cli.remote.JsonApiCommand;
-import io.rotamq.server.cli.terminal.CommandContext;
-import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.text.FileErrors;
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;

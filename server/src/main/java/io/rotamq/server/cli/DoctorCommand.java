@@ -1,10 +1,10 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.commands.remote.RemoteCommand;
+import io.rotamq.commands.terminal.CommandContext;
+import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.server.api.ApiJson;
-import io.rotamq.server.cli.remote.RemoteCommand;
-import io.rotamq.server.cli.terminal.CommandContext;
-import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.config.Assignment;
 import io.rotamq.server.config.ConfigurationReader;
 import io.rotamq.server.config.LoadedConfiguration;

@@ -1,8 +1,8 @@
 package io.rotamq.server.cli;
 
-import io.rotamq.server.cli.terminal.CommandContext;
-import io.rotamq.server.cli.terminal.ExitStatus;
-import io.rotamq.server.cli.terminal.Table;
+import io.rotamq.commands.terminal.CommandContext;
+import io.rotamq.commands.terminal.ExitStatus;
+import io.rotamq.commands.terminal.Table;
 import io.rotamq.server.config.ConfigurationReader;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.mosquitto.MosquittoImport;

@@ -1,7 +1,7 @@
 package io.rotamq.server.cli;
 
-import io.rotamq.server.cli.terminal.CommandContext;
-import io.rotamq.server.cli.terminal.ExitStatus;
+import io.rotamq.commands.terminal.CommandContext;
+import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.server.security.UsersFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.commands.terminal.CommandContext;
+import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.replication.MajorityRecovery;
-import io.rotamq.server.cli.terminal.CommandContext;
-import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.config.parser.ConfigurationException;
 import java.io.IOException;
 import java.nio.file.Path;

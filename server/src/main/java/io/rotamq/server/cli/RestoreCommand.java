@@ -1,10 +1,10 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.commands.terminal.CommandContext;
+import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.server.backup.BackupArchive;
 import io.rotamq.server.backup.Restore;
-import io.rotamq.server.cli.terminal.CommandContext;
-import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.config.LoadedConfiguration;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.config.settings.ClusterSettings;

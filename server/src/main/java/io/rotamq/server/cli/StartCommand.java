@@ -1,10 +1,10 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.commands.terminal.CommandContext;
+import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.server.RestartingBroker;
 import io.rotamq.server.RunningBroker;
 import io.rotamq.server.StartException;
-import io.rotamq.server.cli.terminal.CommandContext;
-import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.config.ConfigurationSource;
 import io.rotamq.server.config.LoadedConfiguration;
 import io.rotamq.server.config.parser.ConfigurationException;

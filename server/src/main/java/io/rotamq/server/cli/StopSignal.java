@@ -1,6 +1,6 @@
 package io.rotamq.server.cli;
 
-import io.rotamq.server.cli.terminal.ExitStatus;
+import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.server.reload.HangupSignal;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;

@@ -1,5 +1,8 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.commands.terminal.CommandContext;
+import io.rotamq.commands.terminal.ExitStatus;
+import io.rotamq.commands.terminal.Table;
 import io.rotamq.core.durable.Content;
 import io.rotamq.core.durable.MessageRecord;
 import io.rotamq.core.port.Store;
@@ -7,9 +10,6 @@ import io.rotamq.core.port.Store.Kind;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.core.stream.CatalogRecord;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.server.cli.terminal.CommandContext;
-import io.rotamq.server.cli.terminal.ExitStatus;
-import io.rotamq.server.cli.terminal.Table;
 import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.storage.StoreView;
 import io.rotamq.storage.cold.ColdUsage;

@@ -1,11 +1,11 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.commands.remote.RemoteCommand;
+import io.rotamq.commands.terminal.CommandContext;
+import io.rotamq.commands.terminal.ExitStatus;
+import io.rotamq.commands.terminal.JsonTables;
 import io.rotamq.server.api.Role;
 import io.rotamq.server.api.access.TokensFile;
-import io.rotamq.server.cli.remote.RemoteCommand;
-import io.rotamq.server.cli.terminal.CommandContext;
-import io.rotamq.server.cli.terminal.ExitStatus;
-import io.rotamq.server.cli.terminal.JsonTables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.formats.tls.TlsRuntime;
 import io.rotamq.server.Broker;
-import io.rotamq.server.cli.terminal.CommandContext;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;

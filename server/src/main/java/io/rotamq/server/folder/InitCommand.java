@@ -1,8 +1,8 @@
 package io.rotamq.server.folder;
 
 import io.rotamq.cluster.supervisor.Peer;
-import io.rotamq.server.cli.terminal.CommandContext;
-import io.rotamq.server.cli.terminal.ExitStatus;
+import io.rotamq.commands.terminal.CommandContext;
+import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.server.config.parser.ValueTypes;
 import io.rotamq.server.text.FileErrors;
 import java.io.IOException;

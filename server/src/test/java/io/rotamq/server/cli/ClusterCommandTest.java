@@ -3,12 +3,12 @@ package io.rotamq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.core.port.EventLog;
 import io.rotamq.server.Broker;
 import io.rotamq.server.admin.AdminServer;
 import io.rotamq.server.admin.NoGroups;
 import io.rotamq.server.admin.NoPublisher;
-import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.config.settings.AdminAccess;
 import io.rotamq.server.config.settings.Listener;
 import io.rotamq.server.status.Durability;

@@ -2,8 +2,8 @@ package io.rotamq.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.server.Broker;
-import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.TestBroker;
 import java.io.IOException;

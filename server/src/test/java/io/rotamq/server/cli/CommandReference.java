@@ -1,8 +1,8 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.commands.remote.AdminOptions;
+import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.server.Broker;
-import io.rotamq.server.cli.remote.AdminOptions;
-import io.rotamq.server.cli.terminal.CommandContext;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.lang.reflect.Field;

@@ -3,8 +3,8 @@ package io.rotamq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.server.Broker;
-import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.testkit.process.FreePort;
 import java.io.IOException;
 import java.io.PrintWriter;

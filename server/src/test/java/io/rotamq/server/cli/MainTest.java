@@ -2,7 +2,7 @@ package io.rotamq.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.server.cli.terminal.CommandContext;
+import io.rotamq.commands.terminal.CommandContext;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;

@@ -3,9 +3,9 @@ package io.rotamq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rotamq.commands.connection.ConfiguredPorts;
+import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.server.Broker;
-import io.rotamq.server.cli.connection.ConfiguredPorts;
-import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.server.config.Assignment;
 import io.rotamq.server.config.ConfigurationReader;
 import io.rotamq.server.config.settings.Configuration;

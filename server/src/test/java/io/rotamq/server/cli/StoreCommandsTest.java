@@ -2,10 +2,10 @@ package io.rotamq.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.core.durable.Content;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
-import io.rotamq.server.cli.terminal.CommandContext;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;

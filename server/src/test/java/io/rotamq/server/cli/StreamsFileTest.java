@@ -3,9 +3,9 @@ package io.rotamq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.server.Broker;
 import io.rotamq.server.StartException;
-import io.rotamq.server.cli.terminal.ExitStatus;
 import io.rotamq.server.config.Assignment;
 import io.rotamq.server.config.ConfigurationReader;
 import io.rotamq.testkit.ConnectPacket;

@@ -1,0 +1,342 @@
+package io.rotamq.commands.group;
+
+import io.rotamq.commands.remote.AdminClient;
+import io.rotamq.commands.remote.JsonApiCommand;
+import io.rotamq.commands.remote.ListOptions;
+import io.rotamq.commands.remote.OptionFlags;
+import io.rotamq.commands.remote.RemoteCommand;
+import io.rotamq.commands.terminal.CommandContext;
+import io.rotamq.commands.terminal.GroupTables;
+import io.rotamq.commands.terminal.OptionSections;
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.stream.model.Position;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+/** {@code rotamq groups}, for plain and durable groups alike. */
+@Command(
+        name = "groups",
+        description = "Shows and changes the plain and durable groups of a running broker.",
+        addMethodSubcommands = false)
+public final class GroupsCommand extends RemoteCommand.WithUsage {
+    static final String RULES = "/sharing/rules";
+    static final String GROUP = "/api/v1/group";
+
+    private GroupsCommand(CommandContext context) {
+        super(context);
+    }
+
+    public static CommandLine commandLine(CommandContext context, String asked) {
+        GroupsCommand command = new GroupsCommand(context);
+        Map<String, Supplier<Object>> all = new LinkedHashMap<>();
+        all.put("create", () -> PoolCommands.Create.command(context));
+        all.put("list", () -> new Listing(context));
+        all.put(
+                "show",
+                () ->
+                        new OptionSections()
+                                .section(
+                                        "Options", "--all-options", "--json", "--search", "--limit")
+                                .applyTo(CommandSpec.forAnnotatedObject(new Show(context))));
+        all.put("set", () -> set(context));
+        all.put("pause", () -> "pause");
+        all.put("resume", () -> "resume");
+        all.put("seek", () -> "seek");
+        all.put(
+                "jobs",
+                () ->
+                        new OptionSections()
+                                .section(
+                                        "Options", "--state", "--key", "--limit", "--retry",
+                                        "--skip", "--json")
+                                .applyTo(
+                                        CommandSpec.forAnnotatedObject(
+                                                new JobCommands.Jobs(context))));
+        all.put("job", () -> new JobCommands.Job(context));
+        all.put(
+                "dead-letters",
+                () ->
+                        new OptionSections()
+                                .section(
+                                        "Looking",
+                                        "--errors",
+                                        "--error",
+                                        "--search",
+                                        "--newest-first",
+                                        "--limit",
+                                        "--show",
+                                        "--json")
+                                .section("Deciding", "--redrive", "--discard")
+                                .applyTo(
+                                        CommandSpec.forAnnotatedObject(
+                                                new DeadLettersCommand(context))));
+        all.put("make-durable", () -> new PoolCommands.MakeDurable(context));
+        all.put("purge", () -> "purge");
+        all.put("delete", () -> "delete");
+        all.put("rules", () -> "rules");
+        all.put("reset", () -> "reset");
+        return command.withNeeded(all, asked);
+    }
+
+    private static CommandSpec set(CommandContext context) {
+        return new OptionSections()
+                .section("Order", "--type", "--key")
+                .section(
+                        "Failing jobs",
+                        "--retry-for",
+                        "--max-attempts",
+                        "--ack-timeout",
+                        "--on-reject",
+                        "--dead-letter-topic")
+                .section("Pace", "--max-rate", "--max-running", "--max-inflight")
+                .section("Sharing rules, for several groups", "--share", "--filter")
+                .applyTo(OptionFlags.add(new SetGroupCommand(context), GroupOption.ALL, null));
+    }
+
+    /** Reads the figures of all nodes, or of the one that is asked. */
+    abstract static class Reading extends JsonApiCommand {
+        @Mixin ListOptions list = new ListOptions();
+
+        @Option(
+                names = "--all-nodes",
+                description =
+                        "With --json, add up the figures of all nodes, as tables do; implied by the"
+                                + " options that search, sort or limit.")
+        private boolean allNodes;
+
+        Reading(CommandContext context) {
+            super(context);
+        }
+
+        abstract JsonNode ofAllNodes(AdminClient broker) throws AdminClient.Failed;
+
+        /** The query for one node's figures; null if that route cannot answer. */
+        abstract @Nullable Map<String, String> localQuery() throws AdminClient.Failed;
+
+        @Override
+        protected void execute(AdminClient broker) throws AdminClient.Failed {
+            Map<String, String> local = allNodes || list.isSet() ? null : localQuery();
+            if (local != null && printsJson()) {
+                print(broker.get("/groups", local));
+                return;
+            }
+            try {
+                print(ofAllNodes(broker));
+            } catch (AdminClient.Failed e) {
+                // A broker without tokens serves only this route to other machines.
+                if (local == null || !e.isForbidden()) {
+                    throw e;
+                }
+                print(broker.get("/groups", local));
+            }
+        }
+    }
+
+    @Command(name = "list", description = "Lists all groups, and what needs attention.")
+    static final class Listing extends Reading {
+        @Option(names = "--sort", paramLabel = "ORDER", description = "name or backlog.")
+        private String sort = "";
+
+        @Option(names = "--problems", description = "Only the groups that need attention.")
+        private boolean problems;
+
+        Listing(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        JsonNode ofAllNodes(AdminClient broker) throws AdminClient.Failed {
+            Map<String, String> query =
+                    problems ? Map.of("sort", sort, "problems", "true") : Map.of("sort", sort);
+            return list.fetch(broker, "/api/v1/groups", query, "items");
+        }
+
+        @Override
+        @Nullable Map<String, String> localQuery() {
+            return sort.isEmpty() && !problems ? Map.of() : null;
+        }
+
+        @Override
+        protected void table(JsonNode answer) {
+            GroupTables.list(answer, context.out());
+        }
+    }
+
+    @Command(
+            name = "show",
+            headerHeading = "Example:%n  rotamq groups show billing%n%n",
+            description =
+                    "Shows one group: its backlog, options, workers, running jobs and warnings.")
+    static final class Show extends Reading {
+        @Mixin private GroupArguments group = new GroupArguments();
+
+        @Option(
+                names = "--all-options",
+                description = "Also list the options that have their default.")
+        private boolean allOptions;
+
+        Show(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        JsonNode ofAllNodes(AdminClient broker) throws AdminClient.Failed {
+            return list.fetch(broker, GROUP, group.query(), "members");
+        }
+
+        @Override
+        @Nullable Map<String, String> localQuery() throws AdminClient.Failed {
+            return group.query().containsKey("filter") ? group.query() : null;
+        }
+
+        @Override
+        protected void table(JsonNode answer) {
+            GroupTables.group(answer, allOptions, context.out());
+        }
+    }
+
+    @Command(name = "pause", description = "Stops a group's deliveries; its messages wait.")
+    int pause(@Mixin JsonOptions api, @Mixin GroupArguments group) {
+        return run(api, broker -> broker.post(group.path("/pause"), Map.of()), this::printState);
+    }
+
+    @Command(name = "resume", description = "Lets a paused group deliver again.")
+    int resume(@Mixin JsonOptions api, @Mixin GroupArguments group) {
+        return run(api, broker -> broker.post(group.path("/resume"), Map.of()), this::printState);
+    }
+
+    @Command(
+            name = "seek",
+            description = {
+                "Moves a group, to replay or to skip messages.",
+                "A plain group can only move to latest, which drops its backlog."
+            })
+    int seek(
+            @Mixin JsonOptions api,
+            @Parameters(index = "0", paramLabel = "SHARE", description = GroupArguments.NAME)
+                    String share,
+            @Parameters(
+                            index = "1..2",
+                            arity = "1..2",
+                            hideParamSyntax = true,
+                            paramLabel = "[FILTER] POSITION",
+                            description = Position.ALLOWED + ".")
+                    List<String> rest,
+            @Option(names = "--partition", paramLabel = "N", description = "Default: all.")
+                    @Nullable String partition) {
+        return run(
+                api,
+                broker -> {
+                    String path =
+                            GROUP
+                                    + "/seek"
+                                    + AdminClient.query(
+                                            GroupArguments.query(
+                                                    share,
+                                                    rest.size() > 1 ? rest.getFirst() : null));
+                    return broker.post(path, seekRequest(rest.getLast(), partition));
+                },
+                answer -> {
+                    printLine("Moved to " + answer.path("to").asString("") + ".");
+                    printState(answer);
+                });
+    }
+
+    public static Map<String, String> seekRequest(String position, @Nullable String partition) {
+        return partition == null
+                ? Map.of("to", position)
+                : Map.of("to", position, "partition", partition);
+    }
+
+    private void printState(JsonNode answer) {
+        printLine(GroupTables.state(answer));
+    }
+
+    @Command(name = "purge", description = "Drops a plain group's backlog, on all nodes.")
+    int purge(@Mixin JsonOptions api, @Mixin GroupArguments group) {
+        return run(
+                api,
+                broker -> broker.delete(GROUP + "/backlog", group.query()),
+                answer -> printLine("Messages purged: " + answer.path("purged").asLong(0)));
+    }
+
+    @Command(
+            name = "delete",
+            description = {
+                "Deletes a durable group that has finished its jobs. Its dead letters stay.",
+                "A stream that keeps jobs until they are acknowledged goes with its last group.",
+                "A plain group is deleted once no worker is connected, by ending the subscriptions"
+                        + " of the offline ones."
+            })
+    int delete(
+            @Mixin JsonOptions api,
+            @Mixin GroupArguments group,
+            @Option(names = "--discard", description = "Give up its unfinished jobs.")
+                    boolean discard) {
+        return run(
+                api,
+                broker -> {
+                    Map<String, String> query = new HashMap<>(group.query());
+                    query.put("discard", Boolean.toString(discard));
+                    return broker.delete(GROUP, query);
+                },
+                answer -> {
+                    String stream = answer.path("deleted-stream").asString("");
+                    printLine(
+                            "Deleted "
+                                    + answer.path("deleted").asString("")
+                                    + (stream.isEmpty() ? "." : " and the stream " + stream + "."));
+                });
+    }
+
+    @Command(
+            name = "rules",
+            description = {
+                "Lists the sharing rules in the order in which they are matched, and the default.",
+                "A plain group takes each option from the newest runtime rule that sets it, else"
+                        + " from the first matching rule of the file."
+            })
+    int rules(@Mixin JsonOptions api) {
+        return run(
+                api,
+                broker -> broker.get(RULES, Map.of()),
+                answer -> GroupTables.rules(answer, context.out()));
+    }
+
+    @Command(
+            name = "reset",
+            description = {
+                "Removes the sharing rule that was set at run time for the named plain group, or"
+                        + " for exactly these patterns.",
+                "The groups then use the configuration file, or another matching rule."
+            })
+    int reset(
+            @Mixin JsonOptions api,
+            @Mixin GroupArguments group,
+            @Mixin SetGroupCommand.Patterns patterns) {
+        return run(
+                api,
+                broker -> {
+                    Map<String, String> rule = patterns.of(group);
+                    if (group.isSet()) {
+                        rule.putAll(group.query());
+                        if (!rule.containsKey("filter")) {
+                            rule.put("filter", broker.get(GROUP, rule).path("filter").asString(""));
+                        }
+                    }
+                    return broker.delete(RULES, rule);
+                },
+                answer -> GroupTables.changed("reset", answer, context.out()));
+    }
+}

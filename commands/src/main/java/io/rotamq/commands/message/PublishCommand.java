@@ -1,0 +1,116 @@
+package io.rotamq.commands.message;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.rotamq.commands.remote.AdminClient;
+import io.rotamq.commands.remote.JsonApiCommand;
+import io.rotamq.commands.terminal.CommandContext;
+import io.rotamq.commands.terminal.ExitStatus;
+import io.rotamq.server.text.FileErrors;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+/** {@code rotamq publish}. */
+@Command(name = "publish", description = "Publishes one message through the admin port.")
+public final class PublishCommand extends JsonApiCommand {
+    private static final int MAX_FILE_BYTES = 16 << 20;
+
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic name.")
+    private String topic = "";
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "PAYLOAD",
+            description = "The payload, as text.")
+    private String payload = "";
+
+    @Option(
+            names = "--file",
+            paramLabel = "FILE",
+            description = "Read the payload from a file of up to 16 MiB.")
+    private @Nullable Path file;
+
+    @Option(
+            names = {"-q", "--qos"},
+            paramLabel = "QOS",
+            description = "0, 1 (default) or 2.")
+    private @Nullable String qos;
+
+    @Option(
+            names = {"-r", "--retain"},
+            description = "Retain it.")
+    private boolean retain;
+
+    @Option(
+            names = "--property",
+            paramLabel = "NAME=VALUE",
+            description = "An MQTT 5 property, such as content-type or message-expiry; repeatable.")
+    private Map<String, String> properties = new LinkedHashMap<>();
+
+    @Option(
+            names = "--user-property",
+            paramLabel = "NAME=VALUE",
+            description = "A user property; repeatable.")
+    private List<String> userProperties = new ArrayList<>();
+
+    public PublishCommand(CommandContext context) {
+        super(context);
+    }
+
+    @Override
+    protected void execute(AdminClient broker) throws AdminClient.Failed {
+        Map<String, Object> all = new HashMap<>(properties);
+        if (!userProperties.stream().allMatch(pair -> pair.contains("="))) {
+            throw new AdminClient.Failed("--user-property needs NAME=VALUE", ExitStatus.USAGE);
+        }
+        all.put(
+                "user-properties",
+                userProperties.stream().map(pair -> List.of(pair.split("=", 2))).toList());
+        Map<String, Object> body =
+                new HashMap<>(Map.of("topic", topic, "retain", retain, "properties", all));
+        body.put("qos", qos);
+        body.put(
+                "payload-base64",
+                Base64.getEncoder()
+                        .encodeToString(file == null ? payload.getBytes(UTF_8) : read(file)));
+        print(broker.post("/api/v1/publish", body));
+    }
+
+    @Override
+    protected void table(JsonNode answer) {
+        printLine(
+                answer.path("matched").asBoolean(false)
+                        ? "Published"
+                        : "Published; no subscription matched");
+    }
+
+    private byte[] read(Path source) throws AdminClient.Failed {
+        if (!payload.isEmpty()) {
+            throw new AdminClient.Failed("give PAYLOAD or --file, not both", ExitStatus.USAGE);
+        }
+        try (InputStream in = Files.newInputStream(source)) {
+            byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
+            if (bytes.length > MAX_FILE_BYTES) {
+                throw new AdminClient.Failed(
+                        source + ": exceeds the limit of 16 MiB", ExitStatus.USAGE);
+            }
+            return bytes;
+        } catch (IOException e) {
+            throw new AdminClient.Failed(source + ": " + FileErrors.cause(e), ExitStatus.USAGE);
+        }
+    }
+}

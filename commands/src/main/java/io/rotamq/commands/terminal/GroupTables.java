@@ -1,0 +1,412 @@
+package io.rotamq.commands.terminal;
+
+import io.rotamq.mqtt.Internal;
+import io.rotamq.server.text.Durations;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Prints the API's groups as tables. */
+@Internal
+public final class GroupTables {
+    private static final Set<String> NAMES = Set.of("share", "filter", "origin", "name", "rule");
+
+    private GroupTables() {}
+
+    public static void list(JsonNode answer, PrintWriter out) {
+        List<JsonNode> groups = new ArrayList<>(answer.path("groups").values());
+        groups.sort(
+                Comparator.comparing((JsonNode group) -> text(group, "share"))
+                        .thenComparing(group -> text(group, "filter")));
+        groups.addAll(answer.path("items").values()); // of all nodes, already in order
+
+        Table table =
+                new Table(
+                        "SHARE",
+                        "FILTER",
+                        "STRATEGY",
+                        "WORKERS",
+                        "CONNECTED",
+                        "BACKLOG",
+                        "FAILING",
+                        "DELIVERED",
+                        "ACKNOWLEDGED",
+                        "REDISPATCHED",
+                        "DROPPED",
+                        "DEAD LETTERS",
+                        "STREAM",
+                        "SHARING RULE");
+        for (JsonNode group : groups) {
+            table.add(
+                    text(group, "share"),
+                    text(group, "filter"),
+                    text(group, "strategy"),
+                    text(group, "members"),
+                    text(group, "connected"),
+                    text(group.path("waiting"), "messages"),
+                    orDash(group.at("/failing/jobs")),
+                    text(group, "delivered"),
+                    text(group, "acknowledged"),
+                    text(group, "redispatched"),
+                    sum(group.path("dropped")),
+                    orDash(group.at("/dead-letters/waiting")),
+                    orDash(group.path("stream")),
+                    isDurable(group) ? "-" : text(group, "rule"));
+        }
+        table.print(out);
+        out.println(groups.size() + (groups.size() == 1 ? " group" : " groups"));
+        groups.forEach(group -> problems(name(group) + ": ", group, out));
+        problems("", answer, out);
+    }
+
+    /** One line on a group after a change. */
+    public static String state(JsonNode group) {
+        return "%s: %s, %s, backlog %s"
+                .formatted(
+                        name(group),
+                        kind(group),
+                        text(group, "strategy"),
+                        group.at("/waiting/messages").asString(""));
+    }
+
+    /** A group after a change of these options. */
+    public static void options(JsonNode group, Collection<String> keys, PrintWriter out) {
+        identity(group).print(out);
+        behaviour(group, out);
+        new OptionTable(group).only(keys).print(out);
+    }
+
+    /**
+     * Prints one group.
+     *
+     * @param allOptions whether to list the options that have their default too
+     */
+    public static void group(JsonNode group, boolean allOptions, PrintWriter out) {
+        Table facts = identity(group);
+        if (group.hasNonNull("next")) {
+            facts.add("next", text(group, "next"));
+        }
+        backlog(group, facts);
+        if (group.has("scale")) {
+            scale(group, facts);
+        }
+        facts.print(out);
+        behaviour(group, out);
+        OptionTable options = new OptionTable(group);
+        (allOptions ? options : options.changed()).print(out);
+        if (!group.path("members").isEmpty()) {
+            out.println();
+            members(group.path("members"), out);
+        }
+        if (!group.path("jobs").isEmpty()) {
+            out.println();
+            JsonTables.rows(
+                    group.path("jobs"),
+                    out,
+                    "client-id",
+                    "partition",
+                    "offset",
+                    "key",
+                    "attempt",
+                    "running-seconds");
+        }
+        problems("", group, out);
+    }
+
+    private static Table identity(JsonNode group) {
+        Table facts = new Table("GROUP", name(group));
+        facts.add("kind", kind(group));
+        facts.add(
+                isDurable(group) ? "type" : "strategy",
+                text(group, "strategy") + origin(group, "strategy-origin"));
+        if (group.hasNonNull("key-origin") || isDurable(group)) {
+            facts.add("key", text(group.path("settings"), "key") + origin(group, "key-origin"));
+        }
+        if (!isDurable(group)) {
+            facts.add("sharing rule", text(group, "rule"));
+        }
+        return facts;
+    }
+
+    private static void behaviour(JsonNode group, PrintWriter out) {
+        JsonNode options = group.path("settings");
+        String order =
+                isDurable(group)
+                        ? PoolText.order(text(group, "strategy"), text(options, "key"))
+                        : "";
+        out.println();
+        Stream.of(order, text(group, "retries"), PoolText.pace(options))
+                .filter(sentence -> !sentence.isEmpty())
+                .forEach(sentence -> out.println(Table.escapeControls(sentence)));
+    }
+
+    private static String origin(JsonNode group, String field) {
+        return group.hasNonNull(field) ? ": " + text(group, field) : "";
+    }
+
+    private static String kind(JsonNode group) {
+        return (isDurable(group) ? "durable in stream " + text(group, "stream") : "plain")
+                + (group.path("paused").asBoolean(false) ? ", paused" : "");
+    }
+
+    private static boolean isDurable(JsonNode group) {
+        return group.hasNonNull("stream");
+    }
+
+    private static void scale(JsonNode group, Table facts) {
+        JsonNode letters = group.path("dead-letters");
+        if (letters.hasNonNull("topic") || letters.path("waiting").asLong(0) > 0) {
+            facts.add(
+                    "dead letters",
+                    letters.hasNonNull("stream")
+                            ? "%s in stream %s"
+                                    .formatted(
+                                            orDash(letters.path("waiting")),
+                                            text(letters, "stream"))
+                            : "published to "
+                                    + text(letters, "topic")
+                                    + (letters.path("kept").asBoolean(false)
+                                            ? ", which nobody reads, so the default stream keeps"
+                                                    + " them"
+                                            : ", not stored"));
+        }
+        JsonNode scale = group.path("scale");
+        facts.add("running", text(group, "in-flight"));
+        JsonNode failing = group.path("failing");
+        if (failing.path("jobs").asLong(0) > 0) {
+            facts.add(
+                    "failing",
+                    "%s, the oldest for %s"
+                            .formatted(
+                                    text(failing, "jobs"),
+                                    Durations.rough(
+                                            Math.round(
+                                                    failing.path("oldest-seconds").asDouble(0)
+                                                            * 1e3))));
+        }
+        if (failing.path("parked").asLong(0) > 0) {
+            facts.add("parked", text(failing, "parked"));
+        }
+        facts.add("oldest job", seconds(scale.path("oldest-job-seconds")));
+        facts.add("job time", seconds(scale.path("job-seconds")));
+        facts.add(
+                "workers",
+                "%s connected, %s could be busy"
+                        .formatted(text(group, "connected"), text(scale, "useful-workers")));
+    }
+
+    static void problems(String prefix, JsonNode subject, PrintWriter out) {
+        for (JsonNode problem : subject.path("problems").values()) {
+            out.println();
+            out.println(Table.escapeControls("warning: " + prefix + text(problem, "text")));
+            out.println(Table.escapeControls("  " + text(problem, "fix")));
+        }
+    }
+
+    private static void backlog(JsonNode group, Table facts) {
+        JsonNode waiting = group.path("waiting");
+        if (isDurable(group)) {
+            facts.add("backlog", text(waiting, "messages") + " messages");
+        } else {
+            facts.add(
+                    "backlog",
+                    "%s messages, %s bytes, in %s %s, the longest %s"
+                            .formatted(
+                                    text(waiting, "messages"),
+                                    text(waiting, "bytes"),
+                                    text(waiting, "lines"),
+                                    waiting.path("lines").asInt(0) == 1 ? "queue" : "queues",
+                                    text(waiting, "longest-line")));
+        }
+        JsonNode disk = group.path("disk");
+        if (disk.path("messages").asLong(0) > 0) {
+            facts.add(
+                    "on disk",
+                    "%s messages, %s bytes; the quota is %s bytes"
+                            .formatted(
+                                    text(disk, "messages"),
+                                    text(disk, "bytes"),
+                                    text(disk, "quota")));
+        }
+        if (group.hasNonNull("limit")) {
+            facts.add("limit", JsonTables.limit(group.path("limit")));
+        }
+        if (waiting.path("keys-in-flight").asInt(0) > 0) {
+            facts.add("keys", text(waiting, "keys-in-flight") + " in flight");
+        }
+        if (waiting.path("publishers-slowed").asBoolean(false)) {
+            facts.add("publishers", "are slowed");
+        }
+        if (waiting.path("dropping-oldest").asBoolean(false)) {
+            facts.add("overflow", "drops the oldest: slowing publishers did not help in time");
+        }
+        facts.add("dropped", dropped(group.path("dropped")));
+    }
+
+    private static void members(JsonNode members, PrintWriter out) {
+        Table table =
+                new Table(
+                        "WORKER",
+                        "NODE",
+                        "CONNECTION",
+                        "QOS",
+                        "WINDOW",
+                        "DELIVERED",
+                        "ACKNOWLEDGED",
+                        "REFUSED",
+                        "REDISPATCHED",
+                        "STATE",
+                        "OLDEST JOB",
+                        "KEYS");
+        for (JsonNode member : members.values()) {
+            table.add(
+                    text(member, "client-id"),
+                    text(member, "node"),
+                    connection(member),
+                    text(member, "qos"),
+                    window(member),
+                    text(member, "delivered"),
+                    text(member, "acknowledged"),
+                    text(member, "refused"),
+                    text(member, "redispatched"),
+                    member.path("stuck").asBoolean(false) ? "stuck" : orDash(member.path("state")),
+                    member.path("in-flight").asInt(0) == 0
+                            ? "-"
+                            : seconds(member.path("longest-running-seconds")),
+                    keys(member.path("key-filters")));
+        }
+        table.print(out);
+    }
+
+    public static void rules(JsonNode answer, PrintWriter out) {
+        Table table = new Table("SHARE", "FILTER", "FROM", "OPTIONS");
+        for (JsonNode rule : answer.path("rules").values()) {
+            table.add(
+                    text(rule, "share"),
+                    text(rule, "filter"),
+                    text(rule, "name"),
+                    assignments(rule));
+        }
+        JsonNode standard = withAuto(answer, "default");
+        table.add("(others)", "", text(standard, "rule"), assignments(standard));
+        table.print(out);
+    }
+
+    /** Prints the action and the number of groups that it affected. */
+    public static void changed(String done, JsonNode answer, PrintWriter out) {
+        String share = text(answer, "share");
+        String filter = text(answer, "filter");
+        String which =
+                share.equals("*") && filter.equals("*")
+                        ? "the default"
+                        : "share " + share + ", filter " + filter;
+        int groups = answer.path("groups").asInt(0);
+        out.println(
+                Table.escapeControls(
+                        done
+                                + ": "
+                                + which
+                                + "; "
+                                + groups
+                                + (groups == 1 ? " group matches" : " groups match")
+                                + " now"));
+    }
+
+    private static String name(JsonNode group) {
+        return "$share/" + text(group, "share") + "/" + text(group, "filter");
+    }
+
+    private static String connection(JsonNode member) {
+        if (member.path("connected").asBoolean(false)) {
+            return text(member, "remote-address");
+        }
+        return member.path("keeps-turn").asBoolean(false) ? "offline, keeps its turn" : "offline";
+    }
+
+    private static String orDash(JsonNode value) {
+        return value.isNull() ? "-" : value.asString("-");
+    }
+
+    private static String seconds(JsonNode value) {
+        return value.isNumber() ? value.asString() + " s" : "-";
+    }
+
+    private static String window(JsonNode member) {
+        if (!member.has("window")) {
+            return "-";
+        }
+        String used = text(member, "window-used") + "/" + text(member, "window");
+        return member.path("socket-full").asBoolean(false) ? used + " socket full" : used;
+    }
+
+    private static String keys(JsonNode filters) {
+        return filters.isEmpty()
+                ? "*"
+                : filters.values().stream()
+                        .map(each -> each.asString(""))
+                        .collect(Collectors.joining(" "));
+    }
+
+    /**
+     * Options as they stand in a file of dotted keys: {@code strategy=sticky
+     * backlog.overflow=slow}.
+     */
+    private static String assignments(JsonNode object) {
+        List<String> parts = new ArrayList<>();
+        for (Map.Entry<String, JsonNode> each : object.properties()) {
+            String key = each.getKey();
+            if (NAMES.contains(key)) {
+                continue;
+            }
+            if (each.getValue().isObject()) {
+                each.getValue()
+                        .properties()
+                        .forEach(inner -> parts.add(key + "." + assignment(inner)));
+            } else {
+                parts.add(assignment(each));
+            }
+        }
+        return String.join(" ", parts);
+    }
+
+    /** The options in that field of an answer, with {@code auto} where the answer says so. */
+    private static JsonNode withAuto(JsonNode answer, String field) {
+        JsonNode options = answer.path(field).deepCopy();
+        for (JsonNode key : answer.path("automatic")) {
+            String[] path = key.asString("").split("\\.", 2);
+            if (path.length == 2 && options.path(path[0]) instanceof ObjectNode section) {
+                section.put(path[1], "auto");
+            }
+        }
+        return options;
+    }
+
+    private static String assignment(Map.Entry<String, JsonNode> option) {
+        JsonNode value = option.getValue();
+        return option.getKey() + "=" + (value.isArray() ? keys(value) : value.asString(""));
+    }
+
+    private static String dropped(JsonNode reasons) {
+        return reasons.isEmpty()
+                ? "none"
+                : reasons.properties().stream()
+                        .map(each -> each.getValue().asString("") + " " + each.getKey())
+                        .collect(Collectors.joining(", "));
+    }
+
+    private static long sum(JsonNode reasons) {
+        return reasons.values().stream().mapToLong(each -> each.asLong(0)).sum();
+    }
+
+    private static String text(JsonNode object, String key) {
+        return object.path(key).asString("");
+    }
+}

@@ -1,0 +1,211 @@
+package io.rotamq.commands.terminal;
+
+import io.rotamq.mqtt.Internal;
+import io.rotamq.server.text.Durations;
+import io.rotamq.server.text.Tokens;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
+import tools.jackson.databind.JsonNode;
+
+/** Prints the API's jobs and dead letters. */
+@Internal
+public final class JobTables {
+    private JobTables() {}
+
+    /** A list of jobs, with the columns that tell something about that state. */
+    public static void list(JsonNode page, String state, PrintWriter out) {
+        Instant now = Instant.now();
+        Table table =
+                switch (state) {
+                    case "failing" ->
+                            new Table(
+                                    "ID",
+                                    "KEY",
+                                    "ATTEMPTS",
+                                    "FAILING FOR",
+                                    "NEXT TRY",
+                                    "BEHIND",
+                                    "LAST ERROR");
+                    case "running" ->
+                            new Table("ID", "KEY", "TOPIC", "ATTEMPT", "WORKER", "RUNNING FOR");
+                    default ->
+                            new Table(
+                                    "ID", "STATE", "KEY", "TOPIC", "AGE", "ATTEMPTS", "LAST ERROR");
+                };
+        page.path("items").forEach(job -> table.add(row(job, state, now)));
+        if (!page.path("items").isEmpty()) {
+            table.print(out);
+            out.println();
+        }
+        JsonNode counts = page.path("counts");
+        out.println(
+                "Listed %d. The backlog is %s: %s waiting, %s running, %s failing."
+                        .formatted(
+                                page.path("items").size(),
+                                counts.path("backlog"),
+                                counts.path("waiting"),
+                                counts.path("running"),
+                                counts.path("failing")));
+        if (page.hasNonNull("next-cursor")) {
+            out.println("For more, raise --limit.");
+        }
+    }
+
+    private static Object[] row(JsonNode job, String state, Instant now) {
+        String id = text(job, "id");
+        String key = cell(job, "key");
+        return switch (state) {
+            case "failing" ->
+                    new Object[] {
+                        id,
+                        key,
+                        cell(job, "attempts"),
+                        since(job, "failing-since", now),
+                        nextTry(job, now),
+                        cell(job, "behind"),
+                        cell(job, "last-error")
+                    };
+            case "running" ->
+                    new Object[] {
+                        id,
+                        key,
+                        cell(job, "topic"),
+                        job.path("attempts").asLong(0) + 1,
+                        cell(job, "worker"),
+                        runningFor(job)
+                    };
+            default ->
+                    new Object[] {
+                        id,
+                        cell(job, "state"),
+                        key,
+                        cell(job, "topic"),
+                        since(job, "time", now),
+                        cell(job, "attempts"),
+                        cell(job, "last-error")
+                    };
+        };
+    }
+
+    public static void job(JsonNode job, PrintWriter out) {
+        Instant now = Instant.now();
+        Table facts = new Table("JOB", text(job, "id"));
+        facts.add("state", state(job, now));
+        add(facts, job, "key", "topic", "publisher", "time");
+        if (job.path("attempts").asLong(0) > 0) {
+            facts.add("attempts", text(job, "attempts"));
+        }
+        if (job.hasNonNull("worker")) {
+            facts.add("running", "for " + runningFor(job) + " on " + text(job, "worker"));
+        } else if (job.hasNonNull("failing-since")) {
+            facts.add("next try", nextTry(job, now));
+        }
+        if (job.path("behind").asLong(0) > 0) {
+            facts.add("behind it", "at least " + text(job, "behind"));
+        }
+        JsonNode letter = job.path("dead-letter");
+        if (letter.isObject()) {
+            String decision = text(letter, "decision");
+            facts.add(
+                    "dead letter",
+                    "%s, %s at %s; %s"
+                            .formatted(
+                                    text(letter, "id"),
+                                    text(letter, "reason"),
+                                    text(letter, "time"),
+                                    decision.equals("awaiting")
+                                            ? "it awaits a decision"
+                                            : "it was " + decision));
+        }
+        details(facts, job, out);
+    }
+
+    public static void letter(JsonNode letter, PrintWriter out) {
+        Table facts = new Table("DEAD LETTER", text(letter, "id"));
+        add(
+                facts,
+                letter,
+                "job-id",
+                "time",
+                "reason",
+                "detail",
+                "attempts",
+                "key",
+                "topic",
+                "publisher");
+        details(facts, letter, out);
+    }
+
+    private static void details(Table facts, JsonNode message, PrintWriter out) {
+        message.path("user-properties")
+                .forEach(
+                        each ->
+                                facts.add(
+                                        "property",
+                                        text(each, "name") + ": " + text(each, "value")));
+        add(facts, message, "content-type", "payload", "payload-base64");
+        if (!message.has("payload") && !message.has("payload-base64")) {
+            facts.add("payload", "the stream no longer has it");
+        }
+        facts.print(out);
+        if (!message.path("history").isEmpty()) {
+            out.println();
+            JsonTables.rows(
+                    message.path("history"), out, "attempt", "time", "worker", "reason", "error");
+        }
+    }
+
+    private static String state(JsonNode job, Instant now) {
+        if (text(job, "state").equals("done")) {
+            return "done: the group has finished or passed it"
+                    + (job.path("dead-letter").isObject()
+                            ? ""
+                            : ", and keeps no dead letter of it");
+        }
+        return text(job, "state")
+                + (job.hasNonNull("failing-since")
+                        ? " for " + since(job, "failing-since", now)
+                        : "");
+    }
+
+    private static String nextTry(JsonNode job, Instant now) {
+        if (job.hasNonNull("worker")) {
+            return "running";
+        }
+        long wait =
+                job.hasNonNull("next-try")
+                        ? Duration.between(now, Instant.parse(text(job, "next-try"))).toMillis()
+                        : 0;
+        return wait > 0 ? "in " + Durations.brief(wait) : "now";
+    }
+
+    private static String runningFor(JsonNode job) {
+        return Durations.brief(Math.round(job.path("running-seconds").asDouble(0) * 1e3));
+    }
+
+    private static String since(JsonNode job, String field, Instant now) {
+        return job.hasNonNull(field)
+                ? Durations.brief(
+                        Math.max(
+                                0,
+                                Duration.between(Instant.parse(text(job, field)), now).toMillis()))
+                : "-";
+    }
+
+    private static void add(Table facts, JsonNode object, String... keys) {
+        for (String key : keys) {
+            if (object.hasNonNull(key)) {
+                facts.add(key, text(object, key));
+            }
+        }
+    }
+
+    private static String cell(JsonNode object, String key) {
+        return object.hasNonNull(key) ? Tokens.abbreviate(text(object, key)) : "-";
+    }
+
+    private static String text(JsonNode object, String key) {
+        return object.path(key).asString("");
+    }
+}

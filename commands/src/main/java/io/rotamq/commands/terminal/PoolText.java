@@ -1,0 +1,135 @@
+package io.rotamq.commands.terminal;
+
+import io.rotamq.mqtt.Internal;
+import java.util.ArrayList;
+import java.util.List;
+import tools.jackson.databind.JsonNode;
+
+/** Describes a new durable group and its stream in sentences. */
+@Internal
+public final class PoolText {
+    private PoolText() {}
+
+    /** From the answer to a request that creates a group, or makes it durable. */
+    public static List<String> sentences(JsonNode answer) {
+        JsonNode group = answer.path("subscription");
+        JsonNode stream = answer.path("stream");
+        List<String> lines = new ArrayList<>();
+        lines.add(order(text(group, "type"), text(stream, "key")));
+        lines.add(text(answer, "retries"));
+        lines.add(pace(group));
+        lines.add(retention(stream));
+        if (!answer.path("stream-created").asBoolean(false)
+                && answer.path("created").asBoolean(false)) {
+            lines.add(start(text(group, "start")));
+        }
+        if (stream.has("deduplicate")) {
+            lines.addAll(deduplication(stream));
+        }
+        if (stream.has("sequence")) {
+            lines.add(
+                    "It stores the jobs of each key in the order of %s, and waits %s for a missing number."
+                            .formatted(
+                                    text(stream.path("sequence"), "number"),
+                                    text(stream.path("sequence"), "gap-timeout")));
+        }
+        lines.removeIf(String::isEmpty);
+        return lines;
+    }
+
+    /** The answer's command for a worker, with {@code --group NAME} in place of the filter. */
+    public static String workerCommand(JsonNode answer) {
+        JsonNode group = answer.path("subscription");
+        String name = text(group, "share");
+        return text(answer, "command")
+                .replace(
+                        quoted("$share/" + name + "/" + text(group, "filter")),
+                        "--group " + (name.matches("[\\w.-]+") ? name : quoted(name)));
+    }
+
+    private static String quoted(String word) {
+        return "'" + word.replace("'", "'\\''") + "'";
+    }
+
+    /** What a durable group's type means for the order of its jobs. */
+    static String order(String type, String key) {
+        return switch (type) {
+            case "key_shared" ->
+                    "Jobs with the same key, %s, run one at a time and in order.".formatted(key);
+            case "failover" ->
+                    "One worker gets the jobs of each partition, in order; the others stand by.";
+            case "exclusive" -> "One worker gets all jobs, in order; a second one is refused.";
+            default -> "Any worker may get any job, so the jobs keep no order.";
+        };
+    }
+
+    /** Empty without limits. */
+    static String pace(JsonNode options) {
+        List<String> limits = new ArrayList<>();
+        if (isLimit(options.path("max-rate"))) {
+            limits.add("starts jobs at a rate of at most " + text(options, "max-rate"));
+        }
+        if (isLimit(options.path("max-running"))) {
+            limits.add("runs at most " + text(options, "max-running") + " at once");
+        }
+        return limits.isEmpty() ? "" : "The group " + String.join(", and ", limits) + ".";
+    }
+
+    private static String retention(JsonNode stream) {
+        JsonNode retention = stream.path("retention");
+        List<String> limits = new ArrayList<>();
+        if (retention.path("until-acknowledged").asBoolean(false)) {
+            limits.add("until every group has finished it");
+        }
+        if (isLimit(retention.path("max-age"))) {
+            limits.add("for at most " + text(retention, "max-age"));
+        }
+        if (isLimit(retention.path("max-bytes"))) {
+            limits.add("within a size of " + text(retention, "max-bytes"));
+        }
+        if (isLimit(retention.path("max-messages"))) {
+            limits.add("among at most " + text(retention, "max-messages"));
+        }
+        int partitions = stream.path("partitions").asInt(1);
+        return "The stream has %d partition%s, and keeps a job %s."
+                .formatted(
+                        partitions,
+                        partitions == 1 ? "" : "s",
+                        limits.isEmpty() ? "for good" : String.join(", ", limits));
+    }
+
+    private static String start(String position) {
+        return switch (position) {
+            case "latest" -> "The group begins with the next job.";
+            case "earliest" -> "The group begins with the oldest job that the stream has.";
+            default -> "The group begins at " + position + ".";
+        };
+    }
+
+    /** An id counts per key, which surprises where nobody has chosen one. */
+    private static List<String> deduplication(JsonNode stream) {
+        String key = text(stream, "key");
+        String scope =
+                "It deduplicates per %s: a job is stored once for each id, %s, within %s."
+                        .formatted(
+                                key.equals("client-id") ? "publisher" : "key (" + key + ")",
+                                text(stream.path("deduplicate"), "id"),
+                                text(stream.path("deduplicate"), "window"));
+        return List.of(
+                scope,
+                key.equals("client-id")
+                        ? "The same id from another client identifier is a new job. To deduplicate"
+                                + " across publishers, delete the group and create it with a --key,"
+                                + " such as --key topic."
+                        : "The same id with another key is a new job. The key is chosen with --key"
+                                + " when the stream is created.");
+    }
+
+    private static boolean isLimit(JsonNode value) {
+        return !value.asString("").matches("|0\\p{Alpha}*");
+    }
+
+    private static String text(JsonNode object, String key) {
+        return object.path(key).asString("");
+    }
+}

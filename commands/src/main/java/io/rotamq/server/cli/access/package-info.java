@@ -1,7 +1,0 @@
-/** The commands for users, ACL rules and device certificates. */
-@Internal
-@NullMarked
-package io.rotamq.server.cli.access;
-
-import io.rotamq.mqtt.Internal;
-import org.jspecify.annotations.NullMarked;

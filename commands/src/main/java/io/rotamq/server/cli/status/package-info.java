@@ -1,7 +1,0 @@
-/** {@code rotamq status} and {@code rotamq cluster}. */
-@Internal
-@NullMarked
-package io.rotamq.server.cli.status;
-
-import io.rotamq.mqtt.Internal;
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Bridges to real, scripted and third-party brokers. */
+@NullMarked
+package io.rotamq.bridges;
+
+import org.jspecify.annotations.NullMarked;
