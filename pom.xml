@@ -30,7 +30,8 @@
     <module>worker</module>
     <module>tools</module>
     <module>runner</module>
-    <module>common</module>
+    <module>config</module>
+    <module>api</module>
     <module>bridge</module>
     <module>commands</module>
     <module>server</module>
@@ -217,7 +218,12 @@
       </dependency>
       <dependency>
         <groupId>io.rotamq</groupId>
-        <artifactId>rotamq-common</artifactId>
+        <artifactId>rotamq-config</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.rotamq</groupId>
+        <artifactId>rotamq-api</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -17,7 +17,11 @@
   <dependencies>
     <dependency>
       <groupId>io.rotamq</groupId>
-      <artifactId>rotamq-common</artifactId>
+      <artifactId>rotamq-config</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.rotamq</groupId>
+      <artifactId>rotamq-api</artifactId>
     </dependency>
     <dependency>
       <groupId>io.rotamq</groupId>

@@ -17,7 +17,15 @@
   <dependencies>
     <dependency>
       <groupId>io.rotamq</groupId>
-      <artifactId>rotamq-common</artifactId>
+      <artifactId>rotamq-config</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.rotamq</groupId>
+      <artifactId>rotamq-tools</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

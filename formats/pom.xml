@@ -12,7 +12,7 @@
 
   <artifactId>rotamq-formats</artifactId>
   <name>RotaMQ formats</name>
-  <description>What both the broker and the tools read: numbers with units, keys and certificates</description>
+  <description>What the broker, the commands and the tools read: numbers with units, keywords, addresses, keys and certificates</description>
 
   <dependencies>
     <dependency>

@@ -2,7 +2,6 @@ package io.rotamq.bridge;
 
 import io.netty.channel.EventLoop;
 import io.rotamq.bridge.local.LocalNode;
-import io.rotamq.server.clock.SteadyClock;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
@@ -27,6 +26,6 @@ record BridgeContext(LocalNode local, EventLoop loop, int maxPacketBytes) implem
 
     /** Monotonic milliseconds. */
     long now() {
-        return SteadyClock.SYSTEM.millis();
+        return local.clock().millis();
     }
 }

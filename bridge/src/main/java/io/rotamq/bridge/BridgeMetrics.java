@@ -1,9 +1,9 @@
 package io.rotamq.bridge;
 
+import io.rotamq.api.ApiException;
+import io.rotamq.api.MetricsSink;
+import io.rotamq.api.MetricsSource;
 import io.rotamq.bridge.BridgeStatus.State;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.MetricsSink;
-import io.rotamq.server.api.MetricsSource;
 import java.util.List;
 
 /** A node's share of each bridge, so that a sum over the nodes describes the bridge. */

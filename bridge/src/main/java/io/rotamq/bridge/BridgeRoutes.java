@@ -1,15 +1,15 @@
 package io.rotamq.bridge;
 
-import io.rotamq.server.api.Answers;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiJson;
-import io.rotamq.server.api.ApiModule;
-import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.api.Futures;
-import io.rotamq.server.api.NodeQuery;
-import io.rotamq.server.api.Nodes;
-import io.rotamq.server.api.Route;
-import io.rotamq.server.deadletter.DeadLetterService;
+import io.rotamq.api.Answers;
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiJson;
+import io.rotamq.api.ApiModule;
+import io.rotamq.api.ApiRequest;
+import io.rotamq.api.Futures;
+import io.rotamq.api.NodeQuery;
+import io.rotamq.api.Nodes;
+import io.rotamq.api.Route;
+import io.rotamq.api.deadletter.DeadLetterService;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

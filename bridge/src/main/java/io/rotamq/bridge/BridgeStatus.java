@@ -2,9 +2,9 @@ package io.rotamq.bridge;
 
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.rotamq.bridge.local.LocalNode;
-import io.rotamq.server.config.bridge.BridgeDefinition;
-import io.rotamq.server.config.bridge.TopicMapping;
-import io.rotamq.server.config.parser.NumericTypes;
+import io.rotamq.config.bridge.BridgeDefinition;
+import io.rotamq.config.bridge.TopicMapping;
+import io.rotamq.config.parser.NumericTypes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

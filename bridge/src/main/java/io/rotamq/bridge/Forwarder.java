@@ -7,12 +7,11 @@ import io.rotamq.bridge.relay.Transfer;
 import io.rotamq.bridge.remote.Dialer;
 import io.rotamq.bridge.remote.PublishPackets;
 import io.rotamq.bridge.remote.RemoteSession;
+import io.rotamq.config.bridge.BridgeDefinition;
+import io.rotamq.config.bridge.TopicMapping;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
-import io.rotamq.server.clock.SteadyClock;
-import io.rotamq.server.config.bridge.BridgeDefinition;
-import io.rotamq.server.config.bridge.TopicMapping;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -68,9 +67,7 @@ final class Forwarder implements RemoteLink.Owner {
         this.inbound = new Direction(context, session, log, false, state.id());
         this.link = new RemoteLink(context, log, outbound, inbound, this);
         this.mirror = new RetainedMirror(new MirrorOwner(), state);
-        this.retained =
-                new InboundRetained(
-                        context.local().node().admin(), session, inbound, outbound, mirror);
+        this.retained = new InboundRetained(context.local(), session, inbound, outbound, mirror);
         outbound.onRefusal = this::refused;
         outbound.configure(List.copyOf(state.outbound()), 0);
         inbound.configure(List.copyOf(state.inbound()), 0);
@@ -299,7 +296,7 @@ final class Forwarder implements RemoteLink.Owner {
     }
 
     private void beginSession() {
-        var _ = save(state.withSessionSince(SteadyClock.SYSTEM.wallMillis()));
+        var _ = save(state.withSessionSince(context.local().clock().wallMillis()));
     }
 
     @Override

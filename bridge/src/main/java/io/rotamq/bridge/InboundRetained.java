@@ -2,19 +2,20 @@ package io.rotamq.bridge;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rotamq.bridge.local.LocalNode;
 import io.rotamq.bridge.local.LocalSession;
 import io.rotamq.bridge.relay.Hops;
 import io.rotamq.bridge.remote.RemoteSession;
+import io.rotamq.config.bridge.BridgeDefinition;
+import io.rotamq.config.bridge.TopicMapping;
 import io.rotamq.core.admin.NodeAdmin;
+import io.rotamq.core.port.Clock;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.stream.deadletter.StoredDeadLetter;
 import io.rotamq.core.stream.model.TopicFilters;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.topic.TopicName;
-import io.rotamq.server.clock.SteadyClock;
-import io.rotamq.server.config.bridge.BridgeDefinition;
-import io.rotamq.server.config.bridge.TopicMapping;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -37,6 +38,7 @@ final class InboundRetained implements RemoteSession.RetainedState {
     private static final byte[] REDRIVEN = StoredDeadLetter.REDRIVEN.getBytes(UTF_8);
 
     private final NodeAdmin admin;
+    private final Clock clock;
     private final LocalSession session;
     private final Direction inbound;
     private final Direction outbound;
@@ -50,12 +52,13 @@ final class InboundRetained implements RemoteSession.RetainedState {
     private long sessionSince;
 
     InboundRetained(
-            NodeAdmin admin,
+            LocalNode local,
             LocalSession session,
             Direction inbound,
             Direction outbound,
             RetainedMirror mirror) {
-        this.admin = admin;
+        this.admin = local.node().admin();
+        this.clock = local.clock();
         this.session = session;
         this.inbound = inbound;
         this.outbound = outbound;
@@ -135,7 +138,6 @@ final class InboundRetained implements RemoteSession.RetainedState {
     }
 
     private boolean cameInThisSession(Message message) {
-        SteadyClock clock = SteadyClock.SYSTEM;
         return clock.wallMillisAgo(message.age(clock.millis())) + ROUNDING_MILLIS >= sessionSince;
     }
 

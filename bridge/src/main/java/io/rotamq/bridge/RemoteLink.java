@@ -7,11 +7,11 @@ import io.rotamq.bridge.remote.Dialer;
 import io.rotamq.bridge.remote.RefusedRequests;
 import io.rotamq.bridge.remote.RemoteConnection;
 import io.rotamq.bridge.remote.RemoteSession;
+import io.rotamq.config.bridge.BridgeDefinition;
+import io.rotamq.config.bridge.TopicMapping;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
-import io.rotamq.server.config.bridge.BridgeDefinition;
-import io.rotamq.server.config.bridge.TopicMapping;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Objects;
@@ -145,6 +145,7 @@ final class RemoteLink implements RemoteSession.Owner {
             dialer =
                     new Dialer(
                             context.loop(),
+                            context::now,
                             login,
                             last,
                             this::sessionAbsent,

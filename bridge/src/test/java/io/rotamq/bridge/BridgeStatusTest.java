@@ -2,7 +2,7 @@ package io.rotamq.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.server.api.ApiJson;
+import io.rotamq.api.ApiJson;
 import org.junit.jupiter.api.Test;
 
 class BridgeStatusTest {

@@ -1,11 +1,11 @@
 package io.rotamq.server;
 
+import io.rotamq.api.ApiModule;
+import io.rotamq.api.Nodes;
+import io.rotamq.config.settings.Configuration;
 import io.rotamq.core.Node;
 import io.rotamq.core.port.StoreException;
-import io.rotamq.server.api.ApiModule;
-import io.rotamq.server.api.Nodes;
 import io.rotamq.server.clock.SteadyClock;
-import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.security.ReloadableSecurity;
 import io.rotamq.server.security.api.AccessChanges;
 import io.rotamq.server.security.api.AccessMetrics;

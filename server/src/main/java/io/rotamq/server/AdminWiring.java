@@ -1,5 +1,10 @@
 package io.rotamq.server;
 
+import io.rotamq.api.ApiModule;
+import io.rotamq.api.MetricsSource;
+import io.rotamq.api.Nodes;
+import io.rotamq.config.settings.Configuration;
+import io.rotamq.config.settings.SecuritySettings;
 import io.rotamq.core.Node;
 import io.rotamq.core.Submissions;
 import io.rotamq.core.cluster.Cluster;
@@ -10,16 +15,11 @@ import io.rotamq.core.port.EventLog;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.server.admin.AdminServer;
 import io.rotamq.server.adoption.Adoptions;
-import io.rotamq.server.api.ApiModule;
-import io.rotamq.server.api.MetricsSource;
-import io.rotamq.server.api.Nodes;
 import io.rotamq.server.api.publish.HttpPublisher;
 import io.rotamq.server.api.resource.ClientRoutes;
 import io.rotamq.server.api.resource.OverviewRoutes;
 import io.rotamq.server.api.resource.RetainedRoutes;
 import io.rotamq.server.clock.ClockMonitor;
-import io.rotamq.server.config.settings.Configuration;
-import io.rotamq.server.config.settings.SecuritySettings;
 import io.rotamq.server.dashboard.DashboardRoutes;
 import io.rotamq.server.delayed.DelayedMetrics;
 import io.rotamq.server.delayed.DelayedRoutes;

@@ -1,5 +1,7 @@
 package io.rotamq.server;
 
+import io.rotamq.config.settings.Configuration;
+import io.rotamq.config.sharing.SharingRules;
 import io.rotamq.core.Node;
 import io.rotamq.core.Shard;
 import io.rotamq.core.cluster.Cluster;
@@ -12,8 +14,6 @@ import io.rotamq.core.replica.NodeStores;
 import io.rotamq.server.adoption.AdoptedNode;
 import io.rotamq.server.adoption.Adoptions;
 import io.rotamq.server.adoption.MemoryAmount;
-import io.rotamq.server.config.settings.Configuration;
-import io.rotamq.server.config.sharing.SharingRules;
 import io.rotamq.server.net.EventLoops;
 import io.rotamq.server.sharing.NodeSharing;
 import io.rotamq.server.stream.lifecycle.StreamLifecycle;

@@ -1,9 +1,12 @@
 package io.rotamq.server;
 
+import io.rotamq.api.Route;
 import io.rotamq.bridge.BridgeMetrics;
 import io.rotamq.bridge.BridgeRoutes;
 import io.rotamq.bridge.Bridges;
 import io.rotamq.bridge.local.LocalNode;
+import io.rotamq.config.settings.Configuration;
+import io.rotamq.config.settings.SecuritySettings;
 import io.rotamq.core.Node;
 import io.rotamq.core.Shard;
 import io.rotamq.core.port.Authenticator;
@@ -14,11 +17,8 @@ import io.rotamq.core.presence.PresenceSweeper;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.server.admin.AdminServer;
 import io.rotamq.server.adoption.Adoptions;
-import io.rotamq.server.api.Route;
 import io.rotamq.server.clock.ClockMonitor;
 import io.rotamq.server.clock.SteadyClock;
-import io.rotamq.server.config.settings.Configuration;
-import io.rotamq.server.config.settings.SecuritySettings;
 import io.rotamq.server.folder.NodeServices;
 import io.rotamq.server.logging.RateLimitedEventLog;
 import io.rotamq.server.net.BoundEndpoint;
@@ -389,7 +389,7 @@ public final class Broker implements RunningBroker {
     private void startBridges(Configuration configuration) throws IOException {
         bridges =
                 new Bridges(
-                        new LocalNode(node, loops::executor),
+                        new LocalNode(node, SteadyClock.SYSTEM, loops::executor),
                         configuration.limits().maxPacketSize());
         bridges.start(configuration.bridges());
     }

@@ -5,7 +5,7 @@ import io.rotamq.cluster.LinkIdentity;
 import io.rotamq.cluster.LinkSettings;
 import io.rotamq.cluster.LinkTiming;
 import io.rotamq.cluster.LinkTls;
-import io.rotamq.server.config.settings.ClusterSettings;
+import io.rotamq.config.settings.ClusterSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 

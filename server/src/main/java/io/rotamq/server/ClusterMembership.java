@@ -1,11 +1,15 @@
 package io.rotamq.server;
 
+import io.rotamq.api.MetricsSink;
+import io.rotamq.api.MetricsSource;
 import io.rotamq.cluster.EtcdRegistry;
 import io.rotamq.cluster.GrpcLink;
 import io.rotamq.cluster.PeerStatus;
 import io.rotamq.cluster.RegistryStatistics;
 import io.rotamq.cluster.supervisor.EtcdSupervisor;
 import io.rotamq.cluster.supervisor.SupervisorStatus;
+import io.rotamq.config.settings.ClusterSettings;
+import io.rotamq.config.settings.Configuration;
 import io.rotamq.core.Node;
 import io.rotamq.core.adoption.Fencing;
 import io.rotamq.core.cluster.Cluster;
@@ -16,11 +20,7 @@ import io.rotamq.core.registry.Registry;
 import io.rotamq.core.replica.NodeStores;
 import io.rotamq.replication.Replication;
 import io.rotamq.replication.ReplicationStatus;
-import io.rotamq.server.api.MetricsSink;
-import io.rotamq.server.api.MetricsSource;
 import io.rotamq.server.clock.SteadyClock;
-import io.rotamq.server.config.settings.ClusterSettings;
-import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.folder.NodeServices;
 import io.rotamq.server.replication.ClusterReplication;
 import io.rotamq.server.replication.ReplicationMetrics;

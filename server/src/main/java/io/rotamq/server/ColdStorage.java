@@ -1,14 +1,14 @@
 package io.rotamq.server;
 
+import io.rotamq.api.MetricsSink;
+import io.rotamq.config.settings.ColdLocation;
+import io.rotamq.config.settings.ColdTierSettings;
 import io.rotamq.core.port.Logs;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.core.replica.Slots;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.server.api.MetricsSink;
 import io.rotamq.server.clock.SteadyClock;
-import io.rotamq.server.config.settings.ColdLocation;
-import io.rotamq.server.config.settings.ColdTierSettings;
 import io.rotamq.server.stream.lifecycle.TieredSlots;
 import io.rotamq.storage.RocksDbStore;
 import io.rotamq.storage.cold.ColdTier;

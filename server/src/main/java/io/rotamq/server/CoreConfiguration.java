@@ -1,12 +1,12 @@
 package io.rotamq.server;
 
+import io.rotamq.config.settings.Configuration;
+import io.rotamq.config.settings.ProtocolSettings;
+import io.rotamq.config.settings.SessionSettings;
+import io.rotamq.config.settings.StoreSettings;
+import io.rotamq.config.settings.SubscriptionSettings.Overlap;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.SharingSettings;
-import io.rotamq.server.config.settings.Configuration;
-import io.rotamq.server.config.settings.ProtocolSettings;
-import io.rotamq.server.config.settings.SessionSettings;
-import io.rotamq.server.config.settings.StoreSettings;
-import io.rotamq.server.config.settings.SubscriptionSettings.Overlap;
 
 /** Maps the configuration to the core's settings. */
 final class CoreConfiguration {
@@ -89,8 +89,7 @@ final class CoreConfiguration {
                 sessions.memory());
     }
 
-    private static SharingSettings sharing(
-            io.rotamq.server.config.sharing.SharingSettings sharing) {
+    private static SharingSettings sharing(io.rotamq.config.sharing.SharingSettings sharing) {
         return new SharingSettings(sharing.enabled(), sharing.rules());
     }
 }

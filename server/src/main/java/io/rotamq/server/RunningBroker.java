@@ -1,7 +1,7 @@
 package io.rotamq.server;
 
-import io.rotamq.server.config.settings.Configuration;
-import io.rotamq.server.config.settings.SecuritySettings;
+import io.rotamq.config.settings.Configuration;
+import io.rotamq.config.settings.SecuritySettings;
 import java.io.IOException;
 import java.util.List;
 

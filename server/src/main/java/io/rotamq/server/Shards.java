@@ -1,8 +1,8 @@
 package io.rotamq.server;
 
+import io.rotamq.config.settings.Configuration;
 import io.rotamq.core.Node;
 import io.rotamq.core.Shard;
-import io.rotamq.server.config.settings.Configuration;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

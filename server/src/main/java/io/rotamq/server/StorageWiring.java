@@ -1,14 +1,14 @@
 package io.rotamq.server;
 
+import io.rotamq.api.ApiModule;
+import io.rotamq.api.Nodes;
+import io.rotamq.config.settings.Configuration;
+import io.rotamq.config.sharing.SharingRules;
 import io.rotamq.core.Node;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.replication.Replication;
-import io.rotamq.server.api.ApiModule;
-import io.rotamq.server.api.Nodes;
 import io.rotamq.server.backup.ClusterBackup;
-import io.rotamq.server.config.settings.Configuration;
-import io.rotamq.server.config.sharing.SharingRules;
 import io.rotamq.server.folder.NodeServices;
 import io.rotamq.server.replication.ClusterReplication;
 import io.rotamq.server.sharing.NodeSharing;

@@ -1,10 +1,10 @@
 package io.rotamq.server;
 
+import io.rotamq.config.settings.Configuration;
+import io.rotamq.config.settings.LimitSettings;
+import io.rotamq.config.settings.Listener;
+import io.rotamq.config.settings.TlsSettings;
 import io.rotamq.mqtt.codec.DecoderLimits;
-import io.rotamq.server.config.settings.Configuration;
-import io.rotamq.server.config.settings.LimitSettings;
-import io.rotamq.server.config.settings.Listener;
-import io.rotamq.server.config.settings.TlsSettings;
 import io.rotamq.server.net.Endpoint;
 import io.rotamq.server.net.Endpoints;
 import io.rotamq.server.net.EventLoops;

@@ -1,10 +1,10 @@
 package io.rotamq.access;
 
+import io.rotamq.config.Assignment;
+import io.rotamq.config.ConfigurationReader;
+import io.rotamq.config.settings.Configuration;
 import io.rotamq.server.Broker;
 import io.rotamq.server.cli.Cli;
-import io.rotamq.server.config.Assignment;
-import io.rotamq.server.config.ConfigurationReader;
-import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
 import java.io.IOException;

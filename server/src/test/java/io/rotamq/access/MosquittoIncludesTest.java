@@ -2,10 +2,10 @@ package io.rotamq.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.config.Assignment;
+import io.rotamq.config.ConfigurationReader;
 import io.rotamq.server.Broker;
 import io.rotamq.server.cli.Cli;
-import io.rotamq.server.config.Assignment;
-import io.rotamq.server.config.ConfigurationReader;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.process.FreePort;

@@ -2,7 +2,7 @@ package io.rotamq.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.server.api.Role;
+import io.rotamq.api.Role;
 import io.rotamq.server.api.access.TokensFile;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.server.security.UsersFile;

@@ -2,10 +2,10 @@ package io.rotamq.access;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rotamq.config.Assignment;
+import io.rotamq.config.ConfigurationReader;
+import io.rotamq.config.settings.Configuration;
 import io.rotamq.server.Broker;
-import io.rotamq.server.config.Assignment;
-import io.rotamq.server.config.ConfigurationReader;
-import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.security.UsersFile;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;

@@ -14,7 +14,16 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.rotamq.core.durable.Luggage;
 import io.rotamq.mqtt.Internal;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What each module may know, beyond the order of modules that Maven enforces. */
 class ModulesTest {
@@ -23,16 +32,60 @@ class ModulesTest {
         "io.grpc..", "io.etcd..", "dev.failsafe..", "com.google.protobuf..",
     };
 
+    /** The server, and the modules that only it puts together. */
+    private static final String[] SERVER_MODULES = {
+        "io.rotamq.server..",
+        "io.rotamq.config..",
+        "io.rotamq.api..",
+        "io.rotamq.bridge..",
+        "io.rotamq.commands..",
+    };
+
     @Test
     void theRulesSeeEveryModule() {
-        for (String module :
-                new String[] {
-                    "mqtt", "formats", "core", "storage", "cluster", "replication", "server"
-                }) {
-            assertThat(Production.CLASSES.stream())
-                    .as(module)
-                    .anyMatch(c -> c.getPackageName().startsWith("io.rotamq." + module));
+        assertThat(Poms.modules())
+                .contains("core", "server")
+                .filteredOn(module -> !Set.of("bench", "testkit").contains(module))
+                .allMatch(module -> Production.CLASSES.containPackage("io.rotamq." + module));
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.rotamq.architecture.Poms#modules")
+    void everyPackageIsNamedAfterItsModule(String module) throws IOException {
+        Path sources = Path.of("..", module, "src/main/java");
+        try (Stream<Path> files = Files.walk(sources)) {
+            assertThat(files.filter(file -> file.toString().endsWith(".java")))
+                    .isNotEmpty()
+                    .allMatch(file -> file.startsWith(sources.resolve("io/rotamq/" + module)));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"config", "api"})
+    void theSettingsAndTheApiFrameworkNeedOnlyTheCore(String module) {
+        assertThat(Poms.dependencies(module))
+                .filteredOn(name -> name.startsWith("io.rotamq:"))
+                .containsExactlyInAnyOrder(
+                        "io.rotamq:rotamq-core",
+                        "io.rotamq:rotamq-mqtt",
+                        "io.rotamq:rotamq-formats");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "org.apache.kafka, runner",
+        "org.postgresql, runner",
+        "org.xerial, runner",
+        "io.grpc, cluster",
+        "io.etcd, cluster"
+    })
+    void kafkaJdbcDriversAndGrpcComeOnlyWithTheModuleThatUsesThem(String group, String user) {
+        assertThat(Poms.modules())
+                .filteredOn(
+                        module ->
+                                Poms.dependencies(module).stream()
+                                        .anyMatch(name -> name.startsWith(group + ":")))
+                .containsExactlyInAnyOrder(user, "server", "bench");
     }
 
     @Test
@@ -149,7 +202,9 @@ class ModulesTest {
                         onlyDependOnClassesThat(
                                 resideInAnyPackage(
                                                 "io.rotamq.cluster..",
-                                                "io.rotamq.formats..",
+                                                "io.rotamq.formats",
+                                                "io.rotamq.formats.address",
+                                                "io.rotamq.formats.tls",
                                                 "io.rotamq.core.link",
                                                 "io.rotamq.core.registry",
                                                 "io.rotamq.mqtt",
@@ -187,7 +242,10 @@ class ModulesTest {
                 .resideInAPackage("io.rotamq.storage..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("io.rotamq.cluster..", "io.rotamq.server..")
+                .resideInAnyPackage("io.rotamq.cluster..")
+                .orShould()
+                .dependOnClassesThat()
+                .resideInAnyPackage(SERVER_MODULES)
                 .allowEmptyShould(true)
                 .check(Production.CLASSES);
         noClasses()
@@ -195,7 +253,10 @@ class ModulesTest {
                 .resideInAPackage("io.rotamq.cluster..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("io.rotamq.storage..", "io.rotamq.server..")
+                .resideInAnyPackage("io.rotamq.storage..")
+                .orShould()
+                .dependOnClassesThat()
+                .resideInAnyPackage(SERVER_MODULES)
                 .allowEmptyShould(true)
                 .check(Production.CLASSES);
     }
@@ -205,7 +266,10 @@ class ModulesTest {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(
-                        "io.rotamq.bench..", "io.rotamq.tools..", "io.rotamq.runner..", "io.rotamq.worker..")
+                        "io.rotamq.bench..",
+                        "io.rotamq.tools..",
+                        "io.rotamq.runner..",
+                        "io.rotamq.worker..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.rotamq.bench..", "io.rotamq.worker..")
@@ -278,8 +342,10 @@ class ModulesTest {
                         "io.rotamq.mqtt..",
                         "io.rotamq.core..",
                         "io.rotamq.storage..",
-                        "io.rotamq.cluster..",
-                        "io.rotamq.server..")
+                        "io.rotamq.cluster..")
+                .orShould()
+                .dependOnClassesThat()
+                .resideInAnyPackage(SERVER_MODULES)
                 .check(Production.CLASSES);
     }
 

@@ -3,10 +3,10 @@ package io.rotamq.bridges;
 import static io.rotamq.server.api.ApiBroker.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.config.settings.Configuration;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.server.api.ApiBroker;
 import io.rotamq.server.cli.Cli;
-import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.RawClient;

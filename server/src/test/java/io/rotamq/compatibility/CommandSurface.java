@@ -1,13 +1,13 @@
 package io.rotamq.compatibility;
 
+import io.rotamq.config.Assignment;
+import io.rotamq.config.ConfigurationReader;
+import io.rotamq.config.LoadedConfiguration;
+import io.rotamq.config.parser.AutoType;
+import io.rotamq.config.parser.ConfigurationException;
+import io.rotamq.config.parser.Setting;
+import io.rotamq.config.settings.Settings;
 import io.rotamq.server.cli.Cli;
-import io.rotamq.server.config.Assignment;
-import io.rotamq.server.config.ConfigurationReader;
-import io.rotamq.server.config.LoadedConfiguration;
-import io.rotamq.server.config.parser.AutoType;
-import io.rotamq.server.config.parser.ConfigurationException;
-import io.rotamq.server.config.parser.Setting;
-import io.rotamq.server.config.settings.Settings;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -4,7 +4,7 @@ import static io.rotamq.compatibility.SampleState.persistent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.cluster.supervisor.Peer;
+import io.rotamq.formats.address.Peer;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.server.cli.CliProcess;
 import io.rotamq.testkit.BrokerProcess;

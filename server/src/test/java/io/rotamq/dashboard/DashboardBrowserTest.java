@@ -1,11 +1,11 @@
 package io.rotamq.dashboard;
 
+import io.rotamq.api.Role;
+import io.rotamq.config.Assignment;
+import io.rotamq.config.ConfigurationReader;
 import io.rotamq.formats.tls.CertificateAuthority;
 import io.rotamq.server.Broker;
-import io.rotamq.server.api.Role;
 import io.rotamq.server.api.access.TokensFile;
-import io.rotamq.server.config.Assignment;
-import io.rotamq.server.config.ConfigurationReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

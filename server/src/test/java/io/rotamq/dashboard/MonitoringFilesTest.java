@@ -3,7 +3,7 @@ package io.rotamq.dashboard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.cluster.supervisor.Peer;
+import io.rotamq.formats.address.Peer;
 import io.rotamq.server.folder.ClusterFolder;
 import io.rotamq.testkit.TestBroker;
 import io.rotamq.testkit.process.FreePort;

@@ -3,7 +3,7 @@ package io.rotamq.explain;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.server.api.ApiJson;
+import io.rotamq.api.ApiJson;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.TestBroker;

@@ -5,8 +5,8 @@ import static io.rotamq.explain.Operator.row;
 import static io.rotamq.explain.Operator.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.server.api.ApiJson;
-import io.rotamq.server.api.Role;
+import io.rotamq.api.ApiJson;
+import io.rotamq.api.Role;
 import io.rotamq.server.api.access.TokensFile;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.AckPacket;

@@ -2,8 +2,8 @@ package io.rotamq.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.config.settings.Settings;
 import io.rotamq.core.port.DropReason;
-import io.rotamq.server.config.settings.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -29,7 +29,8 @@ class PagesTest {
     private static final Pattern CLASS = Pattern.compile("`([A-Z][a-z]\\w*)(?:\\.\\w+)?`");
     private static final Pattern PACKAGE =
             Pattern.compile(
-                    "`((?:bench|cluster|core|mqtt|replication|server|storage|tools|worker)(?:\\.[a-z0-9]+)+)`");
+                    "`((?:api|bench|bridge|cluster|commands|config|core|formats|mqtt|replication"
+                            + "|runner|server|storage|testkit|tools|worker)(?:\\.[a-z0-9]+)+)`");
     private static final Pattern LINK =
             Pattern.compile("]\\(([^):#]*?)(?:#([^)]+?))?(?: \"[^\"]*\")?\\)");
     private static final Pattern CASE_ROW = Pattern.compile("(?m)^- `(C\\d+)` ");

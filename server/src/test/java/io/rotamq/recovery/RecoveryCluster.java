@@ -2,7 +2,7 @@ package io.rotamq.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.cluster.supervisor.Peer;
+import io.rotamq.formats.address.Peer;
 import io.rotamq.server.folder.ClusterFolder;
 import io.rotamq.storage.integrity.DurableFiles;
 import io.rotamq.testkit.Admin;

@@ -2,10 +2,10 @@ package io.rotamq.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.server.config.Assignment;
-import io.rotamq.server.config.ConfigurationReader;
-import io.rotamq.server.config.LoadedConfiguration;
-import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.config.Assignment;
+import io.rotamq.config.ConfigurationReader;
+import io.rotamq.config.LoadedConfiguration;
+import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.server.folder.NodeServices;
 import java.net.InetAddress;
 import java.util.List;

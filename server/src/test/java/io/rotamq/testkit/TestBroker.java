@@ -2,6 +2,10 @@ package io.rotamq.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.config.Assignment;
+import io.rotamq.config.ConfigurationReader;
+import io.rotamq.config.LoadedConfiguration;
+import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.core.Node;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
@@ -10,10 +14,6 @@ import io.rotamq.core.port.DropReason;
 import io.rotamq.server.Broker;
 import io.rotamq.server.RunningBroker;
 import io.rotamq.server.StartException;
-import io.rotamq.server.config.Assignment;
-import io.rotamq.server.config.ConfigurationReader;
-import io.rotamq.server.config.LoadedConfiguration;
-import io.rotamq.server.config.parser.ConfigurationException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;

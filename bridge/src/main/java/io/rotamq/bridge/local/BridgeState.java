@@ -2,10 +2,10 @@ package io.rotamq.bridge.local;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rotamq.config.bridge.TopicMapping;
 import io.rotamq.core.access.BridgeSessions;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
-import io.rotamq.server.config.bridge.TopicMapping;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.Collection;

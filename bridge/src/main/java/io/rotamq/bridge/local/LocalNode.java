@@ -7,6 +7,7 @@ import io.rotamq.core.admin.ShardAdmin;
 import io.rotamq.core.choice.Enrollment;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.lifecycle.SessionEntry;
+import io.rotamq.core.port.Clock;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.SubscribeResult;
 import io.rotamq.core.session.Subscription;
@@ -17,7 +18,6 @@ import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.SubscribeRequest;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
-import io.rotamq.server.clock.SteadyClock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,9 +32,10 @@ import java.util.function.Predicate;
 /**
  * This node, and the sessions that its bridges have there. Any thread; futures complete on a shard.
  *
+ * @param clock the node's own, since the ages of its messages are measured by it
  * @param executors the thread of each shard
  */
-public record LocalNode(Node node, IntFunction<ScheduledExecutorService> executors) {
+public record LocalNode(Node node, Clock clock, IntFunction<ScheduledExecutorService> executors) {
 
     /**
      * A bridge's session at one moment.
@@ -78,10 +79,10 @@ public record LocalNode(Node node, IntFunction<ScheduledExecutorService> executo
     }
 
     public CompletableFuture<Queue> queue(String bridge) {
-        return ask(bridge, LocalNode::describe, Queue.NONE);
+        return ask(bridge, this::describe, Queue.NONE);
     }
 
-    private static Queue describe(SessionEntry entry) {
+    private Queue describe(SessionEntry entry) {
         Session session = entry.session();
         Map<String, Integer> filters = new HashMap<>();
         session.subscriptions()
@@ -90,7 +91,7 @@ public record LocalNode(Node node, IntFunction<ScheduledExecutorService> executo
         return new Queue(
                 (long) session.queued() + session.inflight(),
                 session.heldBytes() + session.state().unchargedBytes() + session.paged().bytes(),
-                oldest == null ? 0 : Math.max(0, oldest.age(SteadyClock.SYSTEM.millis())),
+                oldest == null ? 0 : Math.max(0, oldest.age(clock.millis())),
                 entry.client() != null,
                 filters);
     }

@@ -1,10 +1,11 @@
 package io.rotamq.bridge.remote;
 
 import io.netty.handler.ssl.SslContext;
+import io.rotamq.config.bridge.BridgeDefinition;
+import io.rotamq.config.bridge.RemoteAddress;
+import io.rotamq.formats.text.FileErrors;
 import io.rotamq.formats.tls.PemReader;
-import io.rotamq.server.config.bridge.BridgeDefinition;
-import io.rotamq.server.config.bridge.RemoteAddress;
-import io.rotamq.server.text.FileErrors;
+import io.rotamq.tools.client.BrokerAddress;
 import io.rotamq.tools.client.ClientTls;
 import io.rotamq.tools.client.ConnectionOptions;
 import io.rotamq.tools.client.Endpoint;
@@ -45,7 +46,7 @@ public final class Credentials {
             throw new IOException("password-file: the password is longer than 65,535 bytes");
         }
         return new Endpoint(
-                address.socket(),
+                new BrokerAddress(address.socket().host(), address.socket().port()),
                 address.tls() ? tls(bridge.tls()) : null,
                 bridge.client().username(),
                 bytes);

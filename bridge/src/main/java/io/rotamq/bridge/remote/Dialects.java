@@ -1,7 +1,7 @@
 package io.rotamq.bridge.remote;
 
-import io.rotamq.server.config.bridge.BridgeDefinition;
-import io.rotamq.server.config.bridge.BridgeDefinition.Protocol;
+import io.rotamq.config.bridge.BridgeDefinition;
+import io.rotamq.config.bridge.BridgeDefinition.Protocol;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.rotamq.bridge.remote;
 
 import io.netty.channel.EventLoop;
-import io.rotamq.server.config.bridge.BridgeDefinition;
-import io.rotamq.server.config.bridge.RemoteAddress;
-import io.rotamq.server.text.FileErrors;
+import io.rotamq.config.bridge.BridgeDefinition;
+import io.rotamq.config.bridge.RemoteAddress;
+import io.rotamq.formats.text.FileErrors;
 import io.rotamq.tools.client.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,6 +14,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class Dialer {
 
     private final EventLoop loop;
+    private final LongSupplier clock;
     private final Login login;
     private final @Nullable RemoteConnection last;
     private final Runnable sessionAbsent;
@@ -48,12 +50,14 @@ public final class Dialer {
      */
     public Dialer(
             EventLoop loop,
+            LongSupplier clock,
             Login login,
             @Nullable RemoteConnection last,
             Runnable sessionAbsent,
             Consumer<RemoteConnection> connected,
             Consumer<String> failed) {
         this.loop = loop;
+        this.clock = clock;
         this.login = login;
         this.last = last;
         this.sessionAbsent = sessionAbsent;
@@ -119,7 +123,7 @@ public final class Dialer {
     private void dial(Deque<Target> targets, Dialects dialects, @Nullable String answer) {
         Target target = targets.getFirst();
         RemoteConnection connection =
-                new RemoteConnection(loop, login, target, dialects.current(), last);
+                new RemoteConnection(loop, clock, login, target, dialects.current(), last);
         trying = connection;
         connection.open(
                 new RemoteConnection.Handshake() {

@@ -13,17 +13,17 @@ import io.netty.handler.codec.mqtt.MqttVersion;
 import io.rotamq.bridge.relay.Relay;
 import io.rotamq.bridge.relay.Relay.Blame;
 import io.rotamq.bridge.remote.Dialects.Dialect;
+import io.rotamq.config.bridge.BridgeDefinition;
+import io.rotamq.config.bridge.RemoteAddress;
 import io.rotamq.mqtt.ProtocolVersion;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.codec.PacketEncoder;
-import io.rotamq.server.clock.SteadyClock;
-import io.rotamq.server.config.bridge.BridgeDefinition;
-import io.rotamq.server.config.bridge.RemoteAddress;
 import io.rotamq.tools.client.Connection;
 import io.rotamq.tools.client.Packets;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +71,7 @@ public final class RemoteConnection implements Connection.Listener {
     }
 
     private final EventLoop loop;
+    private final LongSupplier clock;
     private final Dialer.Login login;
     private final Dialer.Target target;
     private final Dialect dialect;
@@ -96,13 +97,14 @@ public final class RemoteConnection implements Connection.Listener {
 
     RemoteConnection(
             EventLoop loop,
+            LongSupplier clock,
             Dialer.Login login,
             Dialer.Target target,
             Dialect dialect,
             @Nullable RemoteConnection last) {
-        this.liveness =
-                new Liveness(SteadyClock.SYSTEM::millis, last == null ? null : last.liveness);
+        this.liveness = new Liveness(clock, last == null ? null : last.liveness);
         this.loop = loop;
+        this.clock = clock;
         this.login = login;
         this.target = target;
         this.dialect = dialect;
@@ -278,7 +280,7 @@ public final class RemoteConnection implements Connection.Listener {
         if (isSilentFor(millis)) {
             fail(Blame.NONE, "the broker has been silent for longer than keep-alive");
         } else {
-            long now = SteadyClock.SYSTEM.millis();
+            long now = clock.getAsLong();
             ping(() -> readUntil = now);
         }
     }

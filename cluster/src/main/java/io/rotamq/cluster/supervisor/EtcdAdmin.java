@@ -17,6 +17,7 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.StatusResponse;
 import io.grpc.MethodDescriptor;
+import io.rotamq.formats.address.Peer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.rotamq.cluster.supervisor;
 
+import io.rotamq.formats.address.Peer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,6 +1,7 @@
 package io.rotamq.cluster.supervisor;
 
 import io.rotamq.cluster.supervisor.SupervisorStatus.State;
+import io.rotamq.formats.address.Peer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;

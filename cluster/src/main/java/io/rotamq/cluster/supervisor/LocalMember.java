@@ -5,6 +5,7 @@ import io.rotamq.cluster.supervisor.EtcdAdmin.Member;
 import io.rotamq.cluster.supervisor.EtcdMembership.Role;
 import io.rotamq.cluster.supervisor.NameCheck.Verdict;
 import io.rotamq.cluster.supervisor.Plan.Step;
+import io.rotamq.formats.address.Peer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;

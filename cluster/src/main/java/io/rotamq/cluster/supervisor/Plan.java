@@ -1,6 +1,7 @@
 package io.rotamq.cluster.supervisor;
 
 import io.rotamq.cluster.supervisor.EtcdMembership.Founding;
+import io.rotamq.formats.address.Peer;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.rotamq.cluster.supervisor;
 
+import io.rotamq.formats.address.Peer;
 import java.util.List;
 
 /**

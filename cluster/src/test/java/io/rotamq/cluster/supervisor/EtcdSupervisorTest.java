@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.cluster.supervisor.SupervisorStatus.State;
+import io.rotamq.formats.address.Peer;
 import io.rotamq.testkit.process.Workspace;
 import java.io.IOException;
 import java.net.InetAddress;

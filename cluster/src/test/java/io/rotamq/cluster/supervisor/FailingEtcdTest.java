@@ -2,6 +2,7 @@ package io.rotamq.cluster.supervisor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.formats.address.Peer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -6,6 +6,7 @@ import io.rotamq.cluster.supervisor.EtcdMembership.Founding;
 import io.rotamq.cluster.supervisor.EtcdMembership.Role;
 import io.rotamq.cluster.supervisor.MemberReport.Health;
 import io.rotamq.cluster.supervisor.Plan.Step;
+import io.rotamq.formats.address.Peer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,6 +3,7 @@ package io.rotamq.cluster.supervisor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rotamq.formats.address.Peer;
 import io.rotamq.testkit.process.Workspace;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -8,6 +8,7 @@ import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.rotamq.cluster.supervisor.SupervisorStatus.State;
+import io.rotamq.formats.address.Peer;
 import io.rotamq.formats.tls.CertificateAuthority;
 import io.rotamq.testkit.process.FreePort;
 import java.io.IOException;

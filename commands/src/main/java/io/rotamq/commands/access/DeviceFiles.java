@@ -3,7 +3,7 @@ package io.rotamq.commands.access;
 import io.rotamq.commands.remote.AdminClient;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
-import io.rotamq.server.text.FileErrors;
+import io.rotamq.formats.text.FileErrors;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.rotamq.commands.access;
 
-import io.rotamq.server.text.TextFile;
-import io.rotamq.server.text.Tokens;
-import io.rotamq.server.text.UserNames;
+import io.rotamq.formats.text.TextFile;
+import io.rotamq.formats.text.Tokens;
+import io.rotamq.formats.text.UserNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;

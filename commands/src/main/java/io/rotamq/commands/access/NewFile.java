@@ -1,6 +1,6 @@
 package io.rotamq.commands.access;
 
-import io.rotamq.server.text.FileErrors;
+import io.rotamq.formats.text.FileErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -4,7 +4,7 @@ import io.rotamq.commands.remote.AdminClient;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.commands.terminal.Table;
-import io.rotamq.server.text.FileErrors;
+import io.rotamq.formats.text.FileErrors;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

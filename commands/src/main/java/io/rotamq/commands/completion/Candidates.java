@@ -2,9 +2,9 @@ package io.rotamq.commands.completion;
 
 import io.rotamq.commands.connection.Contexts;
 import io.rotamq.commands.terminal.CommandContext;
+import io.rotamq.config.parser.Setting;
+import io.rotamq.config.settings.Settings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
-import io.rotamq.server.config.parser.Setting;
-import io.rotamq.server.config.settings.Settings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

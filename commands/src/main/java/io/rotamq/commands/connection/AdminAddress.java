@@ -1,6 +1,6 @@
 package io.rotamq.commands.connection;
 
-import io.rotamq.server.text.Tokens;
+import io.rotamq.formats.text.Tokens;
 import java.net.URI;
 import java.net.URISyntaxException;
 

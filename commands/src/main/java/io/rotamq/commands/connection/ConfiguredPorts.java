@@ -1,12 +1,12 @@
 package io.rotamq.commands.connection;
 
-import io.rotamq.cluster.supervisor.Peer;
-import io.rotamq.server.config.ConfigurationReader;
-import io.rotamq.server.config.parser.ConfigurationException;
-import io.rotamq.server.config.peers.Authorities;
-import io.rotamq.server.config.settings.Configuration;
-import io.rotamq.server.config.settings.Listener;
-import io.rotamq.server.config.settings.TlsSettings;
+import io.rotamq.config.ConfigurationReader;
+import io.rotamq.config.parser.ConfigurationException;
+import io.rotamq.config.peers.Authorities;
+import io.rotamq.config.settings.Configuration;
+import io.rotamq.config.settings.Listener;
+import io.rotamq.config.settings.TlsSettings;
+import io.rotamq.formats.address.Peer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;

@@ -3,7 +3,7 @@ package io.rotamq.commands.connection;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.commands.terminal.Table;
-import io.rotamq.server.text.Tokens;
+import io.rotamq.formats.text.Tokens;
 import io.rotamq.tools.client.ConnectionOptions;
 import java.io.IOException;
 import java.net.URI;

@@ -6,7 +6,7 @@ import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.commands.terminal.Table;
 import io.rotamq.formats.Numbers;
-import io.rotamq.server.text.Tokens;
+import io.rotamq.formats.text.Tokens;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;

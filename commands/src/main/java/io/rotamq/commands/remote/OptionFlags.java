@@ -1,11 +1,11 @@
 package io.rotamq.commands.remote;
 
+import io.rotamq.config.settings.StreamOption;
+import io.rotamq.config.sharing.OptionHelp;
+import io.rotamq.config.sharing.OptionSettings;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.OptionType;
-import io.rotamq.server.config.settings.StreamOption;
-import io.rotamq.server.config.sharing.OptionHelp;
-import io.rotamq.server.config.sharing.OptionSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,6 +1,6 @@
 package io.rotamq.commands.terminal;
 
-import io.rotamq.server.text.FileErrors;
+import io.rotamq.formats.text.FileErrors;
 import java.io.PrintWriter;
 import java.util.Map;
 

@@ -1,7 +1,7 @@
 package io.rotamq.commands.terminal;
 
+import io.rotamq.formats.text.Durations;
 import io.rotamq.mqtt.Internal;
-import io.rotamq.server.text.Durations;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Collection;

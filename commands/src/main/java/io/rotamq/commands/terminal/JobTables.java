@@ -1,8 +1,8 @@
 package io.rotamq.commands.terminal;
 
+import io.rotamq.formats.text.Durations;
+import io.rotamq.formats.text.Tokens;
 import io.rotamq.mqtt.Internal;
-import io.rotamq.server.text.Durations;
-import io.rotamq.server.text.Tokens;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;

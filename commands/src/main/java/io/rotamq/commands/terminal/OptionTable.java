@@ -1,11 +1,11 @@
 package io.rotamq.commands.terminal;
 
+import io.rotamq.config.sharing.OptionSettings;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.OptionType;
 import io.rotamq.core.port.OrAuto;
 import io.rotamq.mqtt.Internal;
-import io.rotamq.server.config.sharing.OptionSettings;
 import java.io.PrintWriter;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -1,9 +1,9 @@
 package io.rotamq.server.admin;
 
 import io.helidon.webserver.http.Handler;
-import io.rotamq.server.api.ApiModule;
-import io.rotamq.server.api.MetricsSource;
-import io.rotamq.server.api.Route;
+import io.rotamq.api.ApiModule;
+import io.rotamq.api.MetricsSource;
+import io.rotamq.api.Route;
 import io.rotamq.server.api.publish.HttpPublishHandler;
 import io.rotamq.server.api.resource.BackupHandler;
 import io.rotamq.server.api.resource.ClusterHandler;

@@ -1,11 +1,11 @@
 package io.rotamq.server.admin;
 
-import io.rotamq.server.api.ApiJson;
-import io.rotamq.server.api.ApiModule;
-import io.rotamq.server.api.Role;
-import io.rotamq.server.api.Route;
-import io.rotamq.server.config.settings.StreamOptionViews;
-import io.rotamq.server.config.sharing.OptionHelp;
+import io.rotamq.api.ApiJson;
+import io.rotamq.api.ApiModule;
+import io.rotamq.api.Role;
+import io.rotamq.api.Route;
+import io.rotamq.config.settings.StreamOptionViews;
+import io.rotamq.config.sharing.OptionHelp;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;

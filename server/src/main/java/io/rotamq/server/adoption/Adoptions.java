@@ -1,9 +1,9 @@
 package io.rotamq.server.adoption;
 
+import io.rotamq.api.HealthCheck;
+import io.rotamq.api.MetricsSink;
+import io.rotamq.api.MetricsSource;
 import io.rotamq.core.replica.NodeStores;
-import io.rotamq.server.api.HealthCheck;
-import io.rotamq.server.api.MetricsSink;
-import io.rotamq.server.api.MetricsSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

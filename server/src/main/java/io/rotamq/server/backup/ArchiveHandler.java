@@ -2,13 +2,13 @@ package io.rotamq.server.backup;
 
 import io.helidon.webserver.http.Handler;
 import io.helidon.webserver.http.ServerResponse;
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiRequest;
+import io.rotamq.api.Route;
 import io.rotamq.core.port.StoreException;
+import io.rotamq.formats.text.FileErrors;
 import io.rotamq.mqtt.Internal;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.api.Route;
 import io.rotamq.server.status.Durability;
-import io.rotamq.server.text.FileErrors;
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;

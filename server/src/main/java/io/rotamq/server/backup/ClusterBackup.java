@@ -1,19 +1,19 @@
 package io.rotamq.server.backup;
 
+import io.rotamq.api.Answers;
+import io.rotamq.api.ApiModule;
+import io.rotamq.api.Nodes;
+import io.rotamq.api.Route;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.core.stream.catalog.CatalogVersion;
+import io.rotamq.formats.text.FileErrors;
 import io.rotamq.replication.Replication;
 import io.rotamq.replication.placement.GroupRecord;
-import io.rotamq.server.api.Answers;
-import io.rotamq.server.api.ApiModule;
-import io.rotamq.server.api.Nodes;
-import io.rotamq.server.api.Route;
 import io.rotamq.server.backup.Protocol.Attempt;
 import io.rotamq.server.backup.Protocol.Copied;
 import io.rotamq.server.backup.Protocol.Read;
 import io.rotamq.server.backup.Protocol.Report;
 import io.rotamq.server.status.Durability;
-import io.rotamq.server.text.FileErrors;
 import io.rotamq.storage.RocksDbStore;
 import java.io.IOException;
 import java.nio.file.Path;

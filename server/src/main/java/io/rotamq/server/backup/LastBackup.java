@@ -1,7 +1,7 @@
 package io.rotamq.server.backup;
 
+import io.rotamq.api.MetricsSink;
 import io.rotamq.mqtt.Internal;
-import io.rotamq.server.api.MetricsSink;
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;

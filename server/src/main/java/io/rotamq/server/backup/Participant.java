@@ -1,6 +1,7 @@
 package io.rotamq.server.backup;
 
 import io.rotamq.core.port.StoreException;
+import io.rotamq.formats.text.FileErrors;
 import io.rotamq.server.backup.Protocol.Attempt;
 import io.rotamq.server.backup.Protocol.Chunk;
 import io.rotamq.server.backup.Protocol.Copied;
@@ -9,7 +10,6 @@ import io.rotamq.server.backup.Protocol.Done;
 import io.rotamq.server.backup.Protocol.Prepare;
 import io.rotamq.server.backup.Protocol.Read;
 import io.rotamq.server.backup.Protocol.Report;
-import io.rotamq.server.text.FileErrors;
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;

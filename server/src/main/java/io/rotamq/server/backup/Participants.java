@@ -1,10 +1,10 @@
 package io.rotamq.server.backup;
 
+import io.rotamq.api.Answers;
+import io.rotamq.api.ApiException;
+import io.rotamq.api.NodeQuery;
+import io.rotamq.api.Nodes;
 import io.rotamq.core.port.StoreException;
-import io.rotamq.server.api.Answers;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.NodeQuery;
-import io.rotamq.server.api.Nodes;
 import io.rotamq.server.backup.Protocol.Attempt;
 import io.rotamq.server.backup.Protocol.Chunk;
 import io.rotamq.server.backup.Protocol.Copied;

@@ -1,11 +1,11 @@
 package io.rotamq.server.backup;
 
-import io.rotamq.cluster.supervisor.Peer;
+import io.rotamq.config.settings.ClusterSettings;
 import io.rotamq.core.port.StoreException;
+import io.rotamq.formats.address.Peer;
 import io.rotamq.replication.DataDirectory;
 import io.rotamq.replication.DirectoryRestore;
 import io.rotamq.replication.RestoredDirectory;
-import io.rotamq.server.config.settings.ClusterSettings;
 import io.rotamq.storage.Backup;
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.config.settings.Configuration;
 import io.rotamq.server.RunningBroker;
 import io.rotamq.server.StartException;
-import io.rotamq.server.config.settings.Configuration;
 
 /** Starts a broker; tests substitute a fake. */
 @FunctionalInterface

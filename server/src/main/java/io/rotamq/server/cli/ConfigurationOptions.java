@@ -1,9 +1,9 @@
 package io.rotamq.server.cli;
 
-import io.rotamq.server.config.Assignment;
-import io.rotamq.server.config.ConfigurationSource;
-import io.rotamq.server.config.LoadedConfiguration;
-import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.config.Assignment;
+import io.rotamq.config.ConfigurationSource;
+import io.rotamq.config.LoadedConfiguration;
+import io.rotamq.config.parser.ConfigurationException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,19 +1,19 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.api.ApiJson;
 import io.rotamq.commands.remote.RemoteCommand;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
+import io.rotamq.config.Assignment;
+import io.rotamq.config.ConfigurationReader;
+import io.rotamq.config.LoadedConfiguration;
+import io.rotamq.config.parser.ConfigurationException;
+import io.rotamq.formats.text.FileErrors;
 import io.rotamq.mqtt.Internal;
-import io.rotamq.server.api.ApiJson;
-import io.rotamq.server.config.Assignment;
-import io.rotamq.server.config.ConfigurationReader;
-import io.rotamq.server.config.LoadedConfiguration;
-import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.doctor.Finding;
 import io.rotamq.server.doctor.MachineChecks;
 import io.rotamq.server.doctor.ProgramChecks;
 import io.rotamq.server.folder.ClusterFolder;
-import io.rotamq.server.text.FileErrors;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

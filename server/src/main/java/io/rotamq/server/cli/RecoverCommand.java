@@ -2,8 +2,8 @@ package io.rotamq.server.cli;
 
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
+import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.replication.MajorityRecovery;
-import io.rotamq.server.config.parser.ConfigurationException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -2,12 +2,12 @@ package io.rotamq.server.cli;
 
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
+import io.rotamq.config.LoadedConfiguration;
+import io.rotamq.config.parser.ConfigurationException;
+import io.rotamq.config.settings.ClusterSettings;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.server.backup.BackupArchive;
 import io.rotamq.server.backup.Restore;
-import io.rotamq.server.config.LoadedConfiguration;
-import io.rotamq.server.config.parser.ConfigurationException;
-import io.rotamq.server.config.settings.ClusterSettings;
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;

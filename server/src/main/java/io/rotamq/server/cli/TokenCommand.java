@@ -1,10 +1,10 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.api.Role;
 import io.rotamq.commands.remote.RemoteCommand;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.commands.terminal.JsonTables;
-import io.rotamq.server.api.Role;
 import io.rotamq.server.api.access.TokensFile;
 import java.io.IOException;
 import java.nio.file.Files;

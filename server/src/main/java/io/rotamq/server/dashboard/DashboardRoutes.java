@@ -1,7 +1,7 @@
 package io.rotamq.server.dashboard;
 
-import io.rotamq.server.api.ApiModule;
-import io.rotamq.server.api.Route;
+import io.rotamq.api.ApiModule;
+import io.rotamq.api.Route;
 import java.util.List;
 
 /** {@code /} and {@code /dashboard/*}: static files, which contain no data of the broker. */

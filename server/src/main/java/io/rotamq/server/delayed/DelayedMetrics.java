@@ -1,10 +1,10 @@
 package io.rotamq.server.delayed;
 
+import io.rotamq.api.MetricsSink;
+import io.rotamq.api.MetricsSource;
 import io.rotamq.core.stream.DelayedStore;
 import io.rotamq.core.stream.delay.DelayedReply;
 import io.rotamq.mqtt.Internal;
-import io.rotamq.server.api.MetricsSink;
-import io.rotamq.server.api.MetricsSource;
 
 /** The delayed messages of the whole cluster, as their leader last reported them. */
 @Internal

@@ -2,6 +2,12 @@ package io.rotamq.server.delayed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiModule;
+import io.rotamq.api.ApiRequest;
+import io.rotamq.api.BlockingCall;
+import io.rotamq.api.Refusals;
+import io.rotamq.api.Route;
 import io.rotamq.core.stream.DelayedStore;
 import io.rotamq.core.stream.delay.DelayedId;
 import io.rotamq.core.stream.delay.DelayedReply;
@@ -10,12 +16,6 @@ import io.rotamq.core.stream.delay.DelayedRequest.Action;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicFilter;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiModule;
-import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.api.BlockingCall;
-import io.rotamq.server.api.Refusals;
-import io.rotamq.server.api.Route;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.rotamq.server.doctor;
 
+import io.rotamq.config.peers.Authorities.Authority;
+import io.rotamq.config.settings.ClusterSettings;
+import io.rotamq.config.settings.Configuration;
+import io.rotamq.config.settings.TlsSettings;
+import io.rotamq.formats.text.FileErrors;
 import io.rotamq.formats.tls.PemReader;
-import io.rotamq.server.config.peers.Authorities.Authority;
-import io.rotamq.server.config.settings.ClusterSettings;
-import io.rotamq.server.config.settings.Configuration;
-import io.rotamq.server.config.settings.TlsSettings;
-import io.rotamq.server.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

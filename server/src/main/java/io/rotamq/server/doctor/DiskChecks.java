@@ -1,7 +1,7 @@
 package io.rotamq.server.doctor;
 
-import io.rotamq.server.config.settings.Configuration;
-import io.rotamq.server.text.FileErrors;
+import io.rotamq.config.settings.Configuration;
+import io.rotamq.formats.text.FileErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

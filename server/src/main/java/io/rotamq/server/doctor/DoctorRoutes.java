@@ -1,13 +1,13 @@
 package io.rotamq.server.doctor;
 
+import io.rotamq.api.Answers;
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiModule;
+import io.rotamq.api.NodeQuery;
+import io.rotamq.api.Nodes;
+import io.rotamq.api.Route;
+import io.rotamq.config.settings.Configuration;
 import io.rotamq.mqtt.Internal;
-import io.rotamq.server.api.Answers;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiModule;
-import io.rotamq.server.api.NodeQuery;
-import io.rotamq.server.api.Nodes;
-import io.rotamq.server.api.Route;
-import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.monitor.NodeMonitor;
 import io.rotamq.server.status.Membership;
 import java.time.Duration;

@@ -1,12 +1,12 @@
 package io.rotamq.server.doctor;
 
+import io.rotamq.config.LoadedConfiguration;
+import io.rotamq.config.settings.Configuration;
+import io.rotamq.config.settings.StoreSettings;
+import io.rotamq.formats.text.FileErrors;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.server.api.access.TokensFile;
-import io.rotamq.server.config.LoadedConfiguration;
-import io.rotamq.server.config.settings.Configuration;
-import io.rotamq.server.config.settings.StoreSettings;
 import io.rotamq.server.security.Security;
-import io.rotamq.server.text.FileErrors;
 import io.rotamq.server.tuning.FileDescriptors;
 import io.rotamq.server.tuning.MemoryMargin;
 import java.io.IOException;

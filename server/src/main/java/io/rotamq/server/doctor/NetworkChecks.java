@@ -1,9 +1,9 @@
 package io.rotamq.server.doctor;
 
-import io.rotamq.cluster.supervisor.Peer;
-import io.rotamq.server.config.settings.ClusterSettings;
-import io.rotamq.server.config.settings.Configuration;
-import io.rotamq.server.config.settings.Listener;
+import io.rotamq.config.settings.ClusterSettings;
+import io.rotamq.config.settings.Configuration;
+import io.rotamq.config.settings.Listener;
+import io.rotamq.formats.address.Peer;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;

@@ -1,10 +1,10 @@
 package io.rotamq.server.doctor;
 
 import io.rotamq.cluster.supervisor.EtcdProgram;
+import io.rotamq.config.settings.ClusterSettings;
+import io.rotamq.config.settings.Configuration;
+import io.rotamq.formats.text.FileErrors;
 import io.rotamq.mqtt.Internal;
-import io.rotamq.server.config.settings.ClusterSettings;
-import io.rotamq.server.config.settings.Configuration;
-import io.rotamq.server.text.FileErrors;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package io.rotamq.server.explain;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiRequest;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.topic.TopicName;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiRequest;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,15 +1,15 @@
 package io.rotamq.server.explain;
 
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiModule;
+import io.rotamq.api.ApiRequest;
+import io.rotamq.api.NodeQuery;
+import io.rotamq.api.Nodes;
+import io.rotamq.api.Route;
 import io.rotamq.core.Node;
 import io.rotamq.core.publish.TopicPermissions;
 import io.rotamq.core.stream.delay.DelayedTopic;
 import io.rotamq.mqtt.topic.TopicName;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiModule;
-import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.api.NodeQuery;
-import io.rotamq.server.api.Nodes;
-import io.rotamq.server.api.Route;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 

@@ -1,5 +1,7 @@
 package io.rotamq.server.explain;
 
+import io.rotamq.api.Answers;
+import io.rotamq.api.ApiJson;
 import io.rotamq.core.explain.Exclusion;
 import io.rotamq.core.explain.ExpectedDelivery;
 import io.rotamq.core.explain.GroupExplanation;
@@ -7,8 +9,6 @@ import io.rotamq.core.explain.GroupExplanation.Decision;
 import io.rotamq.core.explain.GroupExplanation.MemberStatus;
 import io.rotamq.core.explain.SessionExplanation;
 import io.rotamq.core.trace.TraceEvent;
-import io.rotamq.server.api.Answers;
-import io.rotamq.server.api.ApiJson;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.rotamq.server.explain;
 
+import io.rotamq.api.ApiException;
+import io.rotamq.api.Futures;
 import io.rotamq.core.Node;
 import io.rotamq.core.Shard;
 import io.rotamq.core.explain.Exclusion;
@@ -14,8 +16,6 @@ import io.rotamq.core.strategy.RoutingKeys;
 import io.rotamq.core.stream.Stream;
 import io.rotamq.core.stream.dispatch.DispatchPreview;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.Futures;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.rotamq.server.explain;
 
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiJson;
+import io.rotamq.api.ApiRequest;
 import io.rotamq.core.trace.Trace;
 import io.rotamq.core.trace.TraceEvent;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiJson;
-import io.rotamq.server.api.ApiRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;

@@ -1,10 +1,10 @@
 package io.rotamq.server.explain;
 
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiRequest;
 import io.rotamq.core.trace.Trace;
 import io.rotamq.formats.Numbers;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.text.Tokens;
+import io.rotamq.formats.text.Tokens;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.util.HexFormat;

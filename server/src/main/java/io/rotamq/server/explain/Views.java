@@ -1,6 +1,6 @@
 package io.rotamq.server.explain;
 
-import io.rotamq.server.api.ApiJson;
+import io.rotamq.api.ApiJson;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;

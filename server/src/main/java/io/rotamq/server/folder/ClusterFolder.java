@@ -1,8 +1,8 @@
 package io.rotamq.server.folder;
 
-import io.rotamq.cluster.supervisor.Peer;
+import io.rotamq.api.Role;
+import io.rotamq.formats.address.Peer;
 import io.rotamq.formats.tls.CertificateAuthority;
-import io.rotamq.server.api.Role;
 import io.rotamq.server.api.access.TokensFile;
 import io.rotamq.server.security.SecretFile;
 import io.rotamq.server.security.UsersFile;

@@ -1,14 +1,14 @@
 package io.rotamq.server.folder;
 
+import io.rotamq.api.MetricsSink;
+import io.rotamq.api.MetricsSource;
 import io.rotamq.cluster.supervisor.SupervisorStatus;
 import io.rotamq.cluster.supervisor.SupervisorStatus.State;
+import io.rotamq.config.peers.Authorities;
+import io.rotamq.config.settings.ClusterSettings;
+import io.rotamq.config.settings.Configuration;
+import io.rotamq.config.settings.TlsSettings;
 import io.rotamq.formats.tls.PemReader;
-import io.rotamq.server.api.MetricsSink;
-import io.rotamq.server.api.MetricsSource;
-import io.rotamq.server.config.peers.Authorities;
-import io.rotamq.server.config.settings.ClusterSettings;
-import io.rotamq.server.config.settings.Configuration;
-import io.rotamq.server.config.settings.TlsSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;

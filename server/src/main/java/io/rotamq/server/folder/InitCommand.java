@@ -1,10 +1,10 @@
 package io.rotamq.server.folder;
 
-import io.rotamq.cluster.supervisor.Peer;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
-import io.rotamq.server.config.parser.ValueTypes;
-import io.rotamq.server.text.FileErrors;
+import io.rotamq.config.parser.ValueTypes;
+import io.rotamq.formats.address.Peer;
+import io.rotamq.formats.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

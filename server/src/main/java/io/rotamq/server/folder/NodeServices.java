@@ -1,12 +1,12 @@
 package io.rotamq.server.folder;
 
 import io.rotamq.cluster.supervisor.EtcdSupervisor;
-import io.rotamq.cluster.supervisor.Peer;
 import io.rotamq.cluster.supervisor.SupervisorSettings;
-import io.rotamq.server.config.peers.Authorities;
-import io.rotamq.server.config.settings.ClusterSettings;
-import io.rotamq.server.config.settings.Configuration;
-import io.rotamq.server.text.FileErrors;
+import io.rotamq.config.peers.Authorities;
+import io.rotamq.config.settings.ClusterSettings;
+import io.rotamq.config.settings.Configuration;
+import io.rotamq.formats.address.Peer;
+import io.rotamq.formats.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -1,16 +1,16 @@
 package io.rotamq.server.folder;
 
-import io.rotamq.cluster.supervisor.Peer;
+import io.rotamq.config.peers.Authorities;
+import io.rotamq.config.peers.Authorities.Authority;
+import io.rotamq.config.peers.ThisHost;
+import io.rotamq.config.settings.ClusterSettings;
+import io.rotamq.config.settings.Configuration;
+import io.rotamq.formats.address.Peer;
+import io.rotamq.formats.text.FileErrors;
 import io.rotamq.formats.tls.CertificateAuthority;
 import io.rotamq.formats.tls.CertificateAuthority.Usage;
 import io.rotamq.formats.tls.PemReader;
-import io.rotamq.server.config.peers.Authorities;
-import io.rotamq.server.config.peers.Authorities.Authority;
-import io.rotamq.server.config.peers.ThisHost;
-import io.rotamq.server.config.settings.ClusterSettings;
-import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.security.SecretFile;
-import io.rotamq.server.text.FileErrors;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;

@@ -1,11 +1,11 @@
 package io.rotamq.server.folder;
 
 import io.rotamq.cluster.supervisor.EtcdSupervisor;
-import io.rotamq.cluster.supervisor.Peer;
 import io.rotamq.cluster.supervisor.SupervisorStatus;
 import io.rotamq.cluster.supervisor.SupervisorStatus.State;
-import io.rotamq.server.config.CurrentPeers;
-import io.rotamq.server.config.peers.PeerSettings;
+import io.rotamq.config.CurrentPeers;
+import io.rotamq.config.peers.PeerSettings;
+import io.rotamq.formats.address.Peer;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

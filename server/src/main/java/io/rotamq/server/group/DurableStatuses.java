@@ -1,9 +1,9 @@
 package io.rotamq.server.group;
 
+import io.rotamq.config.lint.Problem;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionStatus;
-import io.rotamq.server.config.lint.Problem;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,10 @@
 package io.rotamq.server.group;
 
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiRequest;
+import io.rotamq.api.Refusals;
+import io.rotamq.api.deadletter.DeadLetterService;
+import io.rotamq.config.parser.Suggestions;
 import io.rotamq.core.Node;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.share.Group;
@@ -7,16 +12,11 @@ import io.rotamq.core.share.GroupSnapshot;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.formats.text.Tokens;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.api.Refusals;
-import io.rotamq.server.config.parser.Suggestions;
-import io.rotamq.server.deadletter.DeadLetterService;
 import io.rotamq.server.sharing.Sharing;
 import io.rotamq.server.stream.StreamService;
-import io.rotamq.server.text.Tokens;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,12 +1,12 @@
 package io.rotamq.server.group;
 
-import io.rotamq.server.api.Answers;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.api.NodeQuery;
-import io.rotamq.server.api.paging.PageCollector;
-import io.rotamq.server.api.paging.PageRequest;
-import io.rotamq.server.config.lint.Problem;
+import io.rotamq.api.Answers;
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiRequest;
+import io.rotamq.api.NodeQuery;
+import io.rotamq.api.paging.PageCollector;
+import io.rotamq.api.paging.PageRequest;
+import io.rotamq.config.lint.Problem;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

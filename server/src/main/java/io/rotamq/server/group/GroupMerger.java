@@ -1,8 +1,8 @@
 package io.rotamq.server.group;
 
+import io.rotamq.api.Answers;
+import io.rotamq.api.ApiJson;
 import io.rotamq.core.share.GroupSnapshot;
-import io.rotamq.server.api.Answers;
-import io.rotamq.server.api.ApiJson;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;

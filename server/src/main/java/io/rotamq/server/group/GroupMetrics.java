@@ -1,5 +1,8 @@
 package io.rotamq.server.group;
 
+import io.rotamq.api.MetricsSink;
+import io.rotamq.api.MetricsSource;
+import io.rotamq.api.deadletter.DeadLetterService;
 import io.rotamq.core.paging.PagedUsage;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupSnapshot;
@@ -10,9 +13,6 @@ import io.rotamq.core.share.Tally;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
-import io.rotamq.server.api.MetricsSink;
-import io.rotamq.server.api.MetricsSource;
-import io.rotamq.server.deadletter.DeadLetterService;
 import io.rotamq.server.metrics.CardinalityLimit;
 import io.rotamq.server.metrics.LabelValues;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.rotamq.server.group;
 
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiRequest;
+import io.rotamq.api.Refusals;
 import io.rotamq.core.share.Group;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.api.Refusals;
 import java.util.Objects;
 
 /** Identifies a share group, which need not exist. */

@@ -1,18 +1,18 @@
 package io.rotamq.server.group;
 
+import io.rotamq.api.Refusals;
+import io.rotamq.config.lint.DeadLetterProblems;
+import io.rotamq.config.lint.Problem;
+import io.rotamq.config.sharing.SharingRule;
+import io.rotamq.config.sharing.SharingRules;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings.Settle;
 import io.rotamq.core.stream.conversion.ImportProgress;
 import io.rotamq.core.stream.model.JobStatus;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionStatus;
+import io.rotamq.formats.text.Durations;
 import io.rotamq.mqtt.topic.TopicName;
-import io.rotamq.server.api.Refusals;
-import io.rotamq.server.config.lint.DeadLetterProblems;
-import io.rotamq.server.config.lint.Problem;
-import io.rotamq.server.config.sharing.SharingRule;
-import io.rotamq.server.config.sharing.SharingRules;
-import io.rotamq.server.text.Durations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

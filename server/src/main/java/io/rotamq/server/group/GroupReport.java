@@ -1,5 +1,10 @@
 package io.rotamq.server.group;
 
+import io.rotamq.api.Answers;
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiJson;
+import io.rotamq.api.deadletter.DeadLetterService;
+import io.rotamq.config.lint.Problem;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
@@ -8,11 +13,6 @@ import io.rotamq.core.stream.model.JobStatus;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.topic.TopicName;
-import io.rotamq.server.api.Answers;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiJson;
-import io.rotamq.server.config.lint.Problem;
-import io.rotamq.server.deadletter.DeadLetterService;
 import io.rotamq.server.stream.StreamViews;
 import java.util.HashMap;
 import java.util.List;

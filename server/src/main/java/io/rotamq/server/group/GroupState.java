@@ -1,5 +1,8 @@
 package io.rotamq.server.group;
 
+import io.rotamq.config.settings.StreamOptions;
+import io.rotamq.config.sharing.OptionSettings;
+import io.rotamq.config.sharing.SharingRules;
 import io.rotamq.core.port.DeliveryRate;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
@@ -11,9 +14,6 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.model.SubscriptionType;
-import io.rotamq.server.config.settings.StreamOptions;
-import io.rotamq.server.config.sharing.OptionSettings;
-import io.rotamq.server.config.sharing.SharingRules;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;

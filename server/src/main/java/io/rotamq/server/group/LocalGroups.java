@@ -1,13 +1,13 @@
 package io.rotamq.server.group;
 
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiJson;
+import io.rotamq.api.Futures;
+import io.rotamq.api.Refusals;
 import io.rotamq.core.admin.SessionStatus;
 import io.rotamq.core.admin.ShardAdmin;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupSnapshot;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiJson;
-import io.rotamq.server.api.Futures;
-import io.rotamq.server.api.Refusals;
 import io.rotamq.server.api.resource.SessionReader;
 import java.util.HashMap;
 import java.util.List;

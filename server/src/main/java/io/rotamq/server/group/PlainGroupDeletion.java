@@ -1,14 +1,14 @@
 package io.rotamq.server.group;
 
+import io.rotamq.api.Answers;
+import io.rotamq.api.ApiException;
+import io.rotamq.api.Futures;
+import io.rotamq.api.NodeQuery;
+import io.rotamq.api.Nodes;
+import io.rotamq.api.Refusals;
 import io.rotamq.core.admin.NodeAdmin;
 import io.rotamq.core.admin.Outcome;
 import io.rotamq.core.share.GroupSnapshot;
-import io.rotamq.server.api.Answers;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.Futures;
-import io.rotamq.server.api.NodeQuery;
-import io.rotamq.server.api.Nodes;
-import io.rotamq.server.api.Refusals;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,17 +1,17 @@
 package io.rotamq.server.group;
 
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiModule;
+import io.rotamq.api.ApiRequest;
+import io.rotamq.api.Nodes;
+import io.rotamq.api.Refusals;
+import io.rotamq.api.Route;
+import io.rotamq.config.settings.StreamOption;
+import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.stream.conversion.ImportProgress;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.mqtt.Internal;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiModule;
-import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.api.Nodes;
-import io.rotamq.server.api.Refusals;
-import io.rotamq.server.api.Route;
-import io.rotamq.server.config.settings.StreamOption;
-import io.rotamq.server.config.settings.StreamOptions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

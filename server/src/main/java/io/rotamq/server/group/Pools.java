@@ -1,5 +1,9 @@
 package io.rotamq.server.group;
 
+import io.rotamq.api.BlockingCall;
+import io.rotamq.config.settings.StreamOption;
+import io.rotamq.config.settings.StreamOptions;
+import io.rotamq.config.sharing.OptionSettings;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
@@ -11,10 +15,6 @@ import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
-import io.rotamq.server.api.BlockingCall;
-import io.rotamq.server.config.settings.StreamOption;
-import io.rotamq.server.config.settings.StreamOptions;
-import io.rotamq.server.config.sharing.OptionSettings;
 import io.rotamq.server.stream.StreamService;
 import io.rotamq.server.stream.conversion.GroupConversion;
 import io.rotamq.server.stream.conversion.SubscriptionPatch;

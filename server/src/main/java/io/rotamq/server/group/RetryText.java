@@ -4,7 +4,7 @@ import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings.Settle;
 import io.rotamq.core.port.OptionType;
-import io.rotamq.server.text.Durations;
+import io.rotamq.formats.text.Durations;
 
 /** Says in words how long a group retries a job, for the commands and the dashboard alike. */
 final class RetryText {

@@ -1,12 +1,12 @@
 package io.rotamq.server.group;
 
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.config.lint.RulePatternWarnings;
-import io.rotamq.server.config.parser.Glob;
-import io.rotamq.server.config.sharing.OptionSettings;
-import io.rotamq.server.config.sharing.SharingRule;
-import io.rotamq.server.config.sharing.SharingRules;
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiRequest;
+import io.rotamq.config.lint.RulePatternWarnings;
+import io.rotamq.config.parser.Glob;
+import io.rotamq.config.sharing.OptionSettings;
+import io.rotamq.config.sharing.SharingRule;
+import io.rotamq.config.sharing.SharingRules;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

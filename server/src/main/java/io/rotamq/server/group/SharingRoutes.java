@@ -1,14 +1,14 @@
 package io.rotamq.server.group;
 
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiModule;
+import io.rotamq.api.ApiRequest;
+import io.rotamq.api.Role;
+import io.rotamq.api.Route;
+import io.rotamq.config.parser.Glob;
+import io.rotamq.config.settings.StreamOptions;
+import io.rotamq.config.sharing.SharingRules;
 import io.rotamq.core.port.GroupSettings;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiModule;
-import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.api.Role;
-import io.rotamq.server.api.Route;
-import io.rotamq.server.config.parser.Glob;
-import io.rotamq.server.config.settings.StreamOptions;
-import io.rotamq.server.config.sharing.SharingRules;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,11 +1,11 @@
 package io.rotamq.server.group;
 
-import io.rotamq.cluster.supervisor.Peer;
+import io.rotamq.config.peers.Authorities;
+import io.rotamq.config.settings.Configuration;
+import io.rotamq.config.settings.Listener;
+import io.rotamq.config.settings.SecuritySettings;
+import io.rotamq.formats.address.Peer;
 import io.rotamq.mqtt.Internal;
-import io.rotamq.server.config.peers.Authorities;
-import io.rotamq.server.config.settings.Configuration;
-import io.rotamq.server.config.settings.Listener;
-import io.rotamq.server.config.settings.SecuritySettings;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 

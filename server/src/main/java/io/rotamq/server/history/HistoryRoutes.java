@@ -1,16 +1,16 @@
 package io.rotamq.server.history;
 
+import io.rotamq.api.Answers;
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiModule;
+import io.rotamq.api.ApiRequest;
+import io.rotamq.api.NodeQuery;
+import io.rotamq.api.Nodes;
+import io.rotamq.api.Route;
 import io.rotamq.core.Node;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.mqtt.Internal;
-import io.rotamq.server.api.Answers;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiModule;
-import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.api.NodeQuery;
-import io.rotamq.server.api.Nodes;
-import io.rotamq.server.api.Route;
 import io.rotamq.server.history.GroupLoad.Name;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package io.rotamq.server.jobs;
 
+import io.rotamq.api.BlockingCall;
+import io.rotamq.api.paging.MergedList;
 import io.rotamq.core.stream.Stream;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.dispatch.JobSnapshot;
@@ -14,10 +16,8 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.formats.text.Tokens;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
-import io.rotamq.server.api.BlockingCall;
-import io.rotamq.server.api.paging.MergedList;
-import io.rotamq.server.text.Tokens;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

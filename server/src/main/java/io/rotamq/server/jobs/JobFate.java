@@ -1,5 +1,7 @@
 package io.rotamq.server.jobs;
 
+import io.rotamq.api.deadletter.DeadLetterSearch.Found;
+import io.rotamq.api.deadletter.DeadLetterService;
 import io.rotamq.core.stream.deadletter.Findings.Decision;
 import io.rotamq.core.stream.dispatch.JobSnapshot;
 import io.rotamq.core.stream.dispatch.JobSnapshot.State;
@@ -7,8 +9,6 @@ import io.rotamq.core.stream.failure.JobId;
 import io.rotamq.core.stream.jobs.JobFilter;
 import io.rotamq.core.stream.jobs.JobRequest.Action;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.server.deadletter.DeadLetterSearch.Found;
-import io.rotamq.server.deadletter.DeadLetterService;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

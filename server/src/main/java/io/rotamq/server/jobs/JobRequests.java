@@ -1,5 +1,9 @@
 package io.rotamq.server.jobs;
 
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiRequest;
+import io.rotamq.api.Selections;
+import io.rotamq.api.paging.MergedList;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.dispatch.JobSnapshot;
 import io.rotamq.core.stream.jobs.JobFilter;
@@ -7,10 +11,6 @@ import io.rotamq.core.stream.jobs.JobRequest.Action;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.api.Selections;
-import io.rotamq.server.api.paging.MergedList;
 import io.rotamq.server.stream.StreamService;
 import java.io.IOException;
 import java.util.LinkedHashMap;

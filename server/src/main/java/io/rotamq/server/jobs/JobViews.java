@@ -1,5 +1,7 @@
 package io.rotamq.server.jobs;
 
+import io.rotamq.api.deadletter.DeadLetterSearch;
+import io.rotamq.api.deadletter.DeadLetterViews;
 import io.rotamq.core.retry.JobHistory;
 import io.rotamq.core.stream.dispatch.JobSnapshot;
 import io.rotamq.core.stream.failure.JobId;
@@ -7,8 +9,6 @@ import io.rotamq.core.stream.failure.RedrivenJob;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.UserProperties;
-import io.rotamq.server.deadletter.DeadLetterSearch;
-import io.rotamq.server.deadletter.DeadLetterViews;
 import io.rotamq.server.stream.StreamViews;
 import java.time.Instant;
 import java.util.LinkedHashMap;

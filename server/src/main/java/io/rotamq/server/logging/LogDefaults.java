@@ -3,7 +3,7 @@ package io.rotamq.server.logging;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.core.spi.ContextAwareBase;
-import io.rotamq.server.config.settings.LogSettings;
+import io.rotamq.config.settings.LogSettings;
 
 /**
  * The log before the configuration is known, and in tests. Logback finds it as a service; without

@@ -1,11 +1,11 @@
 package io.rotamq.server.loss;
 
+import io.rotamq.api.MetricsSink;
+import io.rotamq.api.MetricsSource;
 import io.rotamq.core.Node;
 import io.rotamq.core.loss.LossCause;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.mqtt.Internal;
-import io.rotamq.server.api.MetricsSink;
-import io.rotamq.server.api.MetricsSource;
 import io.rotamq.server.metrics.LabelValues;
 import java.util.List;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package io.rotamq.server.loss;
 
+import io.rotamq.api.Answers;
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiModule;
+import io.rotamq.api.ApiRequest;
+import io.rotamq.api.NodeQuery;
+import io.rotamq.api.Nodes;
+import io.rotamq.api.Route;
 import io.rotamq.core.Node;
 import io.rotamq.mqtt.Internal;
-import io.rotamq.server.api.Answers;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiModule;
-import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.api.NodeQuery;
-import io.rotamq.server.api.Nodes;
-import io.rotamq.server.api.Route;
 import java.util.List;
 
 /** Dismisses the losses that the overview shows, on all nodes. */

@@ -1,7 +1,7 @@
 package io.rotamq.server.metrics;
 
-import io.rotamq.server.api.MetricsSink;
-import io.rotamq.server.api.MetricsSource;
+import io.rotamq.api.MetricsSink;
+import io.rotamq.api.MetricsSource;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;

@@ -1,5 +1,8 @@
 package io.rotamq.server.metrics;
 
+import io.rotamq.api.HealthCheck;
+import io.rotamq.api.MetricsSink;
+import io.rotamq.api.MetricsSource;
 import io.rotamq.core.Node;
 import io.rotamq.core.latency.Histogram;
 import io.rotamq.core.latency.Latency;
@@ -9,9 +12,6 @@ import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.Operation;
 import io.rotamq.mqtt.ReasonCode;
-import io.rotamq.server.api.HealthCheck;
-import io.rotamq.server.api.MetricsSink;
-import io.rotamq.server.api.MetricsSource;
 import java.util.Arrays;
 import java.util.Locale;
 

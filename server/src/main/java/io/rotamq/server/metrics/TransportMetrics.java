@@ -1,7 +1,7 @@
 package io.rotamq.server.metrics;
 
-import io.rotamq.server.api.MetricsSink;
-import io.rotamq.server.api.MetricsSource;
+import io.rotamq.api.MetricsSink;
+import io.rotamq.api.MetricsSource;
 import io.rotamq.server.net.EventLoops;
 import io.rotamq.server.net.TransportCounters;
 

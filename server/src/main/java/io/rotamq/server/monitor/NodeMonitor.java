@@ -1,12 +1,12 @@
 package io.rotamq.server.monitor;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.rotamq.cluster.supervisor.Peer;
+import io.rotamq.config.settings.Configuration;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ClusterSnapshot.PeerSnapshot;
+import io.rotamq.formats.address.Peer;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.replication.ReplicationStatus;
-import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.status.Membership;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;

@@ -1,8 +1,8 @@
 package io.rotamq.server.monitor;
 
+import io.rotamq.api.MetricsSink;
+import io.rotamq.api.MetricsSource;
 import io.rotamq.mqtt.Internal;
-import io.rotamq.server.api.MetricsSink;
-import io.rotamq.server.api.MetricsSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;

@@ -1,13 +1,13 @@
 package io.rotamq.server.mosquitto;
 
+import io.rotamq.config.lint.AclWarnings;
+import io.rotamq.config.parser.Glob;
+import io.rotamq.config.settings.SecuritySettings.AclRule;
+import io.rotamq.config.settings.SecuritySettings.Action;
+import io.rotamq.config.settings.SecuritySettings.Permission;
+import io.rotamq.formats.text.Tokens;
 import io.rotamq.mqtt.topic.SharePattern;
 import io.rotamq.mqtt.topic.TopicFilter;
-import io.rotamq.server.config.lint.AclWarnings;
-import io.rotamq.server.config.parser.Glob;
-import io.rotamq.server.config.settings.SecuritySettings.AclRule;
-import io.rotamq.server.config.settings.SecuritySettings.Action;
-import io.rotamq.server.config.settings.SecuritySettings.Permission;
-import io.rotamq.server.text.Tokens;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.rotamq.server.mosquitto;
 
-import io.rotamq.server.config.parser.YamlText;
-import io.rotamq.server.config.peers.ThisHost;
+import io.rotamq.config.parser.YamlText;
+import io.rotamq.config.peers.ThisHost;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,8 +1,8 @@
 package io.rotamq.server.mosquitto;
 
+import io.rotamq.config.parser.YamlText;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
-import io.rotamq.server.config.parser.YamlText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.rotamq.server.mosquitto;
 
-import io.rotamq.server.text.TextFile;
-import io.rotamq.server.text.Tokens;
+import io.rotamq.formats.text.TextFile;
+import io.rotamq.formats.text.Tokens;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

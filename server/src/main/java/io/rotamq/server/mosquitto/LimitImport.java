@@ -1,9 +1,9 @@
 package io.rotamq.server.mosquitto;
 
+import io.rotamq.config.Assignment;
+import io.rotamq.config.ConfigurationReader;
+import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.formats.Numbers;
-import io.rotamq.server.config.Assignment;
-import io.rotamq.server.config.ConfigurationReader;
-import io.rotamq.server.config.parser.ConfigurationException;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

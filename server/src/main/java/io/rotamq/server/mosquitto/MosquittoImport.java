@@ -1,10 +1,10 @@
 package io.rotamq.server.mosquitto;
 
-import io.rotamq.server.config.parser.Glob;
-import io.rotamq.server.config.parser.YamlText;
-import io.rotamq.server.config.settings.SecuritySettings.AclRule;
-import io.rotamq.server.config.settings.SecuritySettings.Action;
-import io.rotamq.server.config.settings.SecuritySettings.Permission;
+import io.rotamq.config.parser.Glob;
+import io.rotamq.config.parser.YamlText;
+import io.rotamq.config.settings.SecuritySettings.AclRule;
+import io.rotamq.config.settings.SecuritySettings.Action;
+import io.rotamq.config.settings.SecuritySettings.Permission;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.rotamq.server.mosquitto;
 
-import io.rotamq.server.config.settings.Listener;
+import io.rotamq.config.settings.Listener;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

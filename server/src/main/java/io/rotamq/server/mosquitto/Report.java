@@ -1,6 +1,6 @@
 package io.rotamq.server.mosquitto;
 
-import io.rotamq.server.text.Tokens;
+import io.rotamq.formats.text.Tokens;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

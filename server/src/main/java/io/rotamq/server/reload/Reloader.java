@@ -1,11 +1,11 @@
 package io.rotamq.server.reload;
 
+import io.rotamq.config.ConfigurationSource;
+import io.rotamq.config.LoadedConfiguration;
+import io.rotamq.config.parser.ConfigurationException;
+import io.rotamq.formats.text.FileErrors;
 import io.rotamq.server.RunningBroker;
-import io.rotamq.server.config.ConfigurationSource;
-import io.rotamq.server.config.LoadedConfiguration;
-import io.rotamq.server.config.parser.ConfigurationException;
 import io.rotamq.server.logging.Logging;
-import io.rotamq.server.text.FileErrors;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

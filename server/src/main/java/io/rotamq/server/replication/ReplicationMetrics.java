@@ -1,8 +1,8 @@
 package io.rotamq.server.replication;
 
+import io.rotamq.api.MetricsSink;
+import io.rotamq.api.MetricsSource;
 import io.rotamq.replication.ReplicationStatus;
-import io.rotamq.server.api.MetricsSink;
-import io.rotamq.server.api.MetricsSource;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,13 +1,13 @@
 package io.rotamq.server.replication;
 
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiModule;
+import io.rotamq.api.ApiRequest;
+import io.rotamq.api.Route;
 import io.rotamq.cluster.supervisor.EtcdSupervisor;
 import io.rotamq.replication.Removal;
 import io.rotamq.replication.Replication;
 import io.rotamq.replication.ReplicationStatus;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiModule;
-import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.api.Route;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.rotamq.server.security;
 
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.jwk.JWK;
-import io.rotamq.server.config.settings.JwtSettings;
-import io.rotamq.server.text.Tokens;
+import io.rotamq.config.settings.JwtSettings;
+import io.rotamq.formats.text.Tokens;
 import java.io.IOException;
 import java.text.ParseException;
 import java.util.ArrayList;

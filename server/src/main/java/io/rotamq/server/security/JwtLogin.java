@@ -1,11 +1,11 @@
 package io.rotamq.server.security;
 
+import io.rotamq.config.settings.JwtSettings;
+import io.rotamq.config.settings.SecuritySettings;
 import io.rotamq.core.port.Authenticator.Result;
+import io.rotamq.formats.text.TextFile;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ReasonCode;
-import io.rotamq.server.config.settings.JwtSettings;
-import io.rotamq.server.config.settings.SecuritySettings;
-import io.rotamq.server.text.TextFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -2,13 +2,13 @@ package io.rotamq.server.security;
 
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
+import io.rotamq.config.settings.JwtSettings;
 import io.rotamq.core.access.LoginGrant;
 import io.rotamq.core.access.LoginMethod;
 import io.rotamq.core.port.AccessToken;
 import io.rotamq.core.port.Authenticator.Result;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.server.clock.SteadyClock;
-import io.rotamq.server.config.settings.JwtSettings;
 import io.rotamq.server.security.external.LoginRules;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

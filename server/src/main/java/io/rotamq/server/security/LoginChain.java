@@ -1,5 +1,8 @@
 package io.rotamq.server.security;
 
+import io.rotamq.config.settings.HttpSettings;
+import io.rotamq.config.settings.IdentitySettings;
+import io.rotamq.config.settings.SecuritySettings;
 import io.rotamq.core.access.LoginGrant;
 import io.rotamq.core.access.LoginMethod;
 import io.rotamq.core.access.PeerCertificate;
@@ -9,9 +12,6 @@ import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ReasonCode;
-import io.rotamq.server.config.settings.HttpSettings;
-import io.rotamq.server.config.settings.IdentitySettings;
-import io.rotamq.server.config.settings.SecuritySettings;
 import io.rotamq.server.net.ConnectPrecheck;
 import io.rotamq.server.security.external.LoginHook;
 import io.rotamq.server.security.external.LoginRules;

@@ -1,5 +1,6 @@
 package io.rotamq.server.security;
 
+import io.rotamq.config.settings.SecuritySettings;
 import io.rotamq.core.access.AccessRequest;
 import io.rotamq.core.access.PeerCertificate;
 import io.rotamq.core.port.AccessToken;
@@ -15,7 +16,6 @@ import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.clock.SteadyClock;
-import io.rotamq.server.config.settings.SecuritySettings;
 import io.rotamq.server.net.ConnectPrecheck;
 import io.rotamq.server.security.acl.Acl;
 import io.rotamq.server.security.external.RuleResolver;

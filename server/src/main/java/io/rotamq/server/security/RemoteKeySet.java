@@ -1,7 +1,7 @@
 package io.rotamq.server.security;
 
-import io.rotamq.server.config.settings.JwtSettings;
-import io.rotamq.server.config.settings.SecuritySettings;
+import io.rotamq.config.settings.JwtSettings;
+import io.rotamq.config.settings.SecuritySettings;
 import io.rotamq.server.security.external.HttpCaller;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

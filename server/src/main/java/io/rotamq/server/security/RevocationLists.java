@@ -1,7 +1,7 @@
 package io.rotamq.server.security;
 
 import io.rotamq.core.access.PeerCertificate;
-import io.rotamq.server.text.FileErrors;
+import io.rotamq.formats.text.FileErrors;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;

@@ -1,7 +1,7 @@
 package io.rotamq.server.security;
 
+import io.rotamq.config.settings.SecuritySettings;
 import io.rotamq.core.port.Authorizer;
-import io.rotamq.server.config.settings.SecuritySettings;
 import io.rotamq.server.security.acl.Acl;
 import io.rotamq.server.security.external.AuthorizerChain;
 import io.rotamq.server.security.record.AccessRecord;

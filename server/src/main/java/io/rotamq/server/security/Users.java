@@ -1,6 +1,6 @@
 package io.rotamq.server.security;
 
-import io.rotamq.server.text.FileErrors;
+import io.rotamq.formats.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.rotamq.server.security;
 
-import io.rotamq.server.text.FileErrors;
-import io.rotamq.server.text.TextFile;
-import io.rotamq.server.text.Tokens;
+import io.rotamq.formats.text.FileErrors;
+import io.rotamq.formats.text.TextFile;
+import io.rotamq.formats.text.Tokens;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

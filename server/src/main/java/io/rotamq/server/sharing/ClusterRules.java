@@ -1,10 +1,10 @@
 package io.rotamq.server.sharing;
 
+import io.rotamq.config.parser.ConfigurationException;
+import io.rotamq.config.parser.Glob;
+import io.rotamq.config.sharing.SharingRule;
 import io.rotamq.core.rule.Rule;
 import io.rotamq.core.rule.RuleStore;
-import io.rotamq.server.config.parser.ConfigurationException;
-import io.rotamq.server.config.parser.Glob;
-import io.rotamq.server.config.sharing.SharingRule;
 import io.rotamq.server.sharing.Sharing.UnconfirmedChangeException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

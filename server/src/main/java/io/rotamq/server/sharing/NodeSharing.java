@@ -1,14 +1,14 @@
 package io.rotamq.server.sharing;
 
+import io.rotamq.config.parser.ConfigurationException;
+import io.rotamq.config.parser.Glob;
+import io.rotamq.config.parser.Origin;
+import io.rotamq.config.sharing.SharingRule;
+import io.rotamq.config.sharing.SharingRules;
 import io.rotamq.core.Node;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.rule.RuleStore;
-import io.rotamq.server.config.parser.ConfigurationException;
-import io.rotamq.server.config.parser.Glob;
-import io.rotamq.server.config.parser.Origin;
-import io.rotamq.server.config.sharing.SharingRule;
-import io.rotamq.server.config.sharing.SharingRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,14 +1,14 @@
 package io.rotamq.server.sharing;
 
+import io.rotamq.config.parser.ConfigurationException;
+import io.rotamq.config.sharing.OptionSettings;
+import io.rotamq.config.sharing.SharingRule;
 import io.rotamq.core.choice.RoutingKeyText;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.OptionType;
 import io.rotamq.core.port.OrAuto;
 import io.rotamq.core.port.RoutingKey;
-import io.rotamq.server.config.parser.ConfigurationException;
-import io.rotamq.server.config.sharing.OptionSettings;
-import io.rotamq.server.config.sharing.SharingRule;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;

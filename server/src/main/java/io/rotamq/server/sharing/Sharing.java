@@ -1,9 +1,9 @@
 package io.rotamq.server.sharing;
 
-import io.rotamq.server.config.parser.ConfigurationException;
-import io.rotamq.server.config.parser.Glob;
-import io.rotamq.server.config.sharing.SharingRule;
-import io.rotamq.server.config.sharing.SharingRules;
+import io.rotamq.config.parser.ConfigurationException;
+import io.rotamq.config.parser.Glob;
+import io.rotamq.config.sharing.SharingRule;
+import io.rotamq.config.sharing.SharingRules;
 
 /** The rules of share groups, for the admin API. Thread-safe. */
 public interface Sharing {

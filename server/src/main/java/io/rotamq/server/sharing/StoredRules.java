@@ -1,12 +1,12 @@
 package io.rotamq.server.sharing;
 
+import io.rotamq.config.parser.ConfigurationException;
+import io.rotamq.config.parser.Glob;
+import io.rotamq.config.sharing.SharingRule;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.Store.Kind;
 import io.rotamq.core.port.StoreException;
-import io.rotamq.server.config.parser.ConfigurationException;
-import io.rotamq.server.config.parser.Glob;
-import io.rotamq.server.config.sharing.SharingRule;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,11 @@
 package io.rotamq.server.stream;
 
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiModule;
+import io.rotamq.api.ApiRequest;
+import io.rotamq.api.BlockingCall;
+import io.rotamq.api.Refusals;
+import io.rotamq.api.Route;
 import io.rotamq.core.stream.Stream;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.gate.GapRequest;
@@ -10,14 +16,8 @@ import io.rotamq.core.stream.model.GateOptions.Sequence;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
+import io.rotamq.formats.text.Tokens;
 import io.rotamq.mqtt.Internal;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiModule;
-import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.api.BlockingCall;
-import io.rotamq.server.api.Refusals;
-import io.rotamq.server.api.Route;
-import io.rotamq.server.text.Tokens;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.rotamq.server.stream;
 
+import io.rotamq.config.lint.Problem;
 import io.rotamq.core.stream.model.GateFigure;
 import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.mqtt.Internal;
-import io.rotamq.server.config.lint.Problem;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.rotamq.server.stream;
 
+import io.rotamq.config.lint.Problem;
 import io.rotamq.core.stream.model.SlotMap.Place;
 import io.rotamq.core.stream.model.SlotStatus;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.server.config.lint.Problem;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

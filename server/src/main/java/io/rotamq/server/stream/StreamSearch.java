@@ -1,5 +1,6 @@
 package io.rotamq.server.stream;
 
+import io.rotamq.api.BlockingCall;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
@@ -16,7 +17,6 @@ import io.rotamq.core.stream.peer.Encoder;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
-import io.rotamq.server.api.BlockingCall;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;

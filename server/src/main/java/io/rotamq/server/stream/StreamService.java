@@ -1,5 +1,11 @@
 package io.rotamq.server.stream;
 
+import io.rotamq.api.BlockingCall;
+import io.rotamq.api.deadletter.DeadLetterService;
+import io.rotamq.config.lint.Problem;
+import io.rotamq.config.parser.Suggestions;
+import io.rotamq.config.settings.StreamOptions;
+import io.rotamq.config.settings.StreamSettings;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.Redrive;
@@ -21,12 +27,6 @@ import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
-import io.rotamq.server.api.BlockingCall;
-import io.rotamq.server.config.lint.Problem;
-import io.rotamq.server.config.parser.Suggestions;
-import io.rotamq.server.config.settings.StreamOptions;
-import io.rotamq.server.config.settings.StreamSettings;
-import io.rotamq.server.deadletter.DeadLetterService;
 import io.rotamq.server.stream.conversion.GroupConversion;
 import io.rotamq.server.stream.conversion.SubscriptionPatch;
 import java.time.Duration;

@@ -1,13 +1,13 @@
 package io.rotamq.server.stream;
 
+import io.rotamq.api.MessageViews;
+import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.UserProperties;
-import io.rotamq.server.api.MessageViews;
-import io.rotamq.server.config.settings.StreamOptions;
 import io.rotamq.server.stream.conversion.GroupConversion;
 import java.time.Instant;
 import java.util.HashMap;

@@ -1,14 +1,14 @@
 package io.rotamq.server.subscription;
 
 import io.helidon.webserver.http.Handler;
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiJson;
+import io.rotamq.api.ApiRequest;
+import io.rotamq.api.Futures;
+import io.rotamq.api.MessageViews;
+import io.rotamq.api.Route;
 import io.rotamq.core.Node;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiJson;
-import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.api.Futures;
-import io.rotamq.server.api.MessageViews;
-import io.rotamq.server.api.Route;
 import io.rotamq.server.api.resource.SessionReader;
 import io.rotamq.server.subscription.LocalSubscriber.Delivery;
 import java.io.BufferedOutputStream;

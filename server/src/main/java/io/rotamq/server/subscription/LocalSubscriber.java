@@ -1,5 +1,6 @@
 package io.rotamq.server.subscription;
 
+import io.rotamq.api.ApiException;
 import io.rotamq.core.Client;
 import io.rotamq.core.Shard;
 import io.rotamq.core.access.LoginGrant;
@@ -20,7 +21,6 @@ import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Suback;
 import io.rotamq.mqtt.Subscribe;
 import io.rotamq.mqtt.SubscribeRequest;
-import io.rotamq.server.api.ApiException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package io.rotamq.server.topics;
 
-import io.rotamq.server.api.MessageViews;
+import io.rotamq.api.MessageViews;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,9 +1,9 @@
 package io.rotamq.server.topics;
 
+import io.rotamq.api.ApiException;
 import io.rotamq.core.trace.PublishObserver;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
-import io.rotamq.server.api.ApiException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -3,13 +3,13 @@ package io.rotamq.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rotamq.api.MetricsSource;
+import io.rotamq.config.settings.AdminAccess;
+import io.rotamq.config.settings.Listener;
 import io.rotamq.core.port.EventLog;
 import io.rotamq.replication.ReplicationStatus;
 import io.rotamq.replication.ReplicationStatus.Member;
 import io.rotamq.replication.ReplicationStatus.ReplicaState;
-import io.rotamq.server.api.MetricsSource;
-import io.rotamq.server.config.settings.AdminAccess;
-import io.rotamq.server.config.settings.Listener;
 import io.rotamq.server.status.Durability;
 import io.rotamq.server.status.Membership;
 import io.rotamq.server.status.Phase;

@@ -1,8 +1,8 @@
 package io.rotamq.server.admin;
 
-import io.rotamq.server.config.parser.Glob;
-import io.rotamq.server.config.sharing.SharingRule;
-import io.rotamq.server.config.sharing.SharingRules;
+import io.rotamq.config.parser.Glob;
+import io.rotamq.config.sharing.SharingRule;
+import io.rotamq.config.sharing.SharingRules;
 import io.rotamq.server.sharing.Sharing;
 
 /** A broker that nobody subscribed at. */

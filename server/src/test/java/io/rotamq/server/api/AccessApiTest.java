@@ -2,6 +2,7 @@ package io.rotamq.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.api.Route;
 import io.rotamq.server.cli.Cli;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;

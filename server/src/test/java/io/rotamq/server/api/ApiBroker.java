@@ -3,12 +3,13 @@ package io.rotamq.server.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.api.Route;
+import io.rotamq.config.Assignment;
+import io.rotamq.config.ConfigurationReader;
+import io.rotamq.config.parser.ConfigurationException;
+import io.rotamq.config.settings.Configuration;
 import io.rotamq.server.Broker;
 import io.rotamq.server.StartException;
-import io.rotamq.server.config.Assignment;
-import io.rotamq.server.config.ConfigurationReader;
-import io.rotamq.server.config.parser.ConfigurationException;
-import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Property;
 import io.rotamq.testkit.RawClient;

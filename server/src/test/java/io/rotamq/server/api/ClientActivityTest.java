@@ -3,8 +3,8 @@ package io.rotamq.server.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.config.ConfigurationReader;
 import io.rotamq.server.cli.Cli;
-import io.rotamq.server.config.ConfigurationReader;
 import io.rotamq.server.security.UsersFile;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.PublishPacket;

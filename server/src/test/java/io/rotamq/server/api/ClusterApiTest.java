@@ -2,6 +2,9 @@ package io.rotamq.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.api.Answers;
+import io.rotamq.api.ApiException;
+import io.rotamq.api.Nodes;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.PublishPacket;

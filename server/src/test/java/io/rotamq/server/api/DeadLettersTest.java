@@ -2,6 +2,7 @@ package io.rotamq.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.api.Route;
 import io.rotamq.testkit.AckPacket;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;

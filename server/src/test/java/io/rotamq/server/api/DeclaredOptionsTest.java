@@ -2,11 +2,11 @@ package io.rotamq.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.config.sharing.OptionHelp;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOption.Scope;
 import io.rotamq.core.port.OptionType;
 import io.rotamq.server.cli.Cli;
-import io.rotamq.server.config.sharing.OptionHelp;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

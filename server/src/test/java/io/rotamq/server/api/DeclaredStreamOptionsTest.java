@@ -2,8 +2,8 @@ package io.rotamq.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.config.settings.StreamOption;
 import io.rotamq.server.cli.Cli;
-import io.rotamq.server.config.settings.StreamOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

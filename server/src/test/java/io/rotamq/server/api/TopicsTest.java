@@ -2,6 +2,7 @@ package io.rotamq.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.api.Role;
 import io.rotamq.server.api.access.TokensFile;
 import io.rotamq.testkit.process.EtcdProcess;
 import java.io.IOException;

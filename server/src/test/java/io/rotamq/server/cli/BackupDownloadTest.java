@@ -3,9 +3,9 @@ package io.rotamq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rotamq.config.Assignment;
+import io.rotamq.config.ConfigurationReader;
 import io.rotamq.server.Broker;
-import io.rotamq.server.config.Assignment;
-import io.rotamq.server.config.ConfigurationReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

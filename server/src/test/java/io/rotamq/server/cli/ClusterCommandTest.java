@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.rotamq.commands.terminal.CommandContext;
+import io.rotamq.config.settings.AdminAccess;
+import io.rotamq.config.settings.Listener;
 import io.rotamq.core.port.EventLog;
 import io.rotamq.server.Broker;
 import io.rotamq.server.admin.AdminServer;
 import io.rotamq.server.admin.NoGroups;
 import io.rotamq.server.admin.NoPublisher;
-import io.rotamq.server.config.settings.AdminAccess;
-import io.rotamq.server.config.settings.Listener;
 import io.rotamq.server.status.Durability;
 import io.rotamq.server.status.Membership;
 import io.rotamq.server.status.Phase;

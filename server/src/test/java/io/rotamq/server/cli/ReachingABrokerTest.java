@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.rotamq.commands.connection.ConfiguredPorts;
 import io.rotamq.commands.terminal.CommandContext;
+import io.rotamq.config.Assignment;
+import io.rotamq.config.ConfigurationReader;
+import io.rotamq.config.settings.Configuration;
 import io.rotamq.server.Broker;
-import io.rotamq.server.config.Assignment;
-import io.rotamq.server.config.ConfigurationReader;
-import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.storage.RocksDbStore;
 import io.rotamq.testkit.process.FreePort;
 import java.io.PrintWriter;

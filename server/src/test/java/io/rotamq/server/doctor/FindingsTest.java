@@ -2,12 +2,12 @@ package io.rotamq.server.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.cluster.supervisor.Peer;
+import io.rotamq.config.Assignment;
+import io.rotamq.config.ConfigurationReader;
+import io.rotamq.config.parser.ConfigurationException;
+import io.rotamq.config.settings.Configuration;
+import io.rotamq.formats.address.Peer;
 import io.rotamq.server.cli.Cli;
-import io.rotamq.server.config.Assignment;
-import io.rotamq.server.config.ConfigurationReader;
-import io.rotamq.server.config.parser.ConfigurationException;
-import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.folder.ClusterFolder;
 import io.rotamq.server.tuning.FileDescriptors;
 import java.io.IOException;

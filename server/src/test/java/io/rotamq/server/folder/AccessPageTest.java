@@ -2,11 +2,11 @@ package io.rotamq.server.folder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.cluster.supervisor.Peer;
+import io.rotamq.config.Assignment;
+import io.rotamq.config.ConfigurationReader;
+import io.rotamq.formats.address.Peer;
 import io.rotamq.server.Broker;
 import io.rotamq.server.cli.Cli;
-import io.rotamq.server.config.Assignment;
-import io.rotamq.server.config.ConfigurationReader;
 import io.rotamq.testkit.process.FreePort;
 import io.rotamq.testkit.process.Workspace;
 import java.io.IOException;

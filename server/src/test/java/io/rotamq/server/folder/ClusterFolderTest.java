@@ -3,16 +3,15 @@ package io.rotamq.server.folder;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rotamq.config.Assignment;
+import io.rotamq.config.ConfigurationReader;
+import io.rotamq.config.LoadedConfiguration;
+import io.rotamq.config.parser.ConfigurationException;
+import io.rotamq.config.settings.ClusterSettings;
+import io.rotamq.config.settings.Configuration;
 import io.rotamq.formats.tls.CertificateAuthority;
 import io.rotamq.formats.tls.PemReader;
 import io.rotamq.server.cli.Cli;
-import io.rotamq.server.config.Assignment;
-import io.rotamq.server.config.ConfigurationReader;
-import io.rotamq.server.config.Configurations;
-import io.rotamq.server.config.LoadedConfiguration;
-import io.rotamq.server.config.parser.ConfigurationException;
-import io.rotamq.server.config.settings.ClusterSettings;
-import io.rotamq.server.config.settings.Configuration;
 import io.rotamq.server.group.WorkerCommand;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -212,7 +211,9 @@ class ClusterFolderTest {
     @Test
     void configCheckNamesClusterPeersForReplicasWithoutThem() throws IOException {
         Path file =
-                Configurations.write(directory, "cluster: {enabled: true, node: n1, replicas: 3}");
+                Files.writeString(
+                        directory.resolve("rotamq.yaml"),
+                        "cluster: {enabled: true, node: n1, replicas: 3}");
 
         Cli check = Cli.run("config", "check", file.toString());
 
@@ -223,7 +224,9 @@ class ClusterFolderTest {
 
     @Test
     void peersWithoutCertificatesAreRefused() {
-        assertThatThrownBy(() -> Configurations.of("cluster.peers=a=one"))
+        List<Assignment> peers = List.of(Assignment.set("cluster.peers=a=one"));
+
+        assertThatThrownBy(() -> ConfigurationReader.read(null, Map.of(), peers))
                 .hasMessageContaining("etcd needs mutual TLS");
     }
 

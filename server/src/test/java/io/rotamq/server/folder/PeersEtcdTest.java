@@ -3,12 +3,12 @@ package io.rotamq.server.folder;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.cluster.supervisor.Peer;
 import io.rotamq.cluster.supervisor.SupervisorStatus;
 import io.rotamq.cluster.supervisor.SupervisorStatus.Member;
 import io.rotamq.cluster.supervisor.SupervisorStatus.State;
-import io.rotamq.server.config.Assignment;
-import io.rotamq.server.config.ConfigurationReader;
+import io.rotamq.config.Assignment;
+import io.rotamq.config.ConfigurationReader;
+import io.rotamq.formats.address.Peer;
 import io.rotamq.storage.integrity.DurableFiles;
 import io.rotamq.testkit.process.FreePort;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package io.rotamq.server.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.config.lint.Problem;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.stream.model.Position;
@@ -11,7 +12,6 @@ import io.rotamq.core.stream.model.SubscriptionStatus.BlockedKeys;
 import io.rotamq.core.stream.model.SubscriptionStatus.Failing;
 import io.rotamq.core.stream.model.SubscriptionStatus.Progress;
 import io.rotamq.core.stream.model.SubscriptionType;
-import io.rotamq.server.config.lint.Problem;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

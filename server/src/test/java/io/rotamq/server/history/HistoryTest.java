@@ -2,7 +2,7 @@ package io.rotamq.server.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.server.api.ApiJson;
+import io.rotamq.api.ApiJson;
 import io.rotamq.server.history.GroupLoad.Figures;
 import io.rotamq.server.history.GroupLoad.Name;
 import java.util.HashMap;

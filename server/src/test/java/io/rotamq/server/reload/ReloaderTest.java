@@ -3,11 +3,11 @@ package io.rotamq.server.reload;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rotamq.config.ConfigurationSource;
+import io.rotamq.config.LoadedConfiguration;
+import io.rotamq.config.settings.Configuration;
+import io.rotamq.config.settings.LogSettings;
 import io.rotamq.server.RunningBroker;
-import io.rotamq.server.config.ConfigurationSource;
-import io.rotamq.server.config.LoadedConfiguration;
-import io.rotamq.server.config.settings.Configuration;
-import io.rotamq.server.config.settings.LogSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,9 +7,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.rotamq.api.Nodes;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.stream.catalog.CatalogVersion;
-import io.rotamq.server.api.Nodes;
 import io.rotamq.server.backup.ClusterBackup;
 import io.rotamq.server.status.Durability.BackedUp;
 import io.rotamq.storage.Backup;

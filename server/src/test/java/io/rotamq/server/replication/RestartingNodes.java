@@ -4,13 +4,13 @@ import static io.rotamq.server.replication.ReplicationNodes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.cluster.EtcdSettings;
-import io.rotamq.cluster.supervisor.Peer;
+import io.rotamq.config.Assignment;
+import io.rotamq.config.ConfigurationReader;
+import io.rotamq.config.parser.ConfigurationException;
+import io.rotamq.config.settings.ClusterSettings;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.replica.Slots;
-import io.rotamq.server.config.Assignment;
-import io.rotamq.server.config.ConfigurationReader;
-import io.rotamq.server.config.parser.ConfigurationException;
-import io.rotamq.server.config.settings.ClusterSettings;
+import io.rotamq.formats.address.Peer;
 import io.rotamq.storage.RocksDbStore;
 import io.rotamq.storage.StorageSettings;
 import io.rotamq.storage.Sync;

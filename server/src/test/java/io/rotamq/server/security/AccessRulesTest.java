@@ -2,16 +2,16 @@ package io.rotamq.server.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.config.parser.Glob;
+import io.rotamq.config.settings.SecuritySettings.AclRule;
+import io.rotamq.config.settings.SecuritySettings.Action;
+import io.rotamq.config.settings.SecuritySettings.Permission;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Authorizer.Decision;
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
-import io.rotamq.server.config.parser.Glob;
-import io.rotamq.server.config.settings.SecuritySettings.AclRule;
-import io.rotamq.server.config.settings.SecuritySettings.Action;
-import io.rotamq.server.config.settings.SecuritySettings.Permission;
 import io.rotamq.server.security.acl.AccessRules;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

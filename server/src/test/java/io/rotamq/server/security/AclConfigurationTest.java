@@ -2,12 +2,12 @@ package io.rotamq.server.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.config.ConfigurationReader;
+import io.rotamq.config.LoadedConfiguration;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Authorizer.Decision;
 import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
-import io.rotamq.server.config.ConfigurationReader;
-import io.rotamq.server.config.LoadedConfiguration;
 import io.rotamq.server.security.acl.AccessRules;
 import java.nio.file.Files;
 import java.nio.file.Path;

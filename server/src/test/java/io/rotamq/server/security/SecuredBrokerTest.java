@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rotamq.config.Assignment;
+import io.rotamq.config.ConfigurationReader;
 import io.rotamq.server.Broker;
 import io.rotamq.server.StartException;
-import io.rotamq.server.config.Assignment;
-import io.rotamq.server.config.ConfigurationReader;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;

@@ -2,8 +2,8 @@ package io.rotamq.server.sharing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.config.sharing.SharingRule;
 import io.rotamq.core.port.GroupOption;
-import io.rotamq.server.config.sharing.SharingRule;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -5,10 +5,10 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rotamq.api.ApiException;
 import io.rotamq.core.trace.PublishObserver;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
-import io.rotamq.server.api.ApiException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

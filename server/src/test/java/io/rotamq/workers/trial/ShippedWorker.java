@@ -2,8 +2,8 @@ package io.rotamq.workers.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.config.Assignment;
 import io.rotamq.server.cli.Main;
-import io.rotamq.server.config.Assignment;
 import io.rotamq.testkit.process.BrokerLauncher;
 import io.rotamq.testkit.process.Child;
 import io.rotamq.testkit.process.Commands;

@@ -1,12 +1,9 @@
 package io.rotamq.tools.client;
 
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import io.rotamq.formats.address.HostAndPort;
 
 /** A broker's host and TCP port. */
 public record BrokerAddress(String host, int port) {
-    private static final Pattern FORM =
-            Pattern.compile("(?:\\[([\\w:.%]+)]|([\\w.-]+))(?::(\\d{1,5}))?/?");
 
     /**
      * Parses {@code HOST}, {@code HOST:PORT} or {@code [IPV6]:PORT}.
@@ -14,20 +11,12 @@ public record BrokerAddress(String host, int port) {
      * @throws IllegalArgumentException if the text has another form or the port is out of range
      */
     public static BrokerAddress parse(String text, int defaultPort) {
-        Matcher parts = FORM.matcher(text);
-        if (!parts.matches()) {
-            throw new IllegalArgumentException(
-                    "the broker address must be HOST:PORT, such as localhost:1883 or [::1]:1883");
-        }
-        int port = parts.group(3) == null ? defaultPort : Integer.parseInt(parts.group(3));
-        if (port < 1 || port > 65_535) {
-            throw new IllegalArgumentException("the port must be from 1 to 65535, not " + port);
-        }
-        return new BrokerAddress(parts.group(1) == null ? parts.group(2) : parts.group(1), port);
+        HostAndPort parsed = HostAndPort.parse(text, defaultPort);
+        return new BrokerAddress(parsed.host(), parsed.port());
     }
 
     @Override
     public String toString() {
-        return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+        return new HostAndPort(host, port).toString();
     }
 }

@@ -1,9 +1,9 @@
 package io.rotamq.server.api.access;
 
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.Caller;
-import io.rotamq.server.api.Role;
-import io.rotamq.server.api.Route;
+import io.rotamq.api.ApiException;
+import io.rotamq.api.Caller;
+import io.rotamq.api.Role;
+import io.rotamq.api.Route;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;

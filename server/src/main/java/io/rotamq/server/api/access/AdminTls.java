@@ -1,9 +1,9 @@
 package io.rotamq.server.api.access;
 
 import io.helidon.common.tls.Tls;
+import io.rotamq.config.settings.TlsSettings;
 import io.rotamq.formats.tls.PemReader;
 import io.rotamq.formats.tls.TlsRuntime;
-import io.rotamq.server.config.settings.TlsSettings;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Objects;

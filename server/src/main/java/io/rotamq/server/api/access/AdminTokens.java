@@ -1,6 +1,6 @@
 package io.rotamq.server.api.access;
 
-import io.rotamq.server.api.Caller;
+import io.rotamq.api.Caller;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

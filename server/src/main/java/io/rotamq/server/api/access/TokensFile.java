@@ -2,12 +2,12 @@ package io.rotamq.server.api.access;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.server.api.Caller;
-import io.rotamq.server.api.Role;
+import io.rotamq.api.Caller;
+import io.rotamq.api.Role;
+import io.rotamq.formats.text.FileErrors;
+import io.rotamq.formats.text.TextFile;
+import io.rotamq.formats.text.Tokens;
 import io.rotamq.server.security.SecretFile;
-import io.rotamq.server.text.FileErrors;
-import io.rotamq.server.text.TextFile;
-import io.rotamq.server.text.Tokens;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -1,11 +1,11 @@
 package io.rotamq.server.api.publish;
 
 import io.helidon.http.Status;
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiRequest;
+import io.rotamq.api.Route;
 import io.rotamq.core.Submissions;
 import io.rotamq.mqtt.Publish;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.api.Route;
 import io.rotamq.server.status.Phase;
 import java.io.IOException;
 import java.util.LinkedHashMap;

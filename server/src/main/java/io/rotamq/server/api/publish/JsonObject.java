@@ -1,8 +1,8 @@
 package io.rotamq.server.api.publish;
 
+import io.rotamq.api.ApiException;
 import io.rotamq.formats.Numbers;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.text.Tokens;
+import io.rotamq.formats.text.Tokens;
 import java.math.BigInteger;
 import java.util.HashMap;
 import java.util.List;

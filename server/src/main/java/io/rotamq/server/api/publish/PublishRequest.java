@@ -2,13 +2,13 @@ package io.rotamq.server.api.publish;
 
 import static io.rotamq.server.api.publish.JsonObject.bad;
 
+import io.rotamq.api.ApiException;
+import io.rotamq.formats.text.Tokens;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.codec.ForwardedProperties;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.mqtt.topic.Utf8;
-import io.rotamq.server.api.ApiException;
 import io.rotamq.server.api.publish.HttpPublisher.Limits;
-import io.rotamq.server.text.Tokens;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;

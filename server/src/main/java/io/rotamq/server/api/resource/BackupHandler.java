@@ -1,11 +1,11 @@
 package io.rotamq.server.api.resource;
 
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiRequest;
+import io.rotamq.api.Route;
 import io.rotamq.core.port.StoreException;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.api.Route;
+import io.rotamq.formats.text.FileErrors;
 import io.rotamq.server.status.Durability;
-import io.rotamq.server.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

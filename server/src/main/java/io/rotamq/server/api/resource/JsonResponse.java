@@ -2,7 +2,7 @@ package io.rotamq.server.api.resource;
 
 import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerResponse;
-import io.rotamq.server.api.ApiJson;
+import io.rotamq.api.ApiJson;
 import java.util.Map;
 
 /** For handlers that write their own response. */

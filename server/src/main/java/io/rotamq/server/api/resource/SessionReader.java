@@ -1,11 +1,11 @@
 package io.rotamq.server.api.resource;
 
+import io.rotamq.api.ApiException;
+import io.rotamq.api.Futures;
 import io.rotamq.core.admin.NodeAdmin;
 import io.rotamq.core.admin.ShardAdmin;
 import io.rotamq.core.client.Refusal;
 import io.rotamq.core.lifecycle.SessionEntry;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.Futures;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

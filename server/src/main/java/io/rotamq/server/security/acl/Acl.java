@@ -1,10 +1,10 @@
 package io.rotamq.server.security.acl;
 
+import io.rotamq.config.settings.SecuritySettings.AclRule;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
-import io.rotamq.server.config.settings.SecuritySettings.AclRule;
 import io.rotamq.server.security.record.AccessRecord;
 import io.rotamq.server.security.record.AccessRecords;
 import java.util.List;

@@ -1,15 +1,15 @@
 package io.rotamq.server.security.acl;
 
+import io.rotamq.config.parser.Glob;
+import io.rotamq.config.settings.SecuritySettings.AclRule;
+import io.rotamq.config.settings.SecuritySettings.Action;
+import io.rotamq.config.settings.SecuritySettings.Permission;
 import io.rotamq.core.port.Authorizer.Decision;
 import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.topic.SharePattern;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.mqtt.topic.TopicPattern;
-import io.rotamq.server.config.parser.Glob;
-import io.rotamq.server.config.settings.SecuritySettings.AclRule;
-import io.rotamq.server.config.settings.SecuritySettings.Action;
-import io.rotamq.server.config.settings.SecuritySettings.Permission;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.rotamq.server.security.acl;
 
-import io.rotamq.server.api.ApiJson;
-import io.rotamq.server.config.parser.ConfigurationException;
-import io.rotamq.server.config.settings.SecuritySettings;
-import io.rotamq.server.config.settings.SecuritySettings.AclRule;
+import io.rotamq.api.ApiJson;
+import io.rotamq.config.parser.ConfigurationException;
+import io.rotamq.config.settings.SecuritySettings;
+import io.rotamq.config.settings.SecuritySettings.AclRule;
 import io.rotamq.server.security.record.AccessRecord;
 import io.rotamq.server.security.record.AccessRecords;
 import java.math.BigDecimal;

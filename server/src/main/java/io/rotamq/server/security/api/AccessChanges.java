@@ -1,14 +1,14 @@
 package io.rotamq.server.security.api;
 
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiJson;
-import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.api.NodeQuery;
-import io.rotamq.server.api.Nodes;
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiJson;
+import io.rotamq.api.ApiRequest;
+import io.rotamq.api.NodeQuery;
+import io.rotamq.api.Nodes;
+import io.rotamq.formats.text.Tokens;
 import io.rotamq.server.security.record.AccessRecord;
 import io.rotamq.server.security.record.AccessRecords;
 import io.rotamq.server.security.record.AccessStore;
-import io.rotamq.server.text.Tokens;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

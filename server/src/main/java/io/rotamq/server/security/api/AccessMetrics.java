@@ -1,7 +1,7 @@
 package io.rotamq.server.security.api;
 
-import io.rotamq.server.api.MetricsSink;
-import io.rotamq.server.api.MetricsSource;
+import io.rotamq.api.MetricsSink;
+import io.rotamq.api.MetricsSource;
 import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.security.ReloadableSecurity;
 import io.rotamq.server.security.acl.Acl;

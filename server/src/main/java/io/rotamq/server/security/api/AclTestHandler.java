@@ -1,15 +1,15 @@
 package io.rotamq.server.security.api;
 
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiJson;
+import io.rotamq.api.ApiRequest;
+import io.rotamq.api.Route;
+import io.rotamq.config.settings.SecuritySettings;
+import io.rotamq.config.settings.SecuritySettings.Permission;
 import io.rotamq.core.port.Authenticator.Result;
 import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiJson;
-import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.api.Route;
-import io.rotamq.server.config.settings.SecuritySettings;
-import io.rotamq.server.config.settings.SecuritySettings.Permission;
 import io.rotamq.server.security.ReloadableSecurity;
 import io.rotamq.server.security.acl.Acl;
 import java.nio.charset.StandardCharsets;

@@ -1,10 +1,10 @@
 package io.rotamq.server.security.api;
 
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiRequest;
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiRequest;
+import io.rotamq.formats.text.Tokens;
+import io.rotamq.formats.text.UserNames;
 import io.rotamq.server.security.RuntimeUsers;
-import io.rotamq.server.text.Tokens;
-import io.rotamq.server.text.UserNames;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;

@@ -1,18 +1,18 @@
 package io.rotamq.server.security.ban;
 
+import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiJson;
+import io.rotamq.api.ApiModule;
+import io.rotamq.api.ApiRequest;
+import io.rotamq.api.Route;
+import io.rotamq.config.parser.NumericTypes;
+import io.rotamq.config.parser.ValueType;
+import io.rotamq.formats.text.Tokens;
 import io.rotamq.mqtt.Internal;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.ApiJson;
-import io.rotamq.server.api.ApiModule;
-import io.rotamq.server.api.ApiRequest;
-import io.rotamq.server.api.Route;
 import io.rotamq.server.clock.SteadyClock;
-import io.rotamq.server.config.parser.NumericTypes;
-import io.rotamq.server.config.parser.ValueType;
 import io.rotamq.server.net.AddressRange;
 import io.rotamq.server.security.record.AccessRecords;
 import io.rotamq.server.security.record.AccessStore;
-import io.rotamq.server.text.Tokens;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

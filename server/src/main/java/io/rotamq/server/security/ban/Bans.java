@@ -1,18 +1,18 @@
 package io.rotamq.server.security.ban;
 
+import io.rotamq.api.ApiJson;
 import io.rotamq.core.port.Authenticator.Result;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Identity;
+import io.rotamq.formats.text.FileErrors;
+import io.rotamq.formats.text.TextFile;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.ReasonCode;
-import io.rotamq.server.api.ApiJson;
 import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.net.AddressRange;
 import io.rotamq.server.security.record.AccessRecord;
 import io.rotamq.server.security.record.AccessRecords;
 import io.rotamq.server.security.record.AccessStore;
-import io.rotamq.server.text.FileErrors;
-import io.rotamq.server.text.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

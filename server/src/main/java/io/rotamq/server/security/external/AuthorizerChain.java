@@ -1,5 +1,7 @@
 package io.rotamq.server.security.external;
 
+import io.rotamq.config.settings.HttpSettings;
+import io.rotamq.config.settings.SecuritySettings;
 import io.rotamq.core.access.AccessRequest;
 import io.rotamq.core.access.ParsedRules;
 import io.rotamq.core.port.Authorizer;
@@ -8,8 +10,6 @@ import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
-import io.rotamq.server.config.settings.HttpSettings;
-import io.rotamq.server.config.settings.SecuritySettings;
 import io.rotamq.server.security.external.Hook.Reply;
 import java.io.IOException;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.rotamq.server.security.external;
 
+import io.rotamq.config.settings.HttpSettings;
 import io.rotamq.formats.tls.PemReader;
 import io.rotamq.mqtt.Internal;
-import io.rotamq.server.config.settings.HttpSettings;
 import java.io.IOException;
 import java.lang.ref.Cleaner;
 import java.lang.ref.Reference;

@@ -2,6 +2,7 @@ package io.rotamq.server.security.external;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rotamq.config.settings.HttpSettings;
 import io.rotamq.core.access.LoginGrant;
 import io.rotamq.core.access.LoginMethod;
 import io.rotamq.core.port.Authenticator.Result;
@@ -9,7 +10,6 @@ import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.server.clock.SteadyClock;
-import io.rotamq.server.config.settings.HttpSettings;
 import io.rotamq.server.security.external.Hook.Reply;
 import java.io.IOException;
 import java.util.Arrays;

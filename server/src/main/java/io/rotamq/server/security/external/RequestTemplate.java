@@ -2,7 +2,7 @@ package io.rotamq.server.security.external;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.server.config.settings.HttpSettings;
+import io.rotamq.config.settings.HttpSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;

@@ -1,10 +1,10 @@
 package io.rotamq.server.security.record;
 
+import io.rotamq.api.ApiException;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.link.Channels;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Store;
-import io.rotamq.server.api.ApiException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

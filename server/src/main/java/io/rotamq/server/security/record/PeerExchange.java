@@ -1,13 +1,13 @@
 package io.rotamq.server.security.record;
 
+import io.rotamq.api.Answers;
+import io.rotamq.api.ApiException;
+import io.rotamq.api.NodeQuery;
+import io.rotamq.api.Nodes;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ClusterSnapshot;
 import io.rotamq.core.link.Channels;
 import io.rotamq.core.link.Link;
-import io.rotamq.server.api.Answers;
-import io.rotamq.server.api.ApiException;
-import io.rotamq.server.api.NodeQuery;
-import io.rotamq.server.api.Nodes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

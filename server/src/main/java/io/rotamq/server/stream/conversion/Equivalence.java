@@ -1,10 +1,10 @@
 package io.rotamq.server.stream.conversion;
 
+import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
-import io.rotamq.server.config.settings.StreamOptions;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -2,6 +2,8 @@ package io.rotamq.server.stream.conversion;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rotamq.config.settings.StreamOption;
+import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.RoutingKey;
@@ -11,12 +13,10 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.formats.text.Tokens;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
-import io.rotamq.server.config.settings.StreamOption;
-import io.rotamq.server.config.settings.StreamOptions;
-import io.rotamq.server.text.Tokens;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.rotamq.server.stream.conversion;
 
+import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
-import io.rotamq.server.config.settings.StreamOptions;
-import io.rotamq.server.text.Tokens;
+import io.rotamq.formats.text.Tokens;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -2,6 +2,7 @@ package io.rotamq.server.stream.lifecycle;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rotamq.api.BlockingCall;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.port.Logs;
@@ -16,7 +17,6 @@ import io.rotamq.core.stream.deadletter.DeadLetterIndex;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.server.api.BlockingCall;
 import io.rotamq.storage.cold.Blocking;
 import io.rotamq.storage.cold.LogTransfer;
 import java.io.IOException;

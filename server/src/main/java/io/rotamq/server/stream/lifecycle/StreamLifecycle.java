@@ -1,5 +1,7 @@
 package io.rotamq.server.stream.lifecycle;
 
+import io.rotamq.api.BlockingCall;
+import io.rotamq.config.settings.StreamSettings;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.port.Logs;
 import io.rotamq.core.port.Store;
@@ -12,8 +14,6 @@ import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.server.api.BlockingCall;
-import io.rotamq.server.config.settings.StreamSettings;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;

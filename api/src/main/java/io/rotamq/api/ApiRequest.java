@@ -1,0 +1,219 @@
+package io.rotamq.api;
+
+import io.helidon.http.HeaderNames;
+import io.helidon.http.RoutedPath;
+import io.helidon.webserver.http.ServerRequest;
+import io.netty.util.NetUtil;
+import io.rotamq.formats.text.Tokens;
+import io.rotamq.mqtt.Internal;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * An authorized request. Its accessors refuse bad input with a message that names it. One thread.
+ */
+public final class ApiRequest {
+    private static final int MAX_BODY = 64 * 1024;
+    private final ServerRequest http;
+    private final Route route;
+    private final RoutedPath path;
+    private final Authorization authorization;
+    private final Caller caller;
+    private @Nullable JsonNode body;
+    private @Nullable String auditDetail;
+
+    /** Decides who the caller is, and whether the route is open to them. */
+    @Internal
+    public interface Authorization {
+        Caller authorize() throws ApiException;
+    }
+
+    public ApiRequest(ServerRequest http, Route route, RoutedPath path, Authorization authorization)
+            throws ApiException {
+        this.authorization = authorization;
+        this.http = http;
+        this.route = route;
+        this.path = path;
+        this.caller = authorization.authorize();
+    }
+
+    public Caller caller() {
+        return caller;
+    }
+
+    /** For a long response, which must end when the caller's token is revoked. */
+    public void reauthorize() throws ApiException {
+        authorization.authorize();
+    }
+
+    /** The caller's {@code host:port}. */
+    public String remoteAddress() {
+        return NetUtil.toSocketAddressString((InetSocketAddress) http.remotePeer().address());
+    }
+
+    public void require(Role least) throws ApiException {
+        caller.require(least);
+    }
+
+    /** A variable segment of the path, decoded. */
+    public String path(String name) {
+        return path.pathParameters().get(name);
+    }
+
+    /** The first value of each query parameter, decoded. */
+    public Map<String, String> query() {
+        Map<String, String> all = new LinkedHashMap<>();
+        http.query().names().forEach(name -> all.put(name, query(name).orElse("")));
+        return all;
+    }
+
+    public Optional<String> query(String name) {
+        return http.query().contains(name)
+                ? Optional.of(http.query().all(name).stream().findFirst().orElse(""))
+                : Optional.empty();
+    }
+
+    /** A query parameter that must not be absent or empty. */
+    public String required(String name) throws ApiException {
+        return query(name)
+                .filter(text -> !text.isEmpty())
+                .orElseThrow(
+                        () -> ApiException.badRequest(name + ": this query parameter is required"));
+    }
+
+    public int number(String name, int absent, int min, int max) throws ApiException {
+        String text = query(name).orElse("").strip();
+        if (text.isEmpty()) {
+            return absent;
+        }
+        long value = text.matches("-?[0-9]{1,18}") ? Long.parseLong(text) : Long.MIN_VALUE;
+        if (value < min || value > max) {
+            throw invalid(name, text, "a whole number from " + min + " to " + max);
+        }
+        return (int) value;
+    }
+
+    /** False if absent, true if it has no value. */
+    public boolean flag(String name) throws ApiException {
+        String text = query(name).orElse("false");
+        return text.isEmpty()
+                || Tokens.bool(text).orElseThrow(() -> invalid(name, text, "true or false"));
+    }
+
+    /** One of the given lower-case words; the first if absent. */
+    public String choice(String name, String... allowed) throws ApiException {
+        String text = query(name).orElse("").strip().toLowerCase(Locale.ROOT);
+        if (!text.isEmpty() && !List.of(allowed).contains(text)) {
+            throw invalid(name, text, String.join(", ", allowed));
+        }
+        return text.isEmpty() ? allowed[0] : text;
+    }
+
+    public static ApiException invalid(String name, String text, String allowed) {
+        return ApiException.badRequest(
+                name + ": \"" + Tokens.abbreviate(text) + "\"; allowed: " + allowed);
+    }
+
+    public boolean hasBody() {
+        return http.content().hasEntity();
+    }
+
+    public OptionalLong contentLength() {
+        return http.headers().contentLength();
+    }
+
+    /** Refuses other media types, which a form on a foreign page could send. */
+    public void requireJson() throws ApiException {
+        String type = http.headers().first(HeaderNames.CONTENT_TYPE).orElse("");
+        if (!type.split(";", 2)[0].strip().equalsIgnoreCase("application/json")) {
+            throw new ApiException(
+                    415, "Content-Type: \"" + type + "\"; allowed: application/json");
+        }
+    }
+
+    /** The body, a JSON object of up to 64 KiB. */
+    public JsonNode body() throws ApiException, IOException {
+        return body(MAX_BODY);
+    }
+
+    public JsonNode body(long maxBytes) throws ApiException, IOException {
+        if (body == null) {
+            if (hasBody() || !route.isApi()) {
+                requireJson();
+            }
+            body = ApiJson.object(hasBody() ? read(maxBytes) : new byte[0]);
+        }
+        return body;
+    }
+
+    private byte[] read(long maxBytes) throws ApiException, IOException {
+        if (contentLength().orElse(0) <= maxBytes) {
+            try (InputStream content = http.content().inputStream()) {
+                byte[] bytes = content.readNBytes((int) maxBytes + 1);
+                if (bytes.length <= maxBytes) {
+                    return bytes;
+                }
+            }
+        }
+        // Clients of the older routes expect 400.
+        int status = route.exposure() == Route.Exposure.LOOPBACK ? 413 : 400;
+        throw new ApiException(status, "the body has more than " + maxBytes + " bytes");
+    }
+
+    /**
+     * The body with dotted keys and values as text. A null is left out, except in a PATCH, where it
+     * is refused as ambiguous.
+     */
+    public Map<String, String> flatBody() throws ApiException, IOException {
+        Map<String, String> flat = new LinkedHashMap<>();
+        ApiJson.flatten("", body(), route.method().equals("PATCH"), flat);
+        return flat;
+    }
+
+    /**
+     * An optional {@link #flatBody} with only these keys, which may also be written in snake_case
+     * or camelCase.
+     */
+    public Map<String, String> fields(String... allowed) throws ApiException, IOException {
+        Map<String, String> fields = new LinkedHashMap<>();
+        if (!hasBody()) {
+            return fields;
+        }
+        for (Map.Entry<String, String> field : flatBody().entrySet()) {
+            String key =
+                    Stream.of(allowed)
+                            .filter(known -> Tokens.fold(known).equals(Tokens.fold(field.getKey())))
+                            .findFirst()
+                            .orElseThrow(
+                                    () ->
+                                            ApiException.badRequest(
+                                                    Tokens.abbreviate(field.getKey())
+                                                            + ": unknown; allowed: "
+                                                            + String.join(", ", allowed)));
+            if (fields.put(key, field.getValue()) != null) {
+                throw ApiException.badRequest(key + ": is set twice");
+            }
+        }
+        return fields;
+    }
+
+    /** Replaces the body in the audit log, for one that has a payload or a secret. */
+    public void auditAs(String detail) {
+        auditDetail = detail;
+    }
+
+    public String auditDetail() {
+        return auditDetail != null ? auditDetail : Objects.toString(body, "");
+    }
+}

@@ -1,0 +1,4 @@
+package io.rotamq.api;
+
+/** A response body with its media type. */
+public record Content(String type, byte[] body) {}

@@ -1,0 +1,91 @@
+package io.rotamq.api;
+
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One row of the route table.
+ *
+ * @param path with {@code {name}} for a variable segment
+ * @param role the least role needed once tokens are configured; null if no token is needed
+ * @param exposure who is served while no tokens are configured
+ */
+public record Route(
+        String method, String path, @Nullable Role role, Exposure exposure, Handler handler) {
+    public static final String API = "/api/v1";
+
+    /** The wider exposures exist for the routes that predate tokens. */
+    public enum Exposure {
+        /** Anyone who can reach the port. */
+        ANYONE,
+        /** Requests without a foreign Host or Origin. */
+        SAME_SITE,
+        /** The same, from a loopback address only. */
+        LOOPBACK
+    }
+
+    /** Runs on a virtual thread and may block. */
+    @FunctionalInterface
+    public interface Handler {
+        /**
+         * Returns a value to send as JSON, a {@link Content}, or a Helidon handler that writes the
+         * response.
+         */
+        Object handle(ApiRequest request) throws ApiException, IOException;
+    }
+
+    /** Viewers may GET; other methods need an admin. */
+    public static Route of(String method, String path, Handler handler) {
+        return new Route(
+                method,
+                path,
+                method.equals("GET") ? Role.VIEWER : Role.ADMIN,
+                Exposure.LOOPBACK,
+                handler);
+    }
+
+    public static Route get(String path, Handler handler) {
+        return of("GET", path, handler);
+    }
+
+    public static Route post(String path, Handler handler) {
+        return of("POST", path, handler);
+    }
+
+    public static Route put(String path, Handler handler) {
+        return of("PUT", path, handler);
+    }
+
+    public static Route patch(String path, Handler handler) {
+        return of("PATCH", path, handler);
+    }
+
+    public static Route delete(String path, Handler handler) {
+        return of("DELETE", path, handler);
+    }
+
+    /** A class-path resource. It needs no token, so that a page can show its login form. */
+    public static Route file(String path, String resource) {
+        return get(path, _ -> StaticFile.read(resource)).requiring(null);
+    }
+
+    /** Like {@link #file}, for everything below a directory. */
+    public static Route files(String path, String directory) {
+        return get(
+                        path + "/{+file}",
+                        request -> StaticFile.read(directory + "/" + request.path("file")))
+                .requiring(null);
+    }
+
+    public Route requiring(@Nullable Role least) {
+        return new Route(method, path, least, exposure, handler);
+    }
+
+    public Route exposedTo(Exposure callers) {
+        return new Route(method, path, role, callers, handler);
+    }
+
+    public boolean isApi() {
+        return path.startsWith(API + "/");
+    }
+}
