@@ -24,12 +24,14 @@
     <module>formats</module>
     <module>core</module>
     <module>storage</module>
-    <module>launcher</module>
+    <module>testkit</module>
     <module>cluster</module>
     <module>replication</module>
     <module>worker</module>
     <module>tools</module>
-    <module>common</module>
+    <module>runner</module>
+    <module>config</module>
+    <module>api</module>
     <module>bridge</module>
     <module>commands</module>
     <module>server</module>
@@ -185,7 +187,7 @@
       </dependency>
       <dependency>
         <groupId>io.rotamq</groupId>
-        <artifactId>rotamq-launcher</artifactId>
+        <artifactId>rotamq-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -211,7 +213,17 @@
       </dependency>
       <dependency>
         <groupId>io.rotamq</groupId>
-        <artifactId>rotamq-common</artifactId>
+        <artifactId>rotamq-runner</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.rotamq</groupId>
+        <artifactId>rotamq-config</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.rotamq</groupId>
+        <artifactId>rotamq-api</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

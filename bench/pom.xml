@@ -39,7 +39,7 @@
     </dependency>
     <dependency>
       <groupId>io.rotamq</groupId>
-      <artifactId>rotamq-launcher</artifactId>
+      <artifactId>rotamq-testkit</artifactId>
     </dependency>
     <dependency>
       <groupId>io.rotamq</groupId>
@@ -56,6 +56,10 @@
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
       <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-clients</artifactId>
     </dependency>
     <dependency>
       <groupId>org.openjdk.jmh</groupId>

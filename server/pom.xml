@@ -117,7 +117,15 @@
     </dependency>
     <dependency>
       <groupId>io.rotamq</groupId>
-      <artifactId>rotamq-common</artifactId>
+      <artifactId>rotamq-runner</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.rotamq</groupId>
+      <artifactId>rotamq-config</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.rotamq</groupId>
+      <artifactId>rotamq-api</artifactId>
     </dependency>
     <dependency>
       <groupId>io.rotamq</groupId>
@@ -193,7 +201,7 @@
     </dependency>
     <dependency>
       <groupId>io.rotamq</groupId>
-      <artifactId>rotamq-launcher</artifactId>
+      <artifactId>rotamq-testkit</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

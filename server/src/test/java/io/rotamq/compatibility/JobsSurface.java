@@ -1,8 +1,8 @@
 package io.rotamq.compatibility;
 
-import io.rotamq.launcher.Commands;
 import io.rotamq.server.cli.CliProcess;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.process.Commands;
 import io.rotamq.workers.runner.RunningWork;
 import java.io.IOException;
 import java.nio.file.Files;

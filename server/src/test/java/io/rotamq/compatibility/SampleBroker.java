@@ -1,10 +1,10 @@
 package io.rotamq.compatibility;
 
-import io.rotamq.launcher.Commands;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.server.cli.CliProcess;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.process.Commands;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,9 +3,9 @@ package io.rotamq.compatibility;
 import static io.rotamq.compatibility.SampleBroker.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.launcher.Commands;
 import io.rotamq.server.cli.CliProcess;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.process.Commands;
 import io.rotamq.worker.testkit.Fixtures;
 import io.rotamq.worker.testkit.Postgres;
 import io.rotamq.workers.runner.RunningWork;

@@ -1,11 +1,11 @@
 package io.rotamq.server.cli;
 
-import io.rotamq.server.bridge.remote.Credentials;
-import io.rotamq.server.cli.terminal.CommandContext;
-import io.rotamq.server.cli.terminal.ExitStatus;
-import io.rotamq.server.config.ConfigurationReader;
-import io.rotamq.server.config.LoadedConfiguration;
-import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.bridge.remote.Credentials;
+import io.rotamq.commands.terminal.CommandContext;
+import io.rotamq.commands.terminal.ExitStatus;
+import io.rotamq.config.ConfigurationReader;
+import io.rotamq.config.LoadedConfiguration;
+import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.server.security.Security;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.rotamq.server.cli;
 
-import io.rotamq.server.cli.terminal.CommandContext;
-import io.rotamq.server.cli.terminal.ExitStatus;
-import io.rotamq.server.cli.terminal.Table;
-import io.rotamq.server.config.ConfigurationReader;
-import io.rotamq.server.config.parser.ConfigurationException;
+import io.rotamq.commands.terminal.CommandContext;
+import io.rotamq.commands.terminal.ExitStatus;
+import io.rotamq.commands.terminal.Table;
+import io.rotamq.config.ConfigurationReader;
+import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.server.mosquitto.MosquittoImport;
 import io.rotamq.server.security.SecretFile;
 import java.io.IOException;

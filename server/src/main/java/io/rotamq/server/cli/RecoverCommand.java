@@ -1,9 +1,9 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.commands.terminal.CommandContext;
+import io.rotamq.commands.terminal.ExitStatus;
+import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.replication.MajorityRecovery;
-import io.rotamq.server.cli.terminal.CommandContext;
-import io.rotamq.server.cli.terminal.ExitStatus;
-import io.rotamq.server.config.parser.ConfigurationException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

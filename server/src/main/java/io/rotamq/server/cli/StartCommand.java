@@ -1,16 +1,16 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.commands.terminal.CommandContext;
+import io.rotamq.commands.terminal.ExitStatus;
+import io.rotamq.config.ConfigurationSource;
+import io.rotamq.config.LoadedConfiguration;
+import io.rotamq.config.parser.ConfigurationException;
+import io.rotamq.config.settings.Configuration;
+import io.rotamq.config.settings.SecuritySettings;
+import io.rotamq.config.settings.StoreSettings;
 import io.rotamq.server.RestartingBroker;
 import io.rotamq.server.RunningBroker;
 import io.rotamq.server.StartException;
-import io.rotamq.server.cli.terminal.CommandContext;
-import io.rotamq.server.cli.terminal.ExitStatus;
-import io.rotamq.server.config.ConfigurationSource;
-import io.rotamq.server.config.LoadedConfiguration;
-import io.rotamq.server.config.parser.ConfigurationException;
-import io.rotamq.server.config.settings.Configuration;
-import io.rotamq.server.config.settings.SecuritySettings;
-import io.rotamq.server.config.settings.StoreSettings;
 import io.rotamq.server.logging.Logging;
 import io.rotamq.server.reload.Reloader;
 import io.rotamq.server.tuning.HeapTrimmer;

@@ -1,5 +1,0 @@
-/** Starts etcd and broker processes for tests and benchmarks. Not shipped. */
-@NullMarked
-package io.rotamq.launcher;
-
-import org.jspecify.annotations.NullMarked;
