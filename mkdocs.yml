@@ -3,7 +3,7 @@ site_name: RotaMQ
 site_description: An MQTT broker for worker pools
 site_dir: target/site
 use_directory_urls: false
-hooks: [scripts/site_hooks.py]
+hooks: [scripts/build/site_hooks.py]
 
 strict: true
 validation:

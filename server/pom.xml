@@ -259,7 +259,7 @@
             <configuration>
               <executable>bash</executable>
               <arguments>
-                <argument>${maven.multiModuleProjectDirectory}/scripts/pack</argument>
+                <argument>${maven.multiModuleProjectDirectory}/scripts/build/pack</argument>
                 <argument>${project.build.directory}/rotamq-${project.version}</argument>
                 <argument>${project.build.outputTimestamp}</argument>
                 <argument>${aot}</argument>

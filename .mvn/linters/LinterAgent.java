@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.jar.JarFile;
 
-/** Appends the jars that a file lists to the JVM's class path. See scripts/linter-agent. */
+/** Appends the jars that a file lists to the JVM's class path. See scripts/check/linter-agent. */
 public final class LinterAgent {
     private LinterAgent() {}
 

@@ -1,4 +1,4 @@
-# Generated from deploy/helm by scripts/render-manifests. Do not edit.
+# Generated from deploy/helm by scripts/deploy/render-manifests. Do not edit.
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * In each round queues page out and drain, and groups, sessions and a stream come and go. What the
- * drained broker holds must level off. Run by {@code scripts/soak-churn}.
+ * drained broker holds must level off. Run by {@code scripts/soak/churn}.
  */
 @Tag("full")
 @Timeout(86_400)

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Kills a broker process under load at random moments, or cuts the power of its disk, again and
- * again on the same data; {@code scripts/soak-crash} does it some hundred times.
+ * again on the same data; {@code scripts/soak/crash} does it some hundred times.
  */
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 class CrashTest {

@@ -195,7 +195,7 @@ class GateOnReplicasTest {
     private Child worker(int port) throws IOException {
         String environment =
                 new Child(
-                                new ProcessBuilder("../scripts/python-environment")
+                                new ProcessBuilder("../scripts/install/python-environment")
                                         .redirectError(ProcessBuilder.Redirect.INHERIT),
                                 directory.resolve("python.txt"))
                         .awaitExit()

@@ -9,7 +9,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Kills a process under load, again and again on the same store; {@code scripts/soak-storage}. */
+/** Kills a process under load, again and again on the same store; {@code scripts/soak/storage}. */
 class CrashTest {
     private static final int ROUNDS = Integer.getInteger("rotamq.crash.rounds", 4);
     private static final long SEED = Long.getLong("rotamq.crash.seed", 1);

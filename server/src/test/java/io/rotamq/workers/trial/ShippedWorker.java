@@ -19,7 +19,7 @@ enum ShippedWorker implements WorkerProgram {
         public ProcessBuilder command(Assignment to) throws IOException {
             String environment =
                     new Child(
-                                    new ProcessBuilder("../scripts/python-environment")
+                                    new ProcessBuilder("../scripts/install/python-environment")
                                             .redirectError(ProcessBuilder.Redirect.INHERIT),
                                     Files.createTempFile(to.directory(), "python", ".txt"))
                             .awaitExit()

@@ -12,7 +12,7 @@ from mkdocs.structure.files import File, Files
 from mkdocs.structure.pages import Page
 from mkdocs.utils import get_relative_url
 
-ROOT = Path(__file__).resolve().parent.parent
+ROOT = Path(__file__).resolve().parents[2]
 INDEX = "docs/README.md"
 MERMAID = "assets/mermaid.js"
 RELATIVE_LINK = re.compile(r"""(?:]\(|src=")([^\s):#"]+)[\s)#"]""")
