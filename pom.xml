@@ -42,11 +42,23 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+
+    <!-- For Surefire, which runs the classes named *Test, and for Failsafe, which runs those named *IT. -->
     <test.jvm-options/>
-    <test.output-to-file>true</test.output-to-file>
+    <!-- Netty reaches native memory and its event loops' selectors through these. -->
+    <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${test.jvm-options}</argLine>
+    <!-- The console tells what failed; what tests print lies beside their reports. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <!-- A test that hangs fails; the fork ends even if that does not help. -->
     <test.timeout>300</test.timeout>
     <test.fork-timeout>3000</test.fork-timeout>
+    <test.junit-parameters>junit.jupiter.execution.timeout.testable.method.default = ${test.timeout} s</test.junit-parameters>
+    <!-- Two forks take one class at a time each; a single fork starts all concurrent classes together. -->
+    <forkCount>2</forkCount>
     <excludedGroups>full</excludedGroups>
+    <!-- A class that is asked for is in one module only. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
 
     <!-- Native libraries for glibc Linux on x86-64; profiles choose others. Scope "test" ships none. -->
     <rocksdb.classifier>linux64</rocksdb.classifier>
@@ -89,6 +101,7 @@
     <lincheck.version>3.7</lincheck.version>
     <moquette.version>0.17</moquette.version>
     <paho.version>1.2.5</paho.version>
+    <surefire.version>3.6.1</surefire.version>
 
     <checkstyle.version>14.4.0</checkstyle.version>
     <error-prone.version>2.52.0</error-prone.version>
@@ -472,60 +485,39 @@
           <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
-            <showWarnings>true</showWarnings>
-            <compilerArgs>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <!-- classfile, processing: about other people's jars; serial: nothing here is serialized. -->
-              <arg>-Xlint:all,-classfile,-processing,-serial</arg>
-              <arg>-Xplugin:ErrorProne ${error-prone.options} ${error-prone.null-options}</arg>
-            </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${error-prone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
-          <executions>
-            <execution>
-              <id>default-testCompile</id>
-              <configuration>
-                <!-- Tests hand in null on purpose and fill their fields before each test. -->
-                <compilerArgs combine.self="override">
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xlint:all,-classfile,-processing,-serial,-try,-this-escape</arg>
-                  <arg>-Xplugin:ErrorProne ${error-prone.options} -Xep:NullAway:OFF</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>${surefire.version}</version>
           <configuration>
-            <!-- Netty reaches native memory and its event loops' selectors through these. -->
-            <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${test.jvm-options}</argLine>
-            <trimStackTrace>false</trimStackTrace>
-            <runOrder>alphabetical</runOrder>
-            <!-- The console tells what failed; what tests print lies beside their reports. -->
-            <redirectTestOutputToFile>${test.output-to-file}</redirectTestOutputToFile>
-            <!-- A test that hangs fails; the fork ends even if that does not help. -->
-            <forkedProcessTimeoutInSeconds>${test.fork-timeout}</forkedProcessTimeoutInSeconds>
             <properties>
-              <configurationParameters>
-                junit.jupiter.execution.timeout.testable.method.default = ${test.timeout} s
-              </configurationParameters>
+              <configurationParameters>${test.junit-parameters}</configurationParameters>
             </properties>
+            <forkedProcessTimeoutInSeconds>${test.fork-timeout}</forkedProcessTimeoutInSeconds>
+            <runOrder>alphabetical</runOrder>
+          </configuration>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-failsafe-plugin</artifactId>
+          <version>${surefire.version}</version>
+          <configuration>
+            <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+            <systemPropertyVariables>
+              <rotamq.test.jar>${maven.multiModuleProjectDirectory}/server/target/rotamq-${project.version}/lib/rotamq-server-${project.version}.jar</rotamq.test.jar>
+            </systemPropertyVariables>
+            <environmentVariables>
+              <!-- Debian has mosquitto and pgbouncer there. -->
+              <PATH>${env.PATH}:/usr/sbin</PATH>
+              <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
+            </environmentVariables>
+            <properties>
+              <configurationParameters>${test.junit-parameters}</configurationParameters>
+            </properties>
+            <forkedProcessTimeoutInSeconds>${test.fork-timeout}</forkedProcessTimeoutInSeconds>
+            <runOrder>alphabetical</runOrder>
           </configuration>
         </plugin>
         <plugin>
@@ -605,6 +597,18 @@
         </executions>
       </plugin>
       <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <configuration>
@@ -616,15 +620,6 @@
             </googleJavaFormat>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -639,15 +634,6 @@
           <failsOnError>false</failsOnError>
           <violationSeverity>warning</violationSeverity>
         </configuration>
-        <executions>
-          <execution>
-            <id>limits</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
@@ -690,30 +676,90 @@
         <epoll.scope>test</epoll.scope>
       </properties>
     </profile>
-    <!-- Adds the tests tagged "full". Tests read the same property to run more seeds and rounds. -->
+    <!-- Static analysis: mvn -Plint. It has a build directory of its own, so it can run beside tests. -->
     <profile>
-      <id>full</id>
-      <activation>
-        <property>
-          <name>rotamq.full</name>
-          <value>true</value>
-        </property>
-      </activation>
-      <properties>
-        <excludedGroups/>
-        <!-- These limits only end hangs, and here several long tests share two cores. -->
-        <test.timeout>900</test.timeout>
-        <test.fork-timeout>9000</test.fork-timeout>
-      </properties>
+      <id>lint</id>
+      <build>
+        <defaultGoal>clean test-compile spotless:check checkstyle:check</defaultGoal>
+        <directory>${project.basedir}/target/lint</directory>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <showWarnings>true</showWarnings>
+              <compilerArgs>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <!-- classfile, processing: about other people's jars; serial: nothing here is serialized. -->
+                <arg>-Xlint:all,-classfile,-processing,-serial</arg>
+                <arg>-Xplugin:ErrorProne ${error-prone.options} ${error-prone.null-options}</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error-prone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <!-- Tests hand in null on purpose and fill their fields before each test. -->
+                  <compilerArgs combine.self="override">
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-Xlint:all,-classfile,-processing,-serial,-try,-this-escape</arg>
+                    <arg>-Xplugin:ErrorProne ${error-prone.options} -Xep:NullAway:OFF</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
-    <!-- Tests an existing build without writing to it, so that several Maven runs can share it. -->
+    <!-- For ./check: tests an existing build without writing to it, so that several Maven runs can share it. -->
     <profile>
       <id>prebuilt</id>
       <properties>
         <enforcer.skip>true</enforcer.skip>
+        <test.reports>${maven.multiModuleProjectDirectory}/target/check/${suite}/${project.artifactId}</test.reports>
+        <tempDir>surefire-${suite}</tempDir>
+        <!-- In a short run the optimising compiler costs more processor time than it saves. -->
+        <test.compiler-options>
+          -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC
+          -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
+        </test.compiler-options>
+        <!-- Netty encrypts each TLS key into a key store in memory. -->
+        <test.jvm-options>
+          ${test.compiler-options} -XX:+UseTransparentHugePages -Dkeystore.pkcs12.keyPbeIterationCount=1
+        </test.jvm-options>
       </properties>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <reportsDirectory>${test.reports}</reportsDirectory>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <reportsDirectory>${test.reports}</reportsDirectory>
+              <summaryFile>${test.reports}/failsafe-summary.xml</summaryFile>
+            </configuration>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-resources-plugin</artifactId>
@@ -731,6 +777,165 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- Adds the tests tagged "full". Tests read the same property to run more seeds and rounds. -->
+    <profile>
+      <id>full</id>
+      <activation>
+        <property>
+          <name>rotamq.full</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups/>
+        <!-- These limits only end hangs, and here several long tests share two cores. -->
+        <test.timeout>900</test.timeout>
+        <test.fork-timeout>9000</test.fork-timeout>
+        <!-- With its default inlining, the optimising compiler uses as much processor time as the simulations. -->
+        <test.compiler-options>-XX:FreqInlineSize=50 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=6</test.compiler-options>
+      </properties>
+    </profile>
+
+    <!-- The suites of integration tests: mvn verify -Dsuite=NAME. SuitesTest finds each *IT in exactly one. -->
+    <profile>
+      <id>pool</id>
+      <activation><property><name>suite</name><value>pool</value></property></activation>
+      <properties>
+        <it.test>ReadmePoolIT</it.test>
+        <forkCount>1</forkCount>
+      </properties>
+    </profile>
+    <profile>
+      <id>cluster</id>
+      <activation><property><name>suite</name><value>cluster</value></property></activation>
+      <properties>
+        <it.test>rotamq/cluster/**/*IT, !*DashboardIT</it.test>
+        <forkCount>1</forkCount>
+      </properties>
+    </profile>
+    <profile>
+      <id>workers</id>
+      <activation><property><name>suite</name><value>workers</value></property></activation>
+      <properties>
+        <it.test>
+          rotamq/worker/**/*IT, rotamq/gate/*IT, workers/*IT, workers/library/*IT, workers/runner/*IT,
+          workers/trial/*IT, !ReadmePoolIT
+        </it.test>
+      </properties>
+    </profile>
+    <profile>
+      <id>admin</id>
+      <activation><property><name>suite</name><value>admin</value></property></activation>
+      <properties>
+        <it.test>
+          server/api/*IT, server/cli/*IT, server/doctor/*IT, server/tuning/*IT, rotamq/explain/*IT, AlertRulesIT,
+          !ColdStreamsIT
+        </it.test>
+      </properties>
+    </profile>
+    <profile>
+      <id>recovery</id>
+      <activation><property><name>suite</name><value>recovery</value></property></activation>
+      <properties>
+        <it.test>rotamq/recovery/*IT, server/backup/*IT, server/folder/*IT</it.test>
+      </properties>
+    </profile>
+    <profile>
+      <id>replication</id>
+      <activation><property><name>suite</name><value>replication</value></property></activation>
+      <properties>
+        <it.test>replication/**/*IT</it.test>
+      </properties>
+    </profile>
+    <profile>
+      <id>faults</id>
+      <activation><property><name>suite</name><value>faults</value></property></activation>
+      <properties>
+        <it.test>rotamq/bench/**/*IT</it.test>
+        <forkCount>1</forkCount>
+      </properties>
+    </profile>
+    <profile>
+      <id>durability</id>
+      <activation><property><name>suite</name><value>durability</value></property></activation>
+      <properties>
+        <it.test>rotamq/storage/*IT, rotamq/durability/*IT, rotamq/restarts/*IT</it.test>
+      </properties>
+    </profile>
+    <profile>
+      <id>access</id>
+      <activation><property><name>suite</name><value>access</value></property></activation>
+      <properties>
+        <it.test>rotamq/access/*IT, formats/tls/*IT, server/net/*IT, server/reload/*IT, server/security/*IT</it.test>
+      </properties>
+    </profile>
+    <profile>
+      <id>clients</id>
+      <activation><property><name>suite</name><value>clients</value></property></activation>
+      <properties>
+        <it.test>
+          rotamq/clients/*IT, rotamq/delivery/*IT, rotamq/sharing/*IT, rotamq/benchtool/*IT, rotamq/qualify/*IT,
+          rotamq/robustness/*IT, !ScaleIT
+        </it.test>
+      </properties>
+    </profile>
+    <profile>
+      <id>bridges</id>
+      <activation><property><name>suite</name><value>bridges</value></property></activation>
+      <properties>
+        <it.test>rotamq/bridges/*IT, !*DashboardIT</it.test>
+      </properties>
+    </profile>
+    <profile>
+      <id>browser</id>
+      <activation><property><name>suite</name><value>browser</value></property></activation>
+      <properties>
+        <it.test>*Browser*IT, *DashboardIT</it.test>
+      </properties>
+    </profile>
+    <profile>
+      <id>outputs</id>
+      <activation><property><name>suite</name><value>outputs</value></property></activation>
+      <properties>
+        <it.test>workers/database/*IT, workers/kafka/*IT</it.test>
+      </properties>
+    </profile>
+    <profile>
+      <id>compatibility</id>
+      <activation><property><name>suite</name><value>compatibility</value></property></activation>
+      <properties>
+        <it.test>rotamq/compatibility/*IT</it.test>
+      </properties>
+    </profile>
+    <profile>
+      <id>distribution</id>
+      <activation><property><name>suite</name><value>distribution</value></property></activation>
+      <properties>
+        <it.test>rotamq/manual/*IT, rotamq/packaging/*IT</it.test>
+      </properties>
+    </profile>
+    <profile>
+      <id>cold-tier</id>
+      <activation><property><name>suite</name><value>cold-tier</value></property></activation>
+      <properties>
+        <it.test>storage/cold/*IT, ColdStreamsIT</it.test>
+        <forkCount>1</forkCount>
+      </properties>
+    </profile>
+    <profile>
+      <id>contract</id>
+      <activation><property><name>suite</name><value>contract</value></property></activation>
+      <properties>
+        <it.test>rotamq/contract/*IT</it.test>
+      </properties>
+    </profile>
+    <profile>
+      <id>timed</id>
+      <activation><property><name>suite</name><value>timed</value></property></activation>
+      <properties>
+        <it.test>*LincheckIT, ScaleIT</it.test>
+      </properties>
     </profile>
   </profiles>
 </project>

@@ -14,11 +14,6 @@
   <name>RotaMQ core</name>
   <description>Every decision of the broker, without a thread, a clock, a socket or a file</description>
 
-  <properties>
-    <!-- The simulations keep one core busy each, and do not mind waiting for it. -->
-    <forkCount>2</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.rotamq</groupId>

@@ -303,46 +303,5 @@
         </plugins>
       </build>
     </profile>
-    <!-- Most of these tests wait, so two run at a time; but those of a cluster have the machine to
-         themselves, for a node that gets no processor for a second counts as lost. -->
-    <profile>
-      <id>all-tests</id>
-      <activation>
-        <property>
-          <name>!test</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-test</id>
-                <configuration>
-                  <forkCount>2</forkCount>
-                  <excludes>
-                    <exclude>io/rotamq/cluster/**</exclude>
-                    <exclude>**/*$*</exclude>
-                  </excludes>
-                </configuration>
-              </execution>
-              <execution>
-                <id>cluster</id>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <includes>
-                    <include>io/rotamq/cluster/*Test</include>
-                  </includes>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
   </profiles>
 </project>

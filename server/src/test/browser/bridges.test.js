@@ -1,4 +1,4 @@
-// Started by BridgeDashboardTest, whose broker has a bridge that works, and two to brokers that are down and full.
+// Started by BridgeDashboardIT, whose broker has a bridge that works, and two to brokers that are down and full.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { connect } from "./support/broker.js";

@@ -1,4 +1,4 @@
-// Started by ClusterDashboardTest. The browser talks to N1, and MQTT clients to N2.
+// Started by ClusterDashboardIT. The browser talks to N1, and MQTT clients to N2.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { api, connect } from "./support/broker.js";

@@ -1,4 +1,4 @@
-// Started by DashboardBrowserTest. The suites share a broker and a tab: the first logs in, the last logs out.
+// Started by DashboardBrowserIT. The suites share a broker and a tab: the first logs in, the last logs out.
 import "./suites/first-visit.js";
 import "./suites/losses.js";
 import "./suites/workers.js";

@@ -1,4 +1,4 @@
-# For `promtool test rules`; AlertRulesTest runs it.
+# For `promtool test rules`; AlertRulesIT runs it.
 rule_files: [../../../../../deploy/monitoring/alerts.yaml]
 evaluation_interval: 2m
 tests:

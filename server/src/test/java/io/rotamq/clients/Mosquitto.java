@@ -14,7 +14,6 @@ final class Mosquitto implements ForeignClient {
     private final List<Program> subscribers = new ArrayList<>();
 
     Mosquitto(Address address, int version) {
-        Program.assumeInstalled("mosquitto_sub", "./check installs mosquitto-clients");
         this.address = address;
         this.version = version;
     }

@@ -1,9 +1,9 @@
 package io.rotamq.clients;
 
-import java.nio.file.Files;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Assumptions;
 
 /** mqtt.js in a Node process, driven through a script of ours by lines of text. */
 final class MqttJs implements ForeignClient {
@@ -13,10 +13,9 @@ final class MqttJs implements ForeignClient {
     private final Program program;
 
     MqttJs(Address address, int protocolVersion) {
-        Program.assumeInstalled("node", "./check installs nodejs");
-        Assumptions.assumeTrue(
-                Files.isDirectory(SCRIPTS.resolve("node_modules/mqtt")),
-                "mqtt.js is not installed: ./check does it");
+        assertThat(SCRIPTS.resolve("node_modules/mqtt"))
+                .as("./check clients installs it")
+                .isDirectory();
         Certificate certificate = address.certificate();
         List<String> command =
                 List.of(

@@ -1,21 +1,17 @@
 package io.rotamq.clients;
 
 import java.io.BufferedReader;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStreamWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import org.junit.jupiter.api.Assumptions;
 
 /**
  * A client that is a program: its lines of output are read by a thread of their own, those that a
@@ -32,15 +28,6 @@ final class Program implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         Thread.ofVirtual().start(() -> read(taken));
-    }
-
-    /** Skips the test unless the program is installed. */
-    static void assumeInstalled(String name, String installedBy) {
-        boolean found = false;
-        for (String directory : System.getenv("PATH").split(File.pathSeparator, -1)) {
-            found |= Files.isExecutable(Path.of(directory, name));
-        }
-        Assumptions.assumeTrue(found, name + " is not installed: " + installedBy);
     }
 
     /** Waits for a line of output that starts like this. */

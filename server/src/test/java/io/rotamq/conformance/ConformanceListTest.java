@@ -159,7 +159,7 @@ class ConformanceListTest {
         try (Stream<Path> files = Files.walk(CLASSES)) {
             return files.map(CLASSES::relativize)
                     .map(Path::toString)
-                    .filter(name -> name.endsWith("Test.class"))
+                    .filter(name -> name.endsWith("Test.class") || name.endsWith("IT.class"))
                     .map(ConformanceListTest::load)
                     .toList();
         }

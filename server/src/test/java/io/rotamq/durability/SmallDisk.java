@@ -44,7 +44,9 @@ public final class SmallDisk implements AutoCloseable {
         command.addAll(List.of("sh", "-c", script));
         Process keeper = new ProcessBuilder(command).redirectErrorStream(true).start();
         BufferedReader out = keeper.inputReader(StandardCharsets.UTF_8);
-        assumeThat(out.readLine()).as("what became of mounting a tmpfs").isEqualTo("mounted");
+        String outcome = out.readLine();
+        assertThat(outcome).as("needs mount").doesNotContain("not found");
+        assumeThat(outcome).as("what became of mounting a tmpfs").isEqualTo("mounted");
         return new SmallDisk(keeper, directory);
     }
 

@@ -25,7 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PagesTest {
     private static final Path ROOT = Path.of("..");
     private static final Path DOCS = ROOT.resolve("docs");
-    private static final Pattern TEST = Pattern.compile("`([A-Z]\\w*Test)(?:\\.(\\w+))?`");
+    private static final Pattern TEST =
+            Pattern.compile("`([A-Z]\\w*(?:Test|[a-z0-9]IT))(?:\\.(\\w+))?`");
     private static final Pattern CLASS = Pattern.compile("`([A-Z][a-z]\\w*)(?:\\.\\w+)?`");
     private static final Pattern PACKAGE =
             Pattern.compile(
@@ -39,7 +40,7 @@ class PagesTest {
     private static final List<Path> JAVA_FILES = javaFiles();
     private static final Map<String, String> SOURCES =
             JAVA_FILES.stream()
-                    .filter(file -> className(file).endsWith("Test"))
+                    .filter(file -> className(file).matches(".*(Test|IT)"))
                     .collect(
                             Collectors.toMap(
                                     PagesTest::className, PagesTest::read, String::concat));

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The rules of {@code ack-timeout} on the simulated clock, for every strategy of a plain group and
- * every type of a durable one. {@code GroupContractTest} tries one of each over sockets.
+ * every type of a durable one. {@code GroupContractIT} tries one of each over sockets.
  */
 class AckTimeoutTest {
     private static final long TIMEOUT = 2_000;

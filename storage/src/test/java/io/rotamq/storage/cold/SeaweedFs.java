@@ -1,7 +1,6 @@
 package io.rotamq.storage.cold;
 
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.rotamq.testkit.process.FreePort;
 import java.io.File;
@@ -76,8 +75,13 @@ public final class SeaweedFs implements AutoCloseable {
                 Stream.concat(Stream.ofNullable(System.getenv("ROTAMQ_WEED")).map(Path::of), onPath)
                         .filter(Files::isRegularFile)
                         .findFirst();
-        assumeTrue(found.isPresent(), "SeaweedFS is not installed: set ROTAMQ_WEED");
-        return found.orElseThrow().toAbsolutePath().toString();
+        return found.orElseThrow(
+                        () ->
+                                new IllegalStateException(
+                                        "SeaweedFS is missing: run ./check cold-tier, or set"
+                                                + " ROTAMQ_WEED"))
+                .toAbsolutePath()
+                .toString();
     }
 
     private static Map<String, Integer> freePorts() {

@@ -73,8 +73,8 @@ public final class BrokerLauncher {
     }
 
     /**
-     * {@code ./check} names the server jar of a distribution built from the current sources. Its
-     * jars then come first, and its AOT cache halves the cost of a start.
+     * Failsafe names the server jar of a distribution built from the current sources. Its jars then
+     * come first, and its AOT cache halves the cost of a start.
      */
     private static List<String> testClassPathOptions() {
         String distribution = System.getProperty("rotamq.test.jar");

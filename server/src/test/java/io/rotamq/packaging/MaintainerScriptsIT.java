@@ -1,0 +1,154 @@
+package io.rotamq.packaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The real dpkg runs the package's scripts through the sequences of Debian Policy 6.6, in a scratch
+ * root. The system's tools are replaced by scripts, one of which records the service's state.
+ */
+@Timeout(120)
+class MaintainerScriptsIT {
+    private static final Map<String, String> FAILING_PREINST = Map.of("preinst", "exit 1");
+
+    @TempDir Path directory;
+    private Path root;
+
+    @BeforeEach
+    void installVersionOne() throws Exception {
+        assertThat(Shell.run(directory, "command -v dpkg dpkg-deb").status())
+                .as("needs dpkg")
+                .isZero();
+        root = directory.resolve("root");
+        for (String each : List.of("var/lib/dpkg", "etc/rotamq", "run/systemd/system")) {
+            Files.createDirectories(root.resolve(each));
+        }
+        for (String tool :
+                List.of("getent", "adduser", "install", "systemctl", "deb-systemd-helper")) {
+            writeScript(directory.resolve("bin/" + tool), "exit 0");
+        }
+        writeScript(
+                directory.resolve("bin/deb-systemd-invoke"),
+                "echo $1 >>'%s'".formatted(directory.resolve("actions")));
+
+        assertThat(dpkg("-i " + rotamq(1, Map.of())).status()).isZero();
+        assertThat(takeActions()).containsExactly("restart");
+    }
+
+    /** apt installs what is recommended, and Debian starts every service that it installs. */
+    @Test
+    void thePackagePullsInNoOtherService() throws IOException {
+        assertThat(Files.readAllLines(Shell.SOURCES.resolve("packaging/debian/control")))
+                .noneMatch(line -> line.matches("Recommends:.*|(Pre-)?Depends:.*etcd.*"));
+    }
+
+    @Test
+    void anUpgradeStopsTheOldVersionAndStartsTheNew() throws Exception {
+        assertThat(dpkg("-i " + rotamq(2, Map.of())).status()).isZero();
+
+        assertThat(takeActions()).containsExactly("stop", "restart");
+    }
+
+    @Test
+    void anUpgradeThatFailsBeforeUnpackingRestartsTheOldVersion() throws Exception {
+        assertRestartedAfterFailure("-i " + rotamq(2, FAILING_PREINST));
+    }
+
+    @Test
+    void anUpgradeThatFailsWhileUnpackingRestartsTheOldVersion() throws Exception {
+        // Both packages own usr/file2.
+        assertThat(dpkg("-i " + build("other", 2, "", Map.of())).status()).isZero();
+
+        assertRestartedAfterFailure("-i " + rotamq(2, Map.of()));
+    }
+
+    @Test
+    void anAbortedRemovalInFavourOfAnotherPackageRestartsTheService() throws Exception {
+        String relations = "Conflicts: rotamq\nReplaces: rotamq\n";
+
+        assertRestartedAfterFailure("-i " + build("other", 2, relations, FAILING_PREINST));
+    }
+
+    @Test
+    void anAbortedDeconfigurationRestartsTheService() throws Exception {
+        String breaking = build("other", 2, "Breaks: rotamq\n", FAILING_PREINST);
+
+        assertRestartedAfterFailure("--auto-deconfigure -i " + breaking);
+    }
+
+    @Test
+    void aRemovalLeavesTheServiceStopped() throws Exception {
+        assertThat(dpkg("--purge rotamq").status()).isZero();
+
+        assertThat(takeActions()).containsExactly("stop");
+    }
+
+    private void assertRestartedAfterFailure(String arguments) throws Exception {
+        Shell failed = dpkg(arguments);
+
+        assertThat(failed.status()).as(failed.output()).isEqualTo(1);
+        assertThat(takeActions()).as(failed.output()).containsExactly("stop", "start");
+        assertThat(dpkg("--status rotamq").output()).contains("ok installed", "Version: 1");
+    }
+
+    private String rotamq(int version, Map<String, String> otherScripts) throws Exception {
+        for (String name : List.of("postinst", "prerm", "postrm")) {
+            String script = Files.readString(Shell.SOURCES.resolve("packaging/debian/" + name));
+            writeScript(
+                    directory.resolve("rotamq" + version + "/DEBIAN/" + name),
+                    script.replaceAll(" /(etc|var|run)/", " " + root + "/$1/"));
+        }
+        return build("rotamq", version, "", otherScripts);
+    }
+
+    /** Returns the name of the package file. */
+    private String build(String name, int version, String relations, Map<String, String> scripts)
+            throws Exception {
+        Path tree = directory.resolve(name + version);
+        Files.createFile(Files.createDirectories(tree.resolve("usr")).resolve("file" + version));
+        Files.writeString(
+                Files.createDirectories(tree.resolve("DEBIAN")).resolve("control"),
+                "Package: %s\nVersion: %d\nArchitecture: all\nMaintainer: t\nDescription: t\n%s"
+                        .formatted(name, version, relations));
+        for (Map.Entry<String, String> script : scripts.entrySet()) {
+            writeScript(tree.resolve("DEBIAN/" + script.getKey()), script.getValue());
+        }
+        Shell built =
+                Shell.run(
+                        directory,
+                        "chmod 755 %1$s/DEBIAN; dpkg-deb -Znone --build %1$s"
+                                .formatted(tree.getFileName()));
+        assertThat(built.status()).as(built.output()).isZero();
+        return tree.getFileName() + ".deb";
+    }
+
+    private Shell dpkg(String arguments) throws Exception {
+        return Shell.run(
+                directory,
+                "PATH=$PWD/bin:$PATH dpkg --root=$PWD/root --log=$PWD/dpkg.log"
+                        + " --force-script-chrootless,not-root,bad-path,unsafe-io "
+                        + arguments);
+    }
+
+    private List<String> takeActions() throws IOException {
+        List<String> actions = Files.readAllLines(directory.resolve("actions"));
+        Files.writeString(directory.resolve("actions"), "");
+        return actions;
+    }
+
+    private static void writeScript(Path file, String body) throws IOException {
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, "#!/bin/sh\n" + body + "\n");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+}

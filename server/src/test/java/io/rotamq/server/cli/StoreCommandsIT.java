@@ -1,0 +1,165 @@
+package io.rotamq.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.commands.terminal.CommandContext;
+import io.rotamq.core.durable.Content;
+import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.topic.TopicName;
+import io.rotamq.testkit.Admin;
+import io.rotamq.testkit.ConnectPacket;
+import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.TestBroker;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code rotamq backup}, {@code rotamq restore} and {@code rotamq store inspect}. */
+@Timeout(60)
+class StoreCommandsIT {
+    private static final String[] ADMINISTERED = {"admin.enabled=true", "admin.port=0"};
+
+    @TempDir Path directory;
+    private final StringWriter out = new StringWriter();
+    private final StringWriter err = new StringWriter();
+
+    private int run(String... arguments) {
+        CommandContext context =
+                new CommandContext(
+                        Map.of(),
+                        new PrintWriter(out, true),
+                        new PrintWriter(err, true),
+                        prompt -> null);
+        return new Main(new FakeBroker(), new NeverStops()).run(context, arguments);
+    }
+
+    private static final class NeverStops implements StopSignal {
+        @Override
+        public void arm() {
+            // There is nothing to hear.
+        }
+
+        @Override
+        public void await() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void exit(int status) {
+            throw new UnsupportedOperationException();
+        }
+    }
+
+    @Test
+    void aBackupOfARunningBrokerCanBeInspectedAndRestored() {
+        Path backup = directory.resolve("backup");
+        Path restored = directory.resolve("restored");
+        try (TestBroker broker = TestBroker.durable(directory.resolve("data"), ADMINISTERED);
+                Admin admin = broker.admin()) {
+            RawClient reader = broker.client(ConnectPacket.v5("reader").lasting(3_600));
+            reader.subscribe("t", 1);
+            reader.leave();
+            broker.v5().publish("t", "before", 1);
+            assertThat(run("backup", backup.toString(), "--admin", admin.url())).isZero();
+            broker.v5().publish("t", "after", 1);
+            assertThat(run("backup", backup.toString(), "--admin", admin.url())).isEqualTo(1);
+            assertThat(err.toString()).contains("nothing is overwritten");
+        }
+
+        assertThat(run("store", "inspect", "--store", backup.toString())).isZero();
+        assertThat(out.toString())
+                .containsPattern("session +1 ")
+                .containsPattern("message +1 ")
+                .containsPattern(
+                        "The oldest message: 0 minutes \\d+ seconds old, topic t, QoS 1, 6 bytes");
+        assertThat(run("restore", backup.toString(), "--data", restored.toString())).isZero();
+        assertThat(run("restore", backup.toString(), "--data", restored.toString())).isEqualTo(1);
+
+        try (TestBroker broker = TestBroker.durable(restored)) {
+            RawClient reader = broker.client(ConnectPacket.v5("reader").lasting(3_600));
+            assertThat(reader.receive().payload()).asString().isEqualTo("before");
+        }
+    }
+
+    @Test
+    void aStoreThatABrokerWorksOnIsShownAndLeftAlone() throws IOException {
+        Path data = directory.resolve("data");
+        try (TestBroker broker = TestBroker.durable(data)) {
+            RawClient reader = broker.client(ConnectPacket.v5("reader").lasting(3_600));
+            reader.subscribe("t", 1);
+            reader.leave();
+            broker.v5().publish("t", "before", 1);
+            List<String> files = files(data);
+            assertThat(run("store", "inspect", "--data", data.toString())).isZero();
+            assertThat(out.toString())
+                    .containsPattern("session +1 ")
+                    .containsPattern("message +1 ")
+                    .contains("seconds old, topic t, QoS 1, 6 bytes");
+            assertThat(files(data)).isEqualTo(files);
+            broker.v5().publish("t", "after", 1);
+            RawClient again = broker.client(ConnectPacket.v5("reader").lasting(3_600));
+            assertThat(again.receive().payload()).asString().isEqualTo("before");
+            assertThat(again.receive().payload()).asString().isEqualTo("after");
+        }
+    }
+
+    private static List<String> files(Path where) throws IOException {
+        try (var files = Files.walk(where)) {
+            return files.map(Path::toString).sorted().toList();
+        }
+    }
+
+    @Test
+    void theAgeOfAMessageIsToldInWords() {
+        assertThat(age(5_000)).isEqualTo("0 minutes 5 seconds old");
+        assertThat(age(3_600_000 + 60_000)).isEqualTo("1 hours 1 minutes old");
+        assertThat(age(49 * 3_600_000L)).isEqualTo("2 days 1 hours old");
+        assertThat(StoreCommand.age(content(Content.UNKNOWN), 0)).isEqualTo("age unknown");
+    }
+
+    private static String age(long millis) {
+        return StoreCommand.age(content(1_000), 1_000 + millis);
+    }
+
+    private static Content content(long arrived) {
+        Publish publish =
+                new Publish(
+                        TopicName.of("t"),
+                        new byte[0],
+                        1,
+                        false,
+                        false,
+                        0,
+                        -1,
+                        Publish.NO_PROPERTIES);
+        return new Content(publish, "", 1, arrived, Content.NEVER);
+    }
+
+    @Test
+    void whereThereIsNoStoreNoneIsMade() throws IOException {
+        assertThat(run("store", "inspect", "--data", directory.toString())).isEqualTo(1);
+
+        assertThat(err.toString()).contains("holds no RotaMQ store");
+        try (var files = Files.list(directory)) {
+            assertThat(files).isEmpty();
+        }
+    }
+
+    @Test
+    void aBrokerThatStoresNothingMakesNoBackup() {
+        try (TestBroker broker = TestBroker.administered();
+                Admin admin = broker.admin()) {
+            String target = directory.resolve("backup").toString();
+
+            assertThat(run("backup", target, "--admin", admin.url())).isEqualTo(1);
+            assertThat(err.toString()).contains("storage.enabled is false");
+        }
+    }
+}
