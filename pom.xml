@@ -797,6 +797,15 @@
       </properties>
     </profile>
 
+    <!-- The unit tests of the module "server" are a suite of their own; see its pom. -->
+    <profile>
+      <id>broker</id>
+      <activation><property><name>suite</name><value>broker</value></property></activation>
+      <properties>
+        <skipTests>true</skipTests>
+      </properties>
+    </profile>
+
     <!-- The suites of integration tests: mvn verify -Dsuite=NAME. SuitesTest finds each *IT in exactly one. -->
     <profile>
       <id>pool</id>

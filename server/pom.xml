@@ -303,5 +303,20 @@
         </plugins>
       </build>
     </profile>
+    <!-- This module's unit tests mostly wait on sockets, so ./check runs them beside those of the others. -->
+    <profile>
+      <id>unit</id>
+      <activation><property><name>suite</name><value>unit</value></property></activation>
+      <properties>
+        <skipTests>true</skipTests>
+      </properties>
+    </profile>
+    <profile>
+      <id>broker</id>
+      <activation><property><name>suite</name><value>broker</value></property></activation>
+      <properties>
+        <skipTests>false</skipTests>
+      </properties>
+    </profile>
   </profiles>
 </project>

@@ -6,7 +6,7 @@ declare -A tier load summary needs
 
 # suite NAME TIER LOAD SUMMARY [REQUIREMENT...]
 #   TIER         default runs in ./check, rest in ./check --all too, and release in ./check --full too
-#   LOAD         its JVMs, or $capacity if it must run alone
+#   LOAD         its JVMs; 0 starts it at once, and $capacity makes it run alone
 #   REQUIREMENT  a name that scripts/install/requirements knows
 suite() {
     suites+=("$1")
@@ -29,8 +29,9 @@ capacity=4
 cluster=(etcd-server etcd-client mosquitto-clients openssl)
 namespaces=(util-linux mount iproute2)
 
-suite unit default 2 "unit tests, simulations, and a broker in the test's JVM over real sockets"
-suite pool default 1 "the README's pool, while its processes are killed"
+suite unit default 2 "the simulations, and the unit tests of every module but the server"
+suite broker default 2 "the server's unit tests, most with a broker over real sockets"
+suite pool default 0 "the README's pool, while its processes are killed"
 suite cluster rest 1 "etcd, links, and three nodes that fail" "${cluster[@]}" mqtt.js
 suite lint rest 1 "static analysis, format and limits of all code; the site" shellcheck javascript-tools python-tools
 suite workers rest 2 "the runner, the Java library and the examples" \

@@ -18,15 +18,20 @@ import org.junit.jupiter.api.Test;
 class SuitesTest {
     private static final List<SourceFile> TESTS = SourceFile.readAll("test");
     private static final Pattern PROFILE =
-            Pattern.compile("(?s)<name>suite</name>\\s*<value>(.*?)</value>.*?<it.test>(.*?)</");
+            Pattern.compile(
+                    "<name>suite</name><value>([^<]*).*\\s*<properties>\\s*<it.test>([^<]*)");
     private static final Pattern TEST_ANNOTATION =
-            Pattern.compile("org\\.junit\\..*\\.(\\w*Test|TestFactory|TestTemplate)");
+            Pattern.compile(
+                    "org\\.junit\\..*\\.(Test|ParameterizedTest|RepeatedTest|TestFactory|TestTemplate)");
 
     /** Every broker refers to these, but only a cluster's peer and the doctor run them. */
     private static final Set<String> CONDITIONAL =
             Set.of(
                     "io.rotamq.cluster.supervisor.EtcdSupervisor",
                     "io.rotamq.server.doctor.ProgramChecks");
+
+    /** A test needs such a folder to make a broker a cluster's peer. */
+    private static final String CLUSTER_FOLDER = "io.rotamq.server.folder.ClusterFolder";
 
     private record Suite(String name, List<String> patterns) {
         boolean has(String test) {
@@ -48,7 +53,10 @@ class SuitesTest {
     void noUnitTestRefersToCodeThatStartsAProcess() {
         Map<String, String> paths = pathsToAProcess();
 
-        assertThat(paths).containsKey("io.rotamq.workers.trial.ReadmePoolIT");
+        assertThat(paths)
+                .containsKeys(
+                        "io.rotamq.workers.trial.ReadmePoolIT",
+                        "io.rotamq.server.folder.PeersEtcdIT");
         assertThat(named("Test").stream().filter(paths::containsKey).map(paths::get))
                 .as("tests that must be named *IT")
                 .isEmpty();
@@ -97,7 +105,10 @@ class SuitesTest {
                         .map(line -> line.group(1))
                         .toList();
 
-        assertThat(Stream.concat(Stream.of("unit", "lint"), suites().stream().map(Suite::name)))
+        assertThat(
+                        Stream.concat(
+                                Stream.of("unit", "broker", "lint"),
+                                suites().stream().map(Suite::name)))
                 .containsExactlyInAnyOrderElementsOf(scheduled);
     }
 
@@ -122,6 +133,11 @@ class SuitesTest {
         sources.addAll(SourceFile.readAll("main"));
         sources.removeIf(source -> CONDITIONAL.contains(source.name()));
         Map<String, String> paths = new HashMap<>();
+        for (SourceFile test : TESTS) {
+            test.references().stream()
+                    .filter(type -> CONDITIONAL.contains(type) || type.equals(CLUSTER_FOLDER))
+                    .forEach(type -> paths.put(test.name(), test.name() + " -> " + type));
+        }
         do {
             for (SourceFile source : sources) {
                 source.references().stream()

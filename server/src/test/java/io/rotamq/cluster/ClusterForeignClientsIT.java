@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Clients that somebody else wrote, on three nodes. */
-@Tag("full") // the fast check has ForeignClientsIT and SessionMigrationIT
+@Tag("full") // the short run has ForeignClientsIT and SessionMigrationIT
 class ClusterForeignClientsIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

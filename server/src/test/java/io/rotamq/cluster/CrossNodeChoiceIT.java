@@ -167,7 +167,7 @@ class CrossNodeChoiceIT {
     }
 
     @Test
-    @Tag("full") // long waits; LinkTlsIT covers this in the fast check
+    @Tag("full") // long waits; LinkTlsIT covers this without --full
     void aNodeWithACertificateOfAnotherAuthorityGetsNoLink()
             throws IOException, InterruptedException {
         Pem other = Pem.make(directory, "theirs");

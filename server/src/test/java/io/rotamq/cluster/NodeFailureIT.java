@@ -143,7 +143,7 @@ class NodeFailureIT {
     @Test
     @Tag("C125")
     @DisplayName("clients of a killed node are served elsewhere within two seconds")
-    @Tag("full") // the fast check pauses the node instead
+    @Tag("full") // the short run pauses the node instead
     void servesTheClientsOfAKilledNode() {
         List<ConnectPacket> connects = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
@@ -206,7 +206,7 @@ class NodeFailureIT {
     @Test
     @Tag("C118")
     @DisplayName("C118: a node that was killed and started again takes part in its groups again")
-    @Tag("full") // RollingRestartIT covers this in the fast check
+    @Tag("full") // RollingRestartIT covers this without --full
     void takesPartAgainAfterARestart() {
         Consumer present = crew.member(nodes.n1, "g");
         crew.member(nodes.n3, "g");
@@ -234,7 +234,7 @@ class NodeFailureIT {
 
     @Test
     @DisplayName("the will of a client whose node is killed fires once in the cluster")
-    @Tag("full") // ReplicatedNodeLossIT covers this in the fast check
+    @Tag("full") // ReplicatedNodeLossIT covers this without --full
     void publishesTheWillOfAClientOfAKilledNode() {
         List<Consumer> watching = List.of(crew.plain(nodes.n1), crew.plain(nodes.n2));
         nodes.n3.client(ConnectPacket.v5(Fresh.id()).will(will("died")));

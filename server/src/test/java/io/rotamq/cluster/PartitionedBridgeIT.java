@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * The node that runs a bridge is cut off from its peers and etcd, but not from the remote broker.
  */
-@Tag("full") // ClusterBridgeIT has the rule in the fast check
+@Tag("full") // ClusterBridgeIT has the rule without --full
 @Timeout(400)
 class PartitionedBridgeIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);

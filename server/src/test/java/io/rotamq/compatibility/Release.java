@@ -40,7 +40,7 @@ enum Release {
         this.commit = commit;
     }
 
-    /** This release and the later ones. The default check leaves out those before the fourth. */
+    /** This release and the later ones. The short run leaves out those before the fourth. */
     List<Release> andLater() {
         return Stream.of(values())
                 .filter(each -> each.isAtLeast(this))

@@ -20,7 +20,7 @@ class ReleasedClusterIT {
 
     @TempDir Path directory;
 
-    /** The fast check leaves out the oldest: each takes a cluster of processes. */
+    /** The short run leaves out the oldest: each takes a cluster of processes. */
     static List<Release> releases() {
         return Release.SECOND.andLater();
     }

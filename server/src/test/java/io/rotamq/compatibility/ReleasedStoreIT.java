@@ -18,8 +18,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The files that a release's standalone broker wrote open whole. The default check opens the stores
- * of every release, and the backups of those that {@link Release#andLater} selects.
+ * The files that a release's standalone broker wrote open whole. The short run opens the stores of
+ * every release, and the backups of those that {@link Release#andLater} selects.
  */
 @Timeout(180)
 class ReleasedStoreIT {

@@ -1,7 +1,6 @@
 package io.rotamq.compatibility;
 
 import io.rotamq.server.cli.CliProcess;
-import io.rotamq.testkit.process.FakeClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -23,7 +23,7 @@ enum GroupType {
     PLAIN_HASH_TOPIC;
 
     /**
-     * The fast check tries {@code exclusive}, which is failover with one member, only standalone.
+     * The short run tries {@code exclusive}, which is failover with one member, only standalone.
      */
     boolean isInThisRun(Deployment brokers) {
         return FullCheck.IS_ON
@@ -32,8 +32,8 @@ enum GroupType {
     }
 
     /**
-     * Whether rules that wait for a timeout are tried on it. The default check takes one plain and
-     * one durable type, since {@code AckTimeoutTest} has all on the simulated clock.
+     * Whether rules that wait for a timeout are tried on it. The short run takes one plain and one
+     * durable type, since {@code AckTimeoutTest} has all on the simulated clock.
      */
     boolean isTimed() {
         return FullCheck.IS_ON || this == PLAIN_ROUND_ROBIN_PER_GROUP || this == DURABLE_KEY_SHARED;

@@ -94,7 +94,7 @@ class KilledSessionsIT {
     }
 
     @Test
-    @Tag("full") // long waits; SharingRestartIT covers this in the fast check
+    @Tag("full") // long waits; SharingRestartIT covers this without --full
     void itExpiresWhileTheBrokerIsDown() throws IOException {
         prepare(2);
         restart(); // its client was there until the kill: from now on it is away
@@ -120,7 +120,7 @@ class KilledSessionsIT {
 
     /** The time does not start over with each start. */
     @Test
-    @Tag("full") // long waits; ExpiryRestartIT covers this in the fast check
+    @Tag("full") // long waits; ExpiryRestartIT covers this without --full
     void timeCountsOverSeveralKills() throws IOException {
         start();
         connect(owner(4)).leave();

@@ -35,7 +35,7 @@ class KilledWillsIT {
     }
 
     @Test
-    @Tag("full") // long waits; DurableSessionTest covers this in the fast check
+    @Tag("full") // long waits; DurableSessionTest covers this without --full
     void aDelayThatPassedWhileTheBrokerWasDownIsOverAtTheStart() throws IOException {
         begin();
         lose(v5("a", 3_600, will().delay(1)));
@@ -48,7 +48,7 @@ class KilledWillsIT {
     }
 
     @Test
-    @Tag("full") // long waits; ExpiryRestartIT covers this in the fast check
+    @Tag("full") // long waits; ExpiryRestartIT covers this without --full
     void aDelayGoesOnOverKillsAndIsNotCutShort() throws IOException {
         begin();
         long lost = System.nanoTime();
@@ -80,7 +80,7 @@ class KilledWillsIT {
     }
 
     @Test
-    @Tag("full") // long waits; DurableWillTest covers this in the fast check
+    @Tag("full") // long waits; DurableWillTest covers this without --full
     void theEndOfTheSessionIsTheLatestMomentForItsWill() throws IOException {
         begin();
         lose(v5("a", 1, will().delay(3_600)));
@@ -113,7 +113,7 @@ class KilledWillsIT {
     }
 
     @Test
-    @Tag("full") // long waits; DurableSessionTest covers this in the fast check
+    @Tag("full") // long waits; DurableSessionTest covers this without --full
     void whoSaidGoodByeHasNoWillAfterAKill() throws IOException {
         begin();
         RawClient polite = RawClient.connect(broker.port());

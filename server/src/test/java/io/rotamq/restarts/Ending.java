@@ -37,7 +37,7 @@ enum Ending {
     }
 
     /**
-     * A kill costs a process per start; the fast check keeps one such test for each kind of state.
+     * A kill costs a process per start; the short run keeps one such test for each kind of state.
      */
     static List<Ending> killedOnlyInFullCheck() {
         return FullCheck.IS_ON ? List.of(values()) : List.of(usual());

@@ -3,7 +3,7 @@ package io.rotamq.testkit;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What {@code ./check --full} adds to a test that the default check runs too. */
+/** What {@code ./check --full} adds to a test that the short run runs too. */
 public final class FullCheck {
     public static final boolean IS_ON = Boolean.getBoolean("rotamq.full");
 

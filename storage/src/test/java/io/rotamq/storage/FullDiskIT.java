@@ -89,7 +89,7 @@ class FullDiskIT {
     }
 
     @Test
-    @Tag("full") // NearlyFullIT covers this in the fast check
+    @Tag("full") // NearlyFullIT covers this without --full
     void reclaimsTheSpaceOfDeletedEntries() throws IOException {
         try (RocksDbStore store = open(64L * MIB)) {
             int written = 0;

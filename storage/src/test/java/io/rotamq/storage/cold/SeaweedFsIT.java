@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The S3 adapter against a real server. */
-@Tag("full") // ColdStreamsIT uses a real S3 server in the fast check
+@Tag("full") // ColdStreamsIT uses a real S3 server without --full
 class SeaweedFsIT extends ObjectStoreContract {
     @TempDir static Path directory;
     private static @Nullable SeaweedFs server;

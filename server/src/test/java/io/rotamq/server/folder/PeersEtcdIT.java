@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A running node and later edits of {@code cluster.peers}, with real etcd members. */
-class PeersEtcdTest {
+class PeersEtcdIT {
     @TempDir private Path directory;
     private final Map<String, NodeServices> running = new HashMap<>();
 

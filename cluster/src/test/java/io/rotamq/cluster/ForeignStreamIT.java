@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Streams that no node of this release would make. */
-class ForeignStreamTest {
+class ForeignStreamIT {
     private final Nodes nodes = new Nodes(1 << 20, 1);
     private final RecordingListener ear = new RecordingListener();
     private final GrpcLink node = nodes.open("b", 7);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contracts on three replicas. Each reopening is on another node, which reads its own copy. */
-class RatisContractsTest {
+class RatisContractsIT {
     @AutoClose private static TestGroup group;
     private static int opened;
 

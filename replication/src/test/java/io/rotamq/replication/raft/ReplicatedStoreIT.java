@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
-class ReplicatedStoreTest {
+class ReplicatedStoreIT {
     @TempDir private Path directory;
     private TestGroup group;
     private String a;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** What the link promises beyond its port. */
-class GrpcLinkTest {
+class GrpcLinkIT {
     private static final long QUEUE = 1 << 20;
 
     private final Nodes nodes = new Nodes(QUEUE, 1);

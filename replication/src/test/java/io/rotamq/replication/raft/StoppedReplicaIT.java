@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
-class StoppedReplicaTest {
+class StoppedReplicaIT {
     @TempDir private Path directory;
 
     @Test

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Timeout(180)
-class ReplicaFaultsTest {
+class ReplicaFaultsIT {
     @TempDir private Path directory;
     private TestGroup group;
     private String a;

@@ -6,7 +6,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 
 /** The promises of the port on real sockets; one thread for each node, then several. */
-class GrpcLinkContractTest extends LinkContract {
+class GrpcLinkContractIT extends LinkContract {
     private final Nodes nodes = new Nodes(1 << 20, 2);
 
     @AfterEach
