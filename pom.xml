@@ -53,8 +53,9 @@
     <test.timeout>300</test.timeout>
     <test.fork-timeout>3000</test.fork-timeout>
     <test.junit-parameters>junit.jupiter.execution.timeout.testable.method.default = ${test.timeout} s</test.junit-parameters>
-    <!-- Two forks take one class at a time each; a single fork starts all concurrent classes together. -->
-    <forkCount>2</forkCount>
+    <!-- A module with many tests has two. They take one class at a time each; a single fork starts all concurrent classes together. -->
+    <test.forks>1</test.forks>
+    <forkCount>${test.forks}</forkCount>
     <excludedGroups>full</excludedGroups>
     <!-- A class that is asked for is in one module only. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
@@ -797,12 +798,21 @@
       </properties>
     </profile>
 
-    <!-- The unit tests of the module "server" are a suite of their own; see its pom. -->
+    <!-- The unit tests of the module "server" are two suites of their own; see its pom. -->
     <profile>
       <id>broker</id>
       <activation><property><name>suite</name><value>broker</value></property></activation>
       <properties>
         <skipTests>true</skipTests>
+      </properties>
+    </profile>
+    <profile>
+      <id>architecture</id>
+      <activation><property><name>suite</name><value>architecture</value></property></activation>
+      <properties>
+        <test>rotamq/architecture/*Test</test>
+        <!-- Each JVM would import all classes. -->
+        <forkCount>1</forkCount>
       </properties>
     </profile>
 
@@ -839,7 +849,7 @@
       <properties>
         <it.test>
           server/api/*IT, server/cli/*IT, server/doctor/*IT, server/tuning/*IT, rotamq/explain/*IT, AlertRulesIT,
-          !ColdStreamsIT
+          MonitoringFilesIT, !ColdStreamsIT
         </it.test>
       </properties>
     </profile>

@@ -14,6 +14,11 @@
   <name>RotaMQ core</name>
   <description>Every decision of the broker, without a thread, a clock, a socket or a file</description>
 
+  <properties>
+    <!-- The simulations keep one core busy each, and do not mind waiting for it. -->
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.rotamq</groupId>

@@ -16,6 +16,7 @@
 
   <properties>
     <ratis.version>3.3.0</ratis.version>
+    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>

@@ -17,6 +17,7 @@
   <properties>
     <!-- The AOT cache costs some seconds of each package; -Daot=plain does without. -->
     <aot>train</aot>
+    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>
@@ -316,6 +317,7 @@
       <activation><property><name>suite</name><value>broker</value></property></activation>
       <properties>
         <skipTests>false</skipTests>
+        <surefire.excludes>**/architecture/*,**/*$*</surefire.excludes>
       </properties>
     </profile>
   </profiles>

@@ -16,6 +16,7 @@
 
   <properties>
     <aws-sdk.version>2.59.7</aws-sdk.version>
+    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>

@@ -49,6 +49,7 @@ suite outputs rest 2 "PostgreSQL and Kafka" "${cluster[@]}" postgresql pgbouncer
 suite compatibility rest 2 "the data and interfaces of earlier releases" "${cluster[@]}" postgresql libfaketime
 suite distribution rest 2 "the launcher, the tutorial and the Java example" \
     mosquitto mosquitto-clients postgresql curl dpkg python3 openjdk-17-jdk-headless
+suite architecture rest 1 "the rules for modules, packages, names and suites"
 suite cold-tier rest 1 "the cold tier on a real S3 server" seaweedfs
 # It counts deliveries, which a link that times out under load repeats.
 suite contract rest $capacity "every kind of group, standalone and on three nodes" "${cluster[@]}"

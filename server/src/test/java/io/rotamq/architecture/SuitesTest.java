@@ -107,7 +107,7 @@ class SuitesTest {
 
         assertThat(
                         Stream.concat(
-                                Stream.of("unit", "broker", "lint"),
+                                Stream.of("unit", "broker", "architecture", "lint"),
                                 suites().stream().map(Suite::name)))
                 .containsExactlyInAnyOrderElementsOf(scheduled);
     }

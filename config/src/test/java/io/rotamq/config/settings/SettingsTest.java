@@ -36,7 +36,8 @@ class SettingsTest {
 
     /** For each setting a value that is not its default, as it stands in a file. */
     private static final Map<String, String> OTHER_VALUES =
-            Map.ofEntries(
+            // Inferring the types of so many entries takes the compiler 20 seconds.
+            Map.<String, String>ofEntries(
                     entry("node.data", "elsewhere"),
                     entry(
                             "bridges",

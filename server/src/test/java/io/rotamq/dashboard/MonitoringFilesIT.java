@@ -28,7 +28,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The shipped Grafana dashboard and alert rules use only what running brokers export. */
-class MonitoringFilesTest {
+class MonitoringFilesIT {
     private static final Path FILES = Path.of("../deploy/monitoring");
     private static final Pattern METRIC = Pattern.compile("\\b(rotamq|jvm|process)_\\w*[a-z]\\b");
     private static final Pattern LABEL = Pattern.compile("\\b(?!job|instance)[a-z]+(?=!?=~?\")");
