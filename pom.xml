@@ -57,6 +57,9 @@
     <test.forks>1</test.forks>
     <forkCount>${test.forks}</forkCount>
     <excludedGroups>full</excludedGroups>
+    <!-- Failsafe itself ignores -DskipTests. -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
     <!-- A class that is asked for is in one module only. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>

@@ -20,7 +20,7 @@
       -Xep:NullAway:ERROR
       -XepOpt:NullAway:AnnotatedPackages=io.rotamq
       -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup
-      -XepExcludedPaths:.*/target/generated-sources/.*
+      -XepExcludedPaths:.*/target/lint/generated-sources/.*
     </error-prone.null-options>
   </properties>
 

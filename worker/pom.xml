@@ -16,6 +16,7 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
+    <javadoc.phase>verify</javadoc.phase>
     <spring.version>7.1.0</spring.version>
   </properties>
 
@@ -126,7 +127,7 @@
           <execution>
             <!-- Not in "package", so that a build of the broker does not wait for it. -->
             <id>javadoc</id>
-            <phase>verify</phase>
+            <phase>${javadoc.phase}</phase>
             <goals>
               <goal>jar</goal>
             </goals>
@@ -137,6 +138,12 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>lint</id>
+      <properties>
+        <javadoc.phase>test-compile</javadoc.phase>
+      </properties>
+    </profile>
     <!-- For scripts/release: a pom that needs no parent, so that only the library is published. -->
     <profile>
       <id>release</id>
