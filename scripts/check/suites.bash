@@ -6,7 +6,7 @@ declare -A tier load summary needs
 
 # suite NAME TIER LOAD SUMMARY [REQUIREMENT...]
 #   TIER         default runs in ./check, rest in ./check --all too, and release in ./check --full too
-#   LOAD         how many JVMs it keeps busy; 0 starts it at once, and $capacity keeps other tests away
+#   LOAD         how many JVMs it keeps busy; 0 starts it at once, and $capacity makes it run alone
 #   REQUIREMENT  a name that scripts/install/requirements knows
 suite() {
     suites+=("$1")
@@ -33,19 +33,19 @@ suite unit default 2 "the simulations, and the unit tests of every module but th
 suite broker default 2 "the server's unit tests, most with a broker over real sockets"
 suite pool default 0 "the README's pool, while its processes are killed"
 suite cluster rest 1 "etcd, links, and three nodes that fail" "${cluster[@]}" mqtt.js
-suite lint rest 0 "static analysis, format and limits of all code; the site" shellcheck javascript-tools python-tools
+suite lint rest 1 "static analysis, format and limits of all code; the site" shellcheck javascript-tools python-tools
 suite workers rest 2 "the runner, the Java library and the examples" \
     "${cluster[@]}" "${namespaces[@]}" mosquitto postgresql pgbouncer curl mqtt.js python-tools
 suite admin rest 2 "the admin API, the commands and the alerts" "${cluster[@]}" libfaketime curl prometheus
 suite recovery rest 2 "cluster folders, backups and disaster recovery" "${cluster[@]}"
 suite replication rest 2 "Raft groups and replicated brokers" "${cluster[@]}"
-suite faults rest 2 "fault injection and the benchmarks' harness" "${cluster[@]}" "${namespaces[@]}" mosquitto libfaketime curl
+suite faults rest 1 "fault injection and the benchmarks' harness" "${cluster[@]}" "${namespaces[@]}" mosquitto libfaketime curl
 suite compatibility rest 2 "the data and interfaces of earlier releases" "${cluster[@]}" postgresql libfaketime
 suite durability rest 2 "kills, restarts, and full or failing disks" "${cluster[@]}" "${namespaces[@]}" mqtt.js
 suite access rest 2 "TLS, logins and access rules" "${cluster[@]}" mosquitto haproxy gcc libc6-dev libmbedtls-dev
 suite clients rest 2 "third-party clients, plain groups, bench and qualify" mosquitto mosquitto-clients openssl mqtt.js
 suite bridges rest 2 "bridges to Mosquitto and other brokers" "${cluster[@]}" "${namespaces[@]}" mosquitto libfaketime
-suite browser rest 1 "the dashboard in Chromium" "${cluster[@]}" chromium-headless-shell javascript-tools
+suite browser rest 2 "the dashboard in Chromium" "${cluster[@]}" chromium-headless-shell javascript-tools
 suite outputs rest 2 "PostgreSQL and Kafka" "${cluster[@]}" postgresql pgbouncer
 suite distribution rest 2 "the launcher, the tutorial and the Java example" \
     mosquitto mosquitto-clients postgresql curl dpkg python3 openjdk-17-jdk-headless
