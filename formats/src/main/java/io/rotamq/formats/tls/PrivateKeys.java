@@ -12,6 +12,7 @@ import java.security.interfaces.RSAKey;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ final class PrivateKeys {
     private static final String PKCS1 = "RSA PRIVATE KEY";
     private static final String SEC1 = "EC PRIVATE KEY";
     private static final String ENCRYPTED = "ENCRYPTED PRIVATE KEY";
+    private static final byte DER_SEQUENCE = 0x30;
 
     private PrivateKeys() {}
 
@@ -31,7 +33,7 @@ final class PrivateKeys {
             throws IOException {
         List<PemBlock> blocks = PemBlock.endingIn(PKCS8, content);
         return blocks.isEmpty()
-                ? fromDer(file, content)
+                ? fromDer(file, content, password)
                 : decode(file, blocks.getFirst(), password);
     }
 
@@ -41,7 +43,7 @@ final class PrivateKeys {
         for (PemBlock block : PemBlock.endingIn(PKCS8, content)) {
             keys.add(decode(file, block, null));
         }
-        return keys.isEmpty() ? List.of(fromDer(file, content)) : keys;
+        return keys.isEmpty() ? List.of(fromDer(file, content, null)) : keys;
     }
 
     private static PrivateKey decode(Path file, PemBlock block, @Nullable String password)
@@ -59,13 +61,16 @@ final class PrivateKeys {
         }
     }
 
-    private static PrivateKey fromDer(Path file, byte[] content) throws IOException {
+    private static PrivateKey fromDer(Path file, byte[] content, @Nullable String password) throws IOException {
         for (String label : List.of(PKCS8, PKCS1, SEC1)) {
             try {
                 return key(label, content);
             } catch (IllegalArgumentException | InvalidKeySpecException notThisOne) {
                 // DER has no label, so try the next one.
             }
+        }
+        if (password != null && content.length > 0 && content[0] == DER_SEQUENCE) {
+            return decrypt(file, new PemBlock(ENCRYPTED, Base64.getEncoder().encodeToString(content)), password);
         }
         throw new IOException(file + ": no private key in it");
     }

@@ -90,6 +90,7 @@ public final class DatabaseOptions implements OutputOptions {
                 "--at-least-once keeps no checkpoints, so it takes neither --checkpoint nor"
                         + " --table-prefix");
         DatabaseAddress address = DatabaseAddress.parse(database, System.getenv());
+        address.warnings().forEach(log);
         if (passwordFile != null) {
             require(address.isPostgres(), "SQLite takes no --database-password-file");
             address = address.withPasswordFile(passwordFile);

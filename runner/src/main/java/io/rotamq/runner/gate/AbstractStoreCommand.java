@@ -52,6 +52,7 @@ abstract class AbstractStoreCommand implements Callable<Integer> {
 
     private JdbcStore open() {
         DatabaseAddress address = DatabaseAddress.parse(database, System.getenv());
+        address.warnings().forEach(this::warn);
         if (!address.isPostgres() && !database.strip().startsWith("jdbc:")) {
             Path file = Path.of(database.strip()).toAbsolutePath();
             OptionValues.require(

@@ -3,8 +3,13 @@ package io.rotamq.runner.database;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,14 +20,14 @@ class DatabaseAddressTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "postgresql:// | localhost/",
+                "postgresql://app@ | localhost:5432/app",
                 "postgres://app:s%40cret@db/a+b | db:5432/a%2Bb",
                 "postgresql://app:p@ss?@db:6432,[::1]/app?sslmode=require | db:6432,[::1]:5432/app",
                 "postgresql:///app?host=db&port=6432 | db:6432/app",
                 "jdbc:postgresql://db/app?user=a@b&password=secret | db:5432/app",
                 "jdbc:postgresql://app:secret@db/app | db:5432/app",
-                "jdbc:postgresql:app | localhost/app",
-                "postgresql://?service=meters | ?service=meters",
+                "jdbc:postgresql:app | localhost:5432/app",
+                "postgresql://app:secret@%2Frun%2Fpg/app | %2Frun%2Fpg:5432/app",
             })
     void keepsTheLoginOutOfTheUrl(String given, String expected) {
         assertThat(DatabaseAddress.parse(given, Map.of()).url())
@@ -46,7 +51,7 @@ class DatabaseAddressTest {
                 "postgresql://app:secret%zz@db/app",
                 "postgresql://app:secret",
                 "postgresql://app:secret@db:99999/app",
-                "postgresql://app:secret@%2Frun%2Fpostgresql/app",
+                "postgresql://db/app?password=my&secret",
                 "host=db password=secret",
                 "app:secret@db/app",
                 "mysql://app:secret@db/app",
@@ -56,5 +61,53 @@ class DatabaseAddressTest {
                 .isThrownBy(() -> DatabaseAddress.parse(given, Map.of()))
                 .withMessageNotContaining("secret")
                 .withNoCause();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "gssencmode=require",
+                "replication=database",
+                "min_protocol_version=3.2",
+                "oauth_issuer=secret",
+                "scram_client_key=secret",
+                "sslhostnameverifier=example.Verifier"
+            })
+    void refusesAParameterOfTheLoginThatItCannotHonour(String parameter) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> DatabaseAddress.parse("postgresql://db?" + parameter, Map.of()))
+                .withMessageContainingAll(parameter.replaceFirst("=.*", ""), "is not supported")
+                .withMessageNotContaining("secret");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "tcp_user_timeout=5000",
+                "sslcompression=1",
+                "sslkeylogfile=keys",
+                "gssdelegation=1",
+                "client_encoding=LATIN1",
+                "sslrootcert=missing.crt",
+                "sslcert=missing.crt",
+                "sslcrldir=.",
+                "passfile=missing",
+                "stringtype=varchar"
+            })
+    void warnsOfAnyOtherParameterThatItCannotHonour(String parameter, @TempDir Path home) {
+        Map<String, String> variables = Map.of("HOME", home.toString());
+        assertThat(DatabaseAddress.parse("postgresql://db", variables).warnings()).isEmpty();
+        assertThat(DatabaseAddress.parse("postgresql://db?" + parameter, variables).warnings())
+                .singleElement()
+                .asString()
+                .contains(parameter.replaceFirst("=.*", ""));
+    }
+
+    @Test
+    void warnsOfAPasswordFileThatEveryUserCanRead(@TempDir Path home) throws IOException {
+        Path file = Files.writeString(home.resolve(".pgpass"), "*:*:*:*:secret");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+        assertThat(DatabaseAddress.parse("postgresql://db", Map.of("HOME", "" + home)).warnings())
+                .containsExactly("every user can read " + file + "; use chmod 600");
     }
 }

@@ -40,6 +40,13 @@ public final class Postgres implements AutoCloseable {
     /** The server of this JVM, started on first use. */
     public static synchronized Postgres shared() throws Exception {
         if (shared == null) {
+            shared = separate();
+        }
+        return shared;
+    }
+
+    /** A server whose settings a test may change. */
+    public static Postgres separate() throws Exception {
             Postgres server = new Postgres();
             server.run(
                     "initdb",
@@ -49,9 +56,22 @@ public final class Postgres implements AutoCloseable {
                     "--encoding=UTF8",
                     "--no-locale");
             server.start();
-            shared = server;
-        }
-        return shared;
+        return server;
+    }
+
+    /** One of PostgreSQL's programs, such as psql. */
+    public static String program(String name) {
+        Stream<String> debian =
+                Stream.ofNullable(new File("/usr/lib/postgresql").listFiles())
+                        .flatMap(Stream::of)
+                        .sorted()
+                        .map(version -> version + "/bin");
+        return Fixtures.program(name, debian);
+    }
+
+    /** It has the Unix socket, and the data in {@code data}. */
+    public Path directory() {
+        return directory;
     }
 
     /** Starts a read-only standby that replicates this server. */
@@ -85,7 +105,7 @@ public final class Postgres implements AutoCloseable {
 
     /** Starts without fsync: the tests kill processes, which leaves the page cache intact. */
     public void start() throws Exception {
-        String options = "-F -k '' -h " + Fixtures.HOST + " -p " + port;
+        String options = "-F -k '" + directory + "' -h " + Fixtures.HOST + " -p " + port;
         Path log = directory.resolve("log");
         Files.deleteIfExists(log);
         try {
@@ -121,12 +141,7 @@ public final class Postgres implements AutoCloseable {
                             "nobody",
                             "--"));
         }
-        Stream<String> debian =
-                Stream.ofNullable(new File("/usr/lib/postgresql").listFiles())
-                        .flatMap(Stream::of)
-                        .sorted()
-                        .map(version -> version + "/bin");
-        command.addAll(List.of(Fixtures.program(program, debian), "-D", "data"));
+        command.addAll(List.of(program(program), "-D", "data"));
         command.addAll(List.of(arguments));
         Process process =
                 new ProcessBuilder(command)

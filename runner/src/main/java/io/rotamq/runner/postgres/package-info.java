@@ -1,0 +1,11 @@
+/**
+ * Connects to PostgreSQL as libpq does: its URL, service file, variables and password file, its
+ * order of hosts, and its rules for TLS. The JDBC driver gets a socket that is already open, and
+ * only logs in and runs statements.
+ */
+@Internal
+@NullMarked
+package io.rotamq.runner.postgres;
+
+import io.rotamq.worker.annotation.Internal;
+import org.jspecify.annotations.NullMarked;
