@@ -34,13 +34,15 @@ final class KafkaBatch {
 
     private final Producer<byte[], byte[]> producer;
     private final String topic;
+    private final boolean stampsWhenSent;
     private final KafkaErrors errors;
     private final Thread caller = Thread.currentThread();
     private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
 
-    KafkaBatch(Producer<byte[], byte[]> producer, String topic, KafkaErrors errors) {
+    KafkaBatch(Producer<byte[], byte[]> producer, String topic, boolean stampsWhenSent, KafkaErrors errors) {
         this.producer = producer;
         this.topic = topic;
+        this.stampsWhenSent = stampsWhenSent;
         this.errors = errors;
     }
 
@@ -100,7 +102,7 @@ final class KafkaBatch {
     }
 
     private ProducerRecord<byte[], byte[]> record(Job job) {
-        Instant time = job.time();
+        Instant time = stampsWhenSent ? null : job.time();
         ProducerRecord<byte[], byte[]> record =
                 new ProducerRecord<>(
                         topic,
@@ -114,6 +116,10 @@ final class KafkaBatch {
             if (value != null) {
                 headers.add(HEADER_NAMES.get(i), value.getBytes(UTF_8));
             }
+        }
+        String stored = stampsWhenSent ? job.metadata().get("time") : null;
+        if (stored != null) {
+            headers.add(PREFIX + "time", stored.getBytes(UTF_8));
         }
         if (job.metadata().containsKey("properties")) {
             for (Map.Entry<String, JsonNode> each :

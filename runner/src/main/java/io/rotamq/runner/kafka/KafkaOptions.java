@@ -31,12 +31,26 @@ public final class KafkaOptions implements OutputOptions {
             description = "Properties of Kafka's producer, as for TLS and SASL.")
     private @Nullable Path config;
 
+    @Option(
+            names = "--kafka-timestamp",
+            paramLabel = "WHEN",
+            description =
+                    "A record's timestamp, from which Kafka counts its retention: stored, when the"
+                            + " broker stored the job, or sent (default: stored).")
+    private @Nullable Timestamp timestamp;
+
+    /** Which time a record gets. */
+    enum Timestamp {
+        STORED,
+        SENT
+    }
+
     @Override
     public @Nullable Output output(Consumer<String> log) {
         if (servers == null) {
             OptionValues.require(
-                    topic == null && config == null,
-                    "--kafka-topic and --kafka-config need --kafka");
+                    topic == null && config == null && timestamp == null,
+                    "--kafka-topic, --kafka-config and --kafka-timestamp need --kafka");
             return null;
         }
         OptionValues.require(topic != null, "--kafka needs --kafka-topic");
@@ -48,7 +62,7 @@ public final class KafkaOptions implements OutputOptions {
                 Stream.of(servers.split(",", -1))
                         .map(KafkaOptions::address)
                         .collect(Collectors.joining(","));
-        return new KafkaOutput(new ProducerSettings(addresses, config), name, log);
+        return new KafkaOutput(new ProducerSettings(addresses, config), name, timestamp == Timestamp.SENT, log);
     }
 
     private static String address(String text) {

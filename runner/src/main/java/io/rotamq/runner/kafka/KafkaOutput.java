@@ -1,5 +1,6 @@
 package io.rotamq.runner.kafka;
 
+import java.util.Map;
 import io.rotamq.runner.handler.Job;
 import io.rotamq.runner.handler.JobGroup;
 import io.rotamq.runner.handler.Outcome;
@@ -23,7 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class KafkaOutput implements Output {
     private final ProducerSettings settings;
     private final String topic;
+    private final boolean stampsWhenSent;
     private final KafkaErrors errors;
+    private final RetentionCheck retention;
     private final Consumer<String> log;
     private final Deque<Producer<byte[], byte[]>> idle = new ConcurrentLinkedDeque<>();
 
@@ -32,10 +35,12 @@ final class KafkaOutput implements Output {
 
     private boolean warned;
 
-    KafkaOutput(ProducerSettings settings, String topic, Consumer<String> log) {
+    KafkaOutput(ProducerSettings settings, String topic, boolean stampsWhenSent, Consumer<String> log) {
         this.settings = settings;
         this.topic = topic;
+        this.stampsWhenSent = stampsWhenSent;
         this.log = log;
+        retention = new RetentionCheck(settings, topic, log);
         errors = new KafkaErrors(settings.servers(), topic);
     }
 
@@ -70,10 +75,13 @@ final class KafkaOutput implements Output {
 
     @Override
     public Outcome write(List<Job> batch) throws InterruptedException {
+        if (!stampsWhenSent) {
+            retention.before(batch);
+        }
         Producer<byte[], byte[]> producer = idle.poll();
         try {
             producer = producer == null ? open() : producer;
-            KafkaBatch records = new KafkaBatch(producer, topic, errors);
+            KafkaBatch records = new KafkaBatch(producer, topic, stampsWhenSent, errors);
             Outcome outcome = records.send(batch);
             if (!records.hasFailed()) {
                 idle.push(producer);
@@ -97,11 +105,28 @@ final class KafkaOutput implements Output {
     }
 
     private Producer<byte[], byte[]> open() {
+        Map<String, Object> properties = settings.read();
         Producer<byte[], byte[]> producer =
                 new KafkaProducer<>(
-                        settings.read(), new ByteArraySerializer(), new ByteArraySerializer());
+                        properties, new ByteArraySerializer(), new ByteArraySerializer());
+        if (!accepted) {
+            warnOfPartitioner(properties.getOrDefault("partitioner.class", "").toString().strip());
+        }
         accepted = true;
         return producer;
+    }
+
+    private void warnOfPartitioner(String name) {
+        if (name.endsWith(".RoundRobinPartitioner")) {
+            log.accept(
+                    "warning: partitioner.class spreads a key's records over all partitions, so"
+                            + " their order is lost; remove it from --kafka-config");
+        } else if (!name.isEmpty()) {
+            log.accept(
+                    "warning: the order of a key's records is lost unless the partitioner.class "
+                            + name
+                            + " keeps them in one partition");
+        }
     }
 
     private static void discard(@Nullable Producer<byte[], byte[]> producer) {

@@ -1,5 +1,9 @@
 package io.rotamq.workers.kafka;
 
+import java.time.Instant;
+import org.apache.kafka.clients.producer.RoundRobinPartitioner;
+import org.junit.jupiter.params.provider.CsvSource;
+import io.rotamq.workers.runner.RunningWork;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.util.stream.Collectors.groupingBy;
@@ -139,6 +143,45 @@ class KafkaOutputIT {
         assertThat(pool.drain(to(kafka))).contains("0 done, 0 retried, 3 dead");
 
         pool.awaitDeadLetter("imestamp");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CreateTime, stored, true", "CreateTime, sent, false", "LogAppendTime, stored, false"})
+    void aBacklogOlderThanTheRetentionGetsAWarningUnlessItIsStampedAnew(
+            String type, String timestamp, boolean warns) throws Exception {
+        create("failover", Map.of("retention.ms", "1000", "message.timestamp.type", type));
+        pool.publishInTurn(1, Pool.jobs(0, 3));
+        long old = System.currentTimeMillis() + 2_100;
+        RunningWork.eventually(() -> assertThat(System.currentTimeMillis()).isGreaterThan(old));
+
+        String log = pool.drain(to(kafka), "--kafka-timestamp", timestamp);
+
+        assertThat(log).contains("3 done");
+        assertThat(log.contains("the topic " + topic + " deletes a record 1 second after"))
+                .as(log)
+                .isEqualTo(warns);
+    }
+
+    @Test
+    void aRecordThatIsStampedWhenSentHasTheJobsTimeInAHeader() throws Exception {
+        create("failover", Map.of());
+        pool.publishInTurn(1, Pool.jobs(0, 1));
+        long published = System.currentTimeMillis();
+
+        pool.drain(to(kafka), "--kafka-timestamp=sent");
+
+        ConsumerRecord<String, String> record = kafka.read(topic).getFirst();
+        String stored = new String(record.headers().lastHeader("rotamq-time").value(), UTF_8);
+        assertThat(record.timestamp()).isGreaterThan(published);
+        assertThat(Instant.parse(stored).toEpochMilli()).isLessThan(published + 20);
+    }
+
+    @Test
+    void aPartitionerThatIgnoresKeysGetsAWarning() throws Exception {
+        create("failover", Map.of());
+        String file = config("partitioner.class=" + RoundRobinPartitioner.class.getName());
+
+        assertThat(pool.drain(to(kafka), file)).containsOnlyOnce("their order is lost");
     }
 
     @Test
