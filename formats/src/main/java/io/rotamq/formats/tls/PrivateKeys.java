@@ -61,7 +61,8 @@ final class PrivateKeys {
         }
     }
 
-    private static PrivateKey fromDer(Path file, byte[] content, @Nullable String password) throws IOException {
+    private static PrivateKey fromDer(Path file, byte[] content, @Nullable String password)
+            throws IOException {
         for (String label : List.of(PKCS8, PKCS1, SEC1)) {
             try {
                 return key(label, content);
@@ -70,7 +71,10 @@ final class PrivateKeys {
             }
         }
         if (password != null && content.length > 0 && content[0] == DER_SEQUENCE) {
-            return decrypt(file, new PemBlock(ENCRYPTED, Base64.getEncoder().encodeToString(content)), password);
+            return decrypt(
+                    file,
+                    new PemBlock(ENCRYPTED, Base64.getEncoder().encodeToString(content)),
+                    password);
         }
         throw new IOException(file + ": no private key in it");
     }

@@ -3,6 +3,7 @@ package io.rotamq.runner.handler;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.channel.EventLoop;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,7 +103,6 @@ public final class CommandHandler implements JobHandler {
         }
         addTrace(job.trace(), builder.environment());
         try (JobFiles files = new JobFiles(job, builder)) {
-            Watchdog.INSTANCE.prepare();
             Process process = start(builder, errors);
             files.unlink();
             int status = awaitExit(process, errors);
@@ -113,12 +113,15 @@ public final class CommandHandler implements JobHandler {
     }
 
     private Process start(ProcessBuilder builder, ErrorOutput errors) throws IOException {
+        File input = builder.redirectInput().file();
+        Process process = null;
+        Watchdog.INSTANCE.expect(input);
         try {
             errors.capture(builder);
-            Process process = reaper.start(builder);
-            Watchdog.INSTANCE.watch(process);
+            process = reaper.start(builder);
             return process;
         } finally {
+            Watchdog.INSTANCE.started(input, process);
             errors.unlink();
         }
     }

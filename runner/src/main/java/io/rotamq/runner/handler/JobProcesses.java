@@ -47,6 +47,12 @@ final class JobProcesses {
         return SETSID != null;
     }
 
+    /** That of the runner; empty if it is not known. */
+    static String ownSession() {
+        String[] self = stat("self");
+        return self == null ? "" : self[4];
+    }
+
     /** The command line that runs the command in a session of its own, where that is possible. */
     static List<String> inOwnSession(List<String> command) {
         return SETSID == null

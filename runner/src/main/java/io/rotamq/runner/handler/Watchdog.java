@@ -2,6 +2,7 @@ package io.rotamq.runner.handler;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
@@ -13,37 +14,51 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Ends the running commands if the runner is killed, since the broker then hands their jobs out
- * again. It is a shell that is told their sessions, and acts when its input ends. Any thread.
+ * again. It is a shell that is told their sessions, and acts when its input ends. A session is
+ * known only after its start, so until then the shell knows the command by the file of its input.
+ * Any thread.
  */
 final class Watchdog {
     /** One for the whole process, whose end it waits for. */
     static final Watchdog INSTANCE = new Watchdog();
 
-    /** Reads {@code + SESSION} and {@code - SESSION}. $1 is the delay of SIGKILL in seconds. */
+    /**
+     * Reads {@code + ITEM} and {@code - ITEM}, where an item is a session or the name of a file in
+     * the directory $2. $1 is the delay of SIGKILL in seconds, and $3 the runner's own session, in
+     * which a command still is for a moment. That is also why a process id counts as its session.
+     */
     private static final String SCRIPT =
             """
             trap '' HUP INT TERM
-            sessions=' '
+            seconds=$1 directory=$2 own=$3 items=' '
             while read -r change id; do
-              case $change$sessions in
-                +*) sessions="$sessions$id " ;;
-                *" $id "*) sessions="${sessions%% $id *} ${sessions#* $id }" ;;
+              case $change$items in
+                +*) items="$items$id " ;;
+                *" $id "*) items="${items%% $id *} ${items#* $id }" ;;
               esac
+            done
+            for file in $items; do
+              [ -z "${file##rotamq*}" ] || continue
+              for process in /proc/[0-9]*; do
+                [ "$process/fd/0" -ef "$directory/$file" ] && read -r line <"$process/stat" || continue
+                set -- ${line##*) }
+                [ "$4" = "$own" ] && items="$items${line%% *} " || items="$items$4 "
+              done
+              rm -f "$directory/$file"
             done
             signal() {
               name=$1 found=1
               for stat in /proc/[0-9]*/stat; do
                 read -r line <"$stat" || continue
                 set -- ${line##*) }
-                case $1$sessions in
+                case $1$items in
                   Z*) ;;
-                  *" $4 "*) kill -s "$name" "${line%% *}" && found=0 ;;
+                  *" $4 "* | *" ${line%% *} "*) kill -s "$name" "${line%% *}" && found=0 ;;
                 esac
               done
               return $found
             }
-            [ "$sessions" != ' ' ] && signal TERM || exit 0
-            seconds=$1
+            [ "$items" != ' ' ] && signal TERM || exit 0
             while [ $((seconds -= 1)) -ge 0 ]; do
               sleep 1
               signal 0 || exit 0
@@ -55,24 +70,40 @@ final class Watchdog {
     private final boolean needed =
             JobProcesses.haveSessions() && ProcessHandle.current().pid() != 1;
 
-    private final Set<Long> sessions = new HashSet<>();
+    private final Set<String> items = new HashSet<>();
     private @Nullable Process shell;
 
-    private Watchdog() {}
+    /** Before the start of the command that gets this temporary file as its input. */
+    synchronized void expect(File input) {
+        tell(add(input.getName()));
+    }
 
-    synchronized void watch(Process command) {
-        sessions.add(command.pid());
-        tell("+ " + command.pid() + "\n");
+    /**
+     * @param command null if it could not be started
+     */
+    synchronized void started(File input, @Nullable Process command) {
+        tell((command == null ? "" : add(Long.toString(command.pid()))) + remove(input.getName()));
     }
 
     synchronized void forget(Process command) {
-        sessions.remove(command.pid());
-        tell("- " + command.pid() + "\n");
+        tell(remove(Long.toString(command.pid())));
     }
 
-    /** Starts the shell unless it runs. Before a command, that shortens its unwatched time. */
-    synchronized void prepare() {
-        tell("");
+    /** Has the effect of the runner's end. */
+    synchronized void abandon() throws IOException {
+        if (shell != null) {
+            shell.getOutputStream().close();
+        }
+    }
+
+    private String add(String item) {
+        items.add(item);
+        return "+ " + item + "\n";
+    }
+
+    private String remove(String item) {
+        items.remove(item);
+        return "- " + item + "\n";
     }
 
     private void tell(String change) {
@@ -84,7 +115,7 @@ final class Watchdog {
             if (shell == null || !shell.isAlive()) {
                 shell = start();
                 lines =
-                        sessions.stream()
+                        items.stream()
                                 .map(each -> "+ " + each + "\n")
                                 .collect(Collectors.joining());
             }
@@ -99,7 +130,15 @@ final class Watchdog {
     /** In a session of its own, so that it survives a signal to the runner's process group. */
     private static Process start() throws IOException {
         String delay = Long.toString(CommandHandler.KILL_DELAY.toSeconds());
-        List<String> command = List.of("/bin/sh", "-c", SCRIPT, "rotamq-watchdog", delay);
+        List<String> command =
+                List.of(
+                        "/bin/sh",
+                        "-c",
+                        SCRIPT,
+                        "rotamq-watchdog",
+                        delay,
+                        System.getProperty("java.io.tmpdir"),
+                        JobProcesses.ownSession());
         return new ProcessBuilder(JobProcesses.inOwnSession(command))
                 .redirectOutput(Redirect.DISCARD)
                 .redirectError(Redirect.DISCARD)

@@ -39,7 +39,11 @@ final class KafkaBatch {
     private final Thread caller = Thread.currentThread();
     private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
 
-    KafkaBatch(Producer<byte[], byte[]> producer, String topic, boolean stampsWhenSent, KafkaErrors errors) {
+    KafkaBatch(
+            Producer<byte[], byte[]> producer,
+            String topic,
+            boolean stampsWhenSent,
+            KafkaErrors errors) {
         this.producer = producer;
         this.topic = topic;
         this.stampsWhenSent = stampsWhenSent;

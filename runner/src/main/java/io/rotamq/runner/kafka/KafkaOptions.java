@@ -62,7 +62,8 @@ public final class KafkaOptions implements OutputOptions {
                 Stream.of(servers.split(",", -1))
                         .map(KafkaOptions::address)
                         .collect(Collectors.joining(","));
-        return new KafkaOutput(new ProducerSettings(addresses, config), name, timestamp == Timestamp.SENT, log);
+        return new KafkaOutput(
+                new ProducerSettings(addresses, config), name, timestamp == Timestamp.SENT, log);
     }
 
     private static String address(String text) {

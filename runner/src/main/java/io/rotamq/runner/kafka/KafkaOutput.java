@@ -1,6 +1,5 @@
 package io.rotamq.runner.kafka;
 
-import java.util.Map;
 import io.rotamq.runner.handler.Job;
 import io.rotamq.runner.handler.JobGroup;
 import io.rotamq.runner.handler.Outcome;
@@ -8,6 +7,7 @@ import io.rotamq.runner.output.Output;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -35,7 +35,8 @@ final class KafkaOutput implements Output {
 
     private boolean warned;
 
-    KafkaOutput(ProducerSettings settings, String topic, boolean stampsWhenSent, Consumer<String> log) {
+    KafkaOutput(
+            ProducerSettings settings, String topic, boolean stampsWhenSent, Consumer<String> log) {
         this.settings = settings;
         this.topic = topic;
         this.stampsWhenSent = stampsWhenSent;

@@ -12,14 +12,17 @@ import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Splits libpq's URL, or a JDBC URL, into parameters. No error quotes it: it may hold a password. */
+/**
+ * Splits libpq's URL, or a JDBC URL, into parameters. No error quotes it: it may hold a password.
+ */
 final class ConnectionUrl {
     /** Login, hosts, database and parameters. */
     private static final Pattern URL =
             Pattern.compile(
                     "(?is)(?:jdbc:)?postgres(?:ql)?:(?://(?:([^/]*)@)?([^/?]*)/?)?([^?]*)(?:\\?(.*))?");
 
-    private static final Pattern HOST = Pattern.compile("(?:\\[([^]]+)]|([^:\\[\\]]*))(?::(\\d*))?");
+    private static final Pattern HOST =
+            Pattern.compile("(?:\\[([^]]+)]|([^:\\[\\]]*))(?::(\\d*))?");
 
     private final boolean jdbc;
     private final List<Map.Entry<String, String>> parameters = new ArrayList<>();

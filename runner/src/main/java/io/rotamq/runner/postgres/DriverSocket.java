@@ -10,9 +10,9 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 
 /**
- * An open socket as the driver gets it, with the filters of {@link Startup} on its streams. It is an
- * SSLSocket because the driver asks one for the certificate to bind a login to. Without TLS, channel
- * binding is off and the driver does not ask.
+ * An open socket as the driver gets it, with the filters of {@link Startup} on its streams. It is
+ * an SSLSocket because the driver asks one for the certificate to bind a login to. Without TLS,
+ * channel binding is off and the driver does not ask.
  */
 final class DriverSocket extends SSLSocket {
     private final Socket socket;

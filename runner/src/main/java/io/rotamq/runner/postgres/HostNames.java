@@ -33,7 +33,10 @@ final class HostNames {
         }
         names.addAll(addresses);
         throw new SSLPeerUnverifiedException(
-                "the server's certificate is for " + String.join(", ", names) + ", not for " + host);
+                "the server's certificate is for "
+                        + String.join(", ", names)
+                        + ", not for "
+                        + host);
     }
 
     private static List<String> alternatives(X509Certificate certificate, int type)

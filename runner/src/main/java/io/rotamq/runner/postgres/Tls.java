@@ -132,7 +132,9 @@ final class Tls {
             }
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
-                    ClientKey.managers(given), Trust.managers(given, mode.startsWith("verify")), null);
+                    ClientKey.managers(given),
+                    Trust.managers(given, mode.startsWith("verify")),
+                    null);
             return context.getSocketFactory();
         } catch (IOException | GeneralSecurityException | PSQLException e) {
             throw new SSLException(e.getMessage(), e);
@@ -145,7 +147,11 @@ final class Tls {
         properties.putAll(given.ofDriver());
         properties.put("sslmode", mode);
         for (Keyword each :
-                List.of(Keyword.SSLROOTCERT, Keyword.SSLCERT, Keyword.SSLKEY, Keyword.SSLPASSWORD)) {
+                List.of(
+                        Keyword.SSLROOTCERT,
+                        Keyword.SSLCERT,
+                        Keyword.SSLKEY,
+                        Keyword.SSLPASSWORD)) {
             if (given.get(each) != null) {
                 properties.put(each.key(), given.get(each, ""));
             }

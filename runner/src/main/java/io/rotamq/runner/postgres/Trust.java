@@ -102,8 +102,7 @@ final class Trust {
         }
     }
 
-    private static List<CRL> crls(Parameters given)
-            throws IOException, CertificateException {
+    private static List<CRL> crls(Parameters given) throws IOException, CertificateException {
         String directory = given.get(Keyword.SSLCRLDIR);
         Path file = given.file(Keyword.SSLCRL, ".postgresql/root.crl");
         List<Path> files = new ArrayList<>(hashed(directory, "r"));
@@ -119,7 +118,8 @@ final class Trust {
             }
         }
         if (directory != null && lists.isEmpty()) {
-            throw new IOException(directory + " has no revocation list that openssl rehash has named");
+            throw new IOException(
+                    directory + " has no revocation list that openssl rehash has named");
         }
         return lists;
     }
@@ -144,7 +144,8 @@ final class Trust {
             }
         }
         if (anchors.isEmpty()) {
-            throw new IOException(source + " has no self-signed root certificate that is valid now");
+            throw new IOException(
+                    source + " has no self-signed root certificate that is valid now");
         }
         PKIXBuilderParameters path = new PKIXBuilderParameters(anchors, null);
         path.setRevocationEnabled(!crls.isEmpty());

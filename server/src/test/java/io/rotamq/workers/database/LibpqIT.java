@@ -75,7 +75,8 @@ class LibpqIT {
         closedPort = FreePort.take();
         Path data = server.directory().resolve("data");
         for (String name : List.of("server.crt", "server.key", "ca.crt")) {
-            Files.setOwner(Files.copy(files.resolve(name), data.resolve(name)), Files.getOwner(data));
+            Files.setOwner(
+                    Files.copy(files.resolve(name), data.resolve(name)), Files.getOwner(data));
         }
         Files.writeString(data.resolve("pg_hba.conf"), RULES);
         String url = Postgres.url(server.port);
@@ -160,7 +161,7 @@ class LibpqIT {
 
     @Test
     void aHostThatNeverAnswersIsPassedOverAfterTheTimeOut() throws Exception {
-        try (ServerSocket frozen = new ServerSocket(0, 1, InetAddress.getByName(Fixtures.HOST))) {
+        try (ServerSocket frozen = new ServerSocket(0, 1, InetAddress.ofLiteral(Fixtures.HOST))) {
             String url =
                     "postgresql://127.0.0.1:%d,127.0.0.1:%d?connect_timeout=3"
                             .formatted(frozen.getLocalPort(), server.port);

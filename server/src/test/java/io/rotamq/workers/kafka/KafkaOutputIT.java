@@ -1,9 +1,5 @@
 package io.rotamq.workers.kafka;
 
-import java.time.Instant;
-import org.apache.kafka.clients.producer.RoundRobinPartitioner;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.rotamq.workers.runner.RunningWork;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.util.stream.Collectors.groupingBy;
@@ -17,13 +13,16 @@ import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.TestBroker;
 import io.rotamq.testkit.process.Commands;
 import io.rotamq.workers.runner.Pool;
+import io.rotamq.workers.runner.RunningWork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.RoundRobinPartitioner;
 import org.apache.kafka.common.acl.AclOperation;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -33,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code rotamq work --kafka}. Each pool gives a job up at its first failure. */
@@ -146,7 +146,11 @@ class KafkaOutputIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"CreateTime, stored, true", "CreateTime, sent, false", "LogAppendTime, stored, false"})
+    @CsvSource({
+        "CreateTime, stored, true",
+        "CreateTime, sent, false",
+        "LogAppendTime, stored, false"
+    })
     void aBacklogOlderThanTheRetentionGetsAWarningUnlessItIsStampedAnew(
             String type, String timestamp, boolean warns) throws Exception {
         create("failover", Map.of("retention.ms", "1000", "message.timestamp.type", type));

@@ -29,10 +29,6 @@ class JobProcessesIT {
 
     private static final String AWAIT_CHILD = "until [ -e pid ]; do sleep 0.01; done; ";
 
-    /** The runner deletes the file of a job's input after it has told its watchdog of the job. */
-    private static final String AWAIT_WATCHDOG =
-            "while [ -e \"$(readlink /proc/$$/fd/0)\" ]; do sleep 0.01; done; ";
-
     @TempDir private Path directory;
     @AutoClose private static final TestBroker broker = TestBroker.administered();
     private final Pool pool = new Pool(broker, Pool.Kind.PLAIN);
@@ -119,7 +115,7 @@ class JobProcessesIT {
                                 "work",
                                 pool.filter,
                                 "--broker=127.0.0.1:" + broker.port(),
-                                script(beforeChild, AWAIT_WATCHDOG + "touch ready; sleep 600"));
+                                script(beforeChild, "touch ready; sleep 600"));
         Child runner = new Child(Commands.builder(work), directory.resolve("log"));
         try {
             runner.awaitOutput("working on");

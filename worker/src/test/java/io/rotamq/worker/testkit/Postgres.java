@@ -47,15 +47,15 @@ public final class Postgres implements AutoCloseable {
 
     /** A server whose settings a test may change. */
     public static Postgres separate() throws Exception {
-            Postgres server = new Postgres();
-            server.run(
-                    "initdb",
-                    "--no-sync",
-                    "--auth=trust",
-                    "--username=test",
-                    "--encoding=UTF8",
-                    "--no-locale");
-            server.start();
+        Postgres server = new Postgres();
+        server.run(
+                "initdb",
+                "--no-sync",
+                "--auth=trust",
+                "--username=test",
+                "--encoding=UTF8",
+                "--no-locale");
+        server.start();
         return server;
     }
 
