@@ -71,6 +71,12 @@ backup:
   tokenSecret: ""
   # How many archives to keep.
   keep: 7
+  # A job that takes longer is ended, and has failed.
+  deadlineSeconds: 43200
+  nodeSelector: {}
+  affinity: {}
+  # By default those of the nodes; [] for none.
+  tolerations: null
   # The archive to restore, only for `helm template`; see docs/operations/deploy.md.
   restore: ""
 
@@ -102,7 +108,8 @@ workers:
     servers: ""
     topic: ""
   # A Secret with the key `password` for the database, or `producer.properties` for Kafka. All of its
-  # keys are files in /etc/rotamq-output, so it can also hold certificates.
+  # keys are files in /etc/rotamq-output, so it can also hold certificates. With `sslcert` in the
+  # database's URL, the password may be missing.
   outputSecret: ""
   # A Secret with the keys `username` and `password`.
   loginSecret: ""
@@ -118,6 +125,10 @@ workers:
   resources:
     requests: {cpu: 100m, memory: 512Mi}
     limits: {memory: 512Mi}
+  nodeSelector: {}
+  affinity: {}
+  # By default those of the nodes; [] for none.
+  tolerations: null
   # Runs as many pods as could be busy. Only a durable group may have minReplicas: 0.
   keda:
     enabled: false

@@ -53,6 +53,13 @@ securityContext:
   seccompProfile: {type: RuntimeDefault}
 {{- end }}
 
+{{/* Where other pods may run: `list ROOT SECTION`. Without tolerations of their own, they have the nodes'. */}}
+{{- define "rotamq.ownPlacement" -}}
+{{- $own := index . 1 }}
+{{- $tolerations := kindIs "slice" $own.tolerations | ternary $own.tolerations (first .).Values.tolerations }}
+{{- include "rotamq.placement" (dict "Values" (dict "nodeSelector" $own.nodeSelector "tolerations" $tolerations "affinity" $own.affinity)) }}
+{{- end }}
+
 {{/* Where a node may run, and so where its volume is made. */}}
 {{- define "rotamq.placement" -}}
 {{- range $key := list "nodeSelector" "tolerations" "affinity" }}

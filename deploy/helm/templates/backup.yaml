@@ -12,11 +12,14 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 2
+      # A job that hangs would keep all later ones from starting.
+      activeDeadlineSeconds: {{ $backup.deadlineSeconds | default 43200 | int }}
       template:
         metadata:
           labels: {app: {{ $name }}-backup}
         spec:
           {{- include "rotamq.pod" . | nindent 10 }}
+          {{- include "rotamq.ownPlacement" (list . $backup) | trim | nindent 10 }}
           restartPolicy: Never
           containers:
             - name: backup

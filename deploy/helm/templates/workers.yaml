@@ -21,7 +21,9 @@
 {{- fail "workers.broker must be a HOST:PORT that the certificate of tls.secret names" }}
 {{- end }}
 {{- /* Whether workers.args have a --ca-file of their own, before the job's command. */}}
-{{- $ownCa := regexMatch "\n--ca-file" (print "\n" (join "\n" $workers.args) | splitList "\n--\n" | first) -}}
+{{- $ownCa := regexMatch "\n--ca-file" (print "\n" (join "\n" $workers.args) | splitList "\n--\n" | first) }}
+{{- $optionalCa := and .Values.tls.secret (not $ownCa) }}
+{{- $optionalPassword := and $toDatabase $workers.outputSecret (regexMatch "[?&]ssl(cert|key)=|PGSSL(CERT|KEY)" (print $database.url $workers.env)) -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -37,18 +39,26 @@ spec:
       labels: {app: {{ $name }}}
     spec:
       {{- include "rotamq.pod" . | nindent 6 }}
+      {{- include "rotamq.ownPlacement" (list . $workers) | trim | nindent 6 }}
       containers:
         - name: worker
           image: {{ $workers.image | default .Values.image | quote }}
-          {{- if and .Values.tls.secret (not $ownCa) }}
-          # Only a private issuer writes ca.crt into the Secret, and perhaps after the chart is rendered.
+          {{- if or $optionalCa $optionalPassword }}
+          # Only a private issuer writes ca.crt into its Secret, and a login by certificate may have no password.
           command:
             - tini
             - -s
             - --
             - sh
             - -c
-            - '[ ! -s /etc/rotamq/ca.crt ] || set -- --ca-file=/etc/rotamq/ca.crt "$@"; exec rotamq "$0" "$@"'
+            - >-
+              {{- if $optionalCa }}
+              [ ! -s /etc/rotamq/ca.crt ] || set -- --ca-file=/etc/rotamq/ca.crt "$@";
+              {{- end }}
+              {{- if $optionalPassword }}
+              [ ! -s /etc/rotamq-output/password ] || set -- --database-password-file=/etc/rotamq-output/password "$@";
+              {{- end }}
+              exec rotamq "$0" "$@"
           {{- end }}
           args:
             - work
@@ -63,7 +73,7 @@ spec:
             - {{ required "workers.database.url must name the database" $database.url | print "--database=" | quote }}
             {{- /* Kubernetes reads $$ as $, and $(NAME) as a variable. */}}
             - {{ required "workers.database.sql must be the statement for each job" $database.sql | replace "$" "$$" | print "--sql=" | quote }}
-            {{- if $workers.outputSecret }}
+            {{- if and $workers.outputSecret (not $optionalPassword) }}
             - --database-password-file=/etc/rotamq-output/password
             {{- end }}
             {{- else if $toKafka }}
