@@ -49,12 +49,35 @@ paths:
     post:
       operationId: downloadBackup
       summary: Take a backup of the broker or its cluster, and send it as one archive
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                idle-seconds: {type: integer, description: "Keeps the line from being silent for this long. The answer then has empty lines, a line of JSON with bytes or error, and the archive, and the backup counts only once it is reported as saved."}
       responses:
         "200":
           description: A ZIP archive for rotamq restore. Its file rotamq-backup.json has the stores and warnings.
           content:
             application/zip:
               schema: {type: string, format: binary}
+            application/octet-stream:
+              schema: {type: string, format: binary}
+  /api/v1/backup/saved:
+    post:
+      operationId: confirmBackup
+      summary: Report that a downloaded archive is whole and has no warning, which renews the time of the last backup
+      x-body:
+        type: object
+        required: [time]
+        properties:
+          time: {type: string, description: That of the archive's rotamq-backup.json.}
+      x-answer:
+        type: object
+        required: [time]
+        properties:
+          time: {type: string}
   /api/v1/sharing/rules:
     get:
       operationId: listRules

@@ -219,7 +219,7 @@ final class Runner implements AutoCloseable {
         byte[] sent = first;
         while (sent != null && !await(current.ended, PASSWORD_POLL_MILLIS)) {
             byte[] password = status.subscribed ? password() : null;
-            if (password != null && password.length > 0 && !Arrays.equals(password, sent)) {
+            if (password != null && !Arrays.equals(password, sent)) {
                 sent = password;
                 loop.execute(() -> current.renewLogin(password));
             }

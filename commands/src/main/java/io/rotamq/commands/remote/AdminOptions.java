@@ -153,6 +153,9 @@ public final class AdminOptions {
                         : tokenFile;
         String token =
                 Tokens.unquote(source == null ? text : Tokens.strip(TextFile.read(source, 1)));
+        if (source != null && token.isEmpty()) {
+            throw new IOException(source + ": the token file is empty");
+        }
         if (!token.matches("[\\w.~+/=-]{0,1024}")) {
             throw new IOException(
                     (source == null ? "ROTAMQ_TOKEN" : source)

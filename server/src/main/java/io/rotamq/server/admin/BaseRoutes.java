@@ -38,9 +38,9 @@ record BaseRoutes(Supplier<Phase> phase, List<MetricsSource> sources, AdminServe
             routes.add(route.exposedTo(Route.Exposure.SAME_SITE));
             routes.add(Route.of(route.method(), Route.API + route.path(), route.handler()));
         }
-        routes.add(
-                Route.post(
-                        Route.API + "/backup/archive", new ArchiveHandler(services.durability())));
+        ArchiveHandler archives = new ArchiveHandler(services.durability());
+        routes.add(Route.post(Route.API + "/backup/archive", archives));
+        routes.add(Route.post(Route.API + "/backup/saved", archives::saved));
         return routes;
     }
 

@@ -10,21 +10,42 @@ import io.rotamq.formats.text.FileErrors;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.server.status.Durability;
 import io.rotamq.storage.integrity.DurableFiles;
+import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * {@code POST /api/v1/backup/archive}: takes a backup into the data directory, sends it as a {@link
  * BackupArchive} and deletes it. One at a time, which bounds the disk that it takes.
+ *
+ * <p>With {@code idle-seconds}, the line is never silent for that long: empty lines are sent while
+ * the backup is being taken, then a line of JSON, and then the archive. That client also says when
+ * it has {@link #saved} the archive, since a written byte may never arrive.
  */
 @Internal
 public final class ArchiveHandler implements Route.Handler {
+    public static final String IDLE_SECONDS = "idle-seconds";
+
+    /** For a client that names no limit, and may pipe the archive into something slow. */
+    private static final Duration DEFAULT_IDLE = Duration.ofMinutes(10);
+
+    private static final int HEARTBEATS_PER_LIMIT = 4;
+
     private final Durability durability;
     private final AtomicBoolean busy = new AtomicBoolean();
+
+    private record Taken(Path directory, Durability.BackedUp backup, Instant time, long bytes) {}
 
     public ArchiveHandler(Durability durability) {
         this.durability = durability;
@@ -32,7 +53,10 @@ public final class ArchiveHandler implements Route.Handler {
 
     @Override
     public Object handle(ApiRequest request) throws ApiException, IOException {
-        request.fields();
+        String seconds = request.fields(IDLE_SECONDS).get(IDLE_SECONDS);
+        if (seconds != null && !seconds.matches("[1-9]\\d{0,4}")) {
+            throw ApiRequest.invalid(IDLE_SECONDS, seconds, "a whole number from 1 to 99999");
+        }
         Path directory =
                 durability
                         .downloadDirectory()
@@ -40,45 +64,124 @@ public final class ArchiveHandler implements Route.Handler {
         if (!busy.compareAndSet(false, true)) {
             throw ApiException.conflict("another backup is being downloaded from this node");
         }
-        boolean taken = false;
+        if (seconds != null) {
+            Duration idle = Duration.ofSeconds(Integer.parseInt(seconds));
+            return (Handler) (_, response) -> takeAndSend(directory, idle, response);
+        }
+        Taken taken = null;
         try {
-            Instant time = Instant.now();
-            Durability.BackedUp backup = durability.takeBackup(directory);
-            Map<String, ?> manifest =
-                    Map.of(
-                            "format", BackupArchive.FORMAT,
-                            "time", time.toString(),
-                            "stores", backup.stores(),
-                            "warnings", backup.warnings());
-            taken = true;
-            return (Handler) (_, response) -> send(directory, manifest, response, backup, time);
+            taken = take(directory);
+            return sender(taken);
         } catch (StoreException e) {
             throw ApiException.conflict(FileErrors.describe(e));
         } finally {
-            if (!taken) {
+            if (taken == null) {
                 finish(directory);
             }
         }
     }
 
-    private void send(
-            Path directory,
-            Map<String, ?> manifest,
-            ServerResponse response,
-            Durability.BackedUp backup,
-            Instant time)
-            throws IOException {
+    /** {@code POST /api/v1/backup/saved}. Any node takes it, as a load balancer may pick another. */
+    public Object saved(ApiRequest request) throws ApiException, IOException {
+        String text = request.fields("time").getOrDefault("time", "");
+        try {
+            Instant now = Instant.now();
+            Instant began = Instant.parse(text);
+            Instant time = began.isAfter(now) ? now : began;
+            durability.backupDelivered(new Durability.BackedUp(List.of(), List.of()), time);
+            return Map.of("time", time.toString());
+        } catch (DateTimeParseException e) {
+            throw ApiRequest.invalid("time", text, "the time in the archive's rotamq-backup.json");
+        }
+    }
+
+    private Taken take(Path directory) {
+        Instant time = Instant.now();
+        Durability.BackedUp backup = durability.takeBackup(directory);
         try {
             long bytes = 0;
             for (Path path : DurableFiles.walk(directory)) {
                 bytes += Files.isRegularFile(path) ? Files.size(path) : 0;
             }
-            response.header("Content-Type", "application/zip")
-                    .header(BackupArchive.SIZE_HEADER, Long.toString(bytes));
-            BackupArchive.write(directory, manifest, response.outputStream());
-            durability.backupDelivered(backup, time);
+            return new Taken(directory, backup, time, bytes);
+        } catch (IOException e) {
+            throw new StoreException("cannot read the backup: " + FileErrors.describe(e), e);
+        }
+    }
+
+    private Handler sender(Taken taken) {
+        return (_, response) -> {
+            try {
+                response.header("Content-Type", "application/zip")
+                        .header(BackupArchive.SIZE_HEADER, Long.toString(taken.bytes()));
+                send(taken, response.outputStream(), DEFAULT_IDLE);
+                durability.backupDelivered(taken.backup(), taken.time());
+            } finally {
+                finish(taken.directory());
+            }
+        };
+    }
+
+    private void takeAndSend(Path directory, Duration idle, ServerResponse response)
+            throws IOException {
+        CompletableFuture<Taken> taking =
+                CompletableFuture.supplyAsync(() -> take(directory), Thread::startVirtualThread);
+        CompletableFuture<Boolean> ended = taking.handle((_, _) -> true);
+        try {
+            OutputStream out =
+                    response.header("Content-Type", "application/octet-stream").outputStream();
+            long pause = idle.toMillis() / HEARTBEATS_PER_LIMIT;
+            do {
+                writeLine(out, new byte[0]);
+            } while (!ended.copy().completeOnTimeout(false, pause, TimeUnit.MILLISECONDS).join());
+            if (taking.isCompletedExceptionally()) {
+                writeLine(out, json("error", describe(taking.exceptionNow())));
+                out.close();
+            } else {
+                writeLine(out, json("bytes", taking.resultNow().bytes()));
+                send(taking.resultNow(), out, idle);
+            }
         } finally {
+            ended.join(); // it writes to the directory until then
             finish(directory);
+        }
+    }
+
+    private static String describe(Throwable failure) {
+        return failure instanceof StoreException known
+                ? FileErrors.describe(known)
+                : failure.toString();
+    }
+
+    private static byte[] json(String name, Object value) {
+        return JsonMapper.shared().writeValueAsBytes(Map.of(name, value));
+    }
+
+    private static void writeLine(OutputStream out, byte[] line) throws IOException {
+        out.write(line);
+        out.write('\n');
+        out.flush();
+    }
+
+    /** A client that has fallen silent must not keep the next backup out. */
+    private static void send(Taken taken, OutputStream out, Duration idle) throws IOException {
+        Map<String, ?> manifest =
+                Map.of(
+                        "format", BackupArchive.FORMAT,
+                        "time", taken.time().toString(),
+                        "stores", taken.backup().stores(),
+                        "warnings", taken.backup().warnings());
+        try (IdleTimeout timeout = new IdleTimeout(idle)) {
+            BackupArchive.write(
+                    taken.directory(),
+                    manifest,
+                    new FilterOutputStream(out) {
+                        @Override
+                        public void write(byte[] bytes, int offset, int length) throws IOException {
+                            out.write(bytes, offset, length);
+                            timeout.progressed();
+                        }
+                    });
         }
     }
 

@@ -1,5 +1,6 @@
 package io.rotamq.server.backup;
 
+import java.util.List;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.storage.integrity.DurableFiles;
@@ -75,9 +76,12 @@ public final class BackupArchive {
 
     private static JsonNode read(Path archive, @Nullable Path directory) {
         try (ZipFile zip = new ZipFile(archive.toFile())) {
-            JsonNode manifest = manifest(zip);
+            String folder = folder(zip);
+            JsonNode manifest = manifest(zip, zip.getEntry(folder + MANIFEST));
             for (ZipEntry entry : Collections.list(zip.entries())) {
-                copy(zip, entry, directory);
+                if (entry.getName().startsWith(folder) && !isOfArchiver(entry)) {
+                    copy(zip, entry, open(directory, entry.getName().substring(folder.length())));
+                }
             }
             return manifest;
         } catch (ZipException | JacksonException e) {
@@ -90,9 +94,33 @@ public final class BackupArchive {
         }
     }
 
-    private static void copy(ZipFile zip, ZipEntry entry, @Nullable Path directory)
+    /** Empty, unless the archive was unpacked and zipped again with its folder. */
+    private static String folder(ZipFile zip) throws ZipException {
+        List<String> folders =
+                zip.stream()
+                        .filter(entry -> !isOfArchiver(entry))
+                        .map(ZipEntry::getName)
+                        .filter(name -> name.equals(MANIFEST) || name.endsWith("/" + MANIFEST))
+                        .map(name -> name.substring(0, name.length() - MANIFEST.length()))
+                        .toList();
+        if (folders.isEmpty()) {
+            throw new ZipException("it has no " + MANIFEST);
+        }
+        if (folders.size() > 1) {
+            throw new ZipException("it has several backups, in " + String.join(" and ", folders));
+        }
+        return folders.getFirst();
+    }
+
+    /** What macOS and Windows add to a folder. */
+    private static boolean isOfArchiver(ZipEntry entry) {
+        return entry.getName()
+                .matches("(?s)(.*/)?(__MACOSX/.*|\\._[^/]*|\\.DS_Store|Thumbs\\.db|desktop\\.ini)");
+    }
+
+    private static void copy(ZipFile zip, ZipEntry entry, OutputStream out)
             throws IOException {
-        try (OutputStream out = open(directory, entry);
+        try (out;
                 CheckedInputStream in =
                         new CheckedInputStream(zip.getInputStream(entry), new CRC32())) {
             in.transferTo(out);
@@ -102,11 +130,7 @@ public final class BackupArchive {
         }
     }
 
-    private static JsonNode manifest(ZipFile zip) throws IOException {
-        ZipEntry entry = zip.getEntry(MANIFEST);
-        if (entry == null) {
-            throw new ZipException("it has no " + MANIFEST);
-        }
+    private static JsonNode manifest(ZipFile zip, ZipEntry entry) throws IOException {
         try (InputStream in = zip.getInputStream(entry)) {
             JsonNode manifest = JsonMapper.shared().readTree(in.readNBytes(MAX_MANIFEST_BYTES));
             if (manifest.path("format").asInt(0) != FORMAT) {
@@ -116,15 +140,15 @@ public final class BackupArchive {
         }
     }
 
-    private static OutputStream open(@Nullable Path directory, ZipEntry entry) throws IOException {
-        if (directory == null || entry.getName().equals(MANIFEST)) {
+    private static OutputStream open(@Nullable Path directory, String name) throws IOException {
+        if (directory == null || name.equals(MANIFEST)) {
             return OutputStream.nullOutputStream();
         }
-        Path path = directory.resolve(entry.getName()).normalize();
+        Path path = directory.resolve(name).normalize();
         if (!path.startsWith(directory)) {
-            throw new ZipException(entry.getName() + " is outside the backup");
+            throw new ZipException(name + " is outside the backup");
         }
-        if (entry.isDirectory()) {
+        if (name.isEmpty() || name.endsWith("/")) {
             Files.createDirectories(path);
             return OutputStream.nullOutputStream();
         }

@@ -1,5 +1,6 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.tools.client.OptionValues;
 import io.rotamq.commands.remote.AdminClient;
 import io.rotamq.commands.remote.JsonApiCommand;
 import io.rotamq.commands.terminal.CommandContext;
@@ -37,10 +38,7 @@ import tools.jackson.databind.node.ObjectNode;
         })
 final class BackupCommand extends JsonApiCommand {
     /** The answer follows the last byte, which may come from another node. */
-    private static final Duration PATIENCE = Duration.ofHours(24);
-
-    private static final long PROGRESS_NANOS = Duration.ofSeconds(2).toNanos();
-    private static final int BUFFER_BYTES = 256 * 1024;
+    static final Duration PATIENCE = Duration.ofHours(24);
 
     @Parameters(
             index = "0",
@@ -52,6 +50,12 @@ final class BackupCommand extends JsonApiCommand {
 
     @Option(names = "--download", description = "Fetch the backup, as one ZIP archive.")
     private boolean download;
+
+    @Option(
+            names = "--idle-timeout",
+            paramLabel = "TIME",
+            description = "Give a download up when nothing has come for this long (default: 1m).")
+    private String idleTimeout = "1m";
 
     BackupCommand(CommandContext context) {
         super(context);
@@ -69,7 +73,7 @@ final class BackupCommand extends JsonApiCommand {
                     path + " exists: nothing is overwritten", ExitStatus.FAILED);
         }
         try {
-            JsonNode manifest = download(broker, path);
+            JsonNode manifest = new BackupDownload(broker, idleTimeout(), context).to(path);
             print(manifest);
             manifest.path("warnings").forEach(each -> context.warn(each.asString()));
         } catch (IOException | StoreException e) {
@@ -78,44 +82,13 @@ final class BackupCommand extends JsonApiCommand {
         }
     }
 
-    /** The file gets its name only once it is whole and on disk. */
-    private JsonNode download(AdminClient broker, Path file)
-            throws AdminClient.Failed, IOException {
-        Path directory = Objects.requireNonNull(file.getParent());
-        if (!Files.isDirectory(directory)) {
-            throw new IOException("there is no directory " + directory);
-        }
-        Path part = Files.createTempFile(directory, file.getFileName() + ".", ".part");
-        part.toFile().deleteOnExit(); // also after Ctrl-C
+    private Duration idleTimeout() throws AdminClient.Failed {
         try {
-            context.printError("the broker is taking the backup");
-            HttpResponse<InputStream> response =
-                    broker.open("/api/v1/backup/archive", Map.of(), PATIENCE);
-            long size = response.headers().firstValueAsLong(BackupArchive.SIZE_HEADER).orElse(0);
-            try (InputStream in = response.body();
-                    OutputStream out = Files.newOutputStream(part)) {
-                copy(in, out, size);
-            }
-            ObjectNode manifest = (ObjectNode) BackupArchive.verify(part);
-            DurableFiles.sync(part);
-            DurableFiles.move(part, file);
-            return manifest.put("file", file.toString()).put("bytes", Files.size(file));
-        } finally {
-            Files.deleteIfExists(part);
-        }
-    }
-
-    private void copy(InputStream in, OutputStream out, long size) throws IOException {
-        byte[] buffer = new byte[BUFFER_BYTES];
-        long copied = 0;
-        long shown = System.nanoTime();
-        for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-            out.write(buffer, 0, read);
-            copied += read;
-            if (System.nanoTime() - shown >= PROGRESS_NANOS) {
-                shown = System.nanoTime();
-                context.printError("downloaded %,d of %,d MiB".formatted(copied >> 20, size >> 20));
-            }
+            Duration time = OptionValues.time("--idle-timeout", idleTimeout);
+            OptionValues.require(time.toSeconds() > 0, "--idle-timeout must be at least 1s");
+            return Duration.ofSeconds(time.toSeconds());
+        } catch (IllegalArgumentException e) {
+            throw new AdminClient.Failed(String.valueOf(e.getMessage()), ExitStatus.USAGE);
         }
     }
 

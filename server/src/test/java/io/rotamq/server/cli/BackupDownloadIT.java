@@ -1,5 +1,19 @@
 package io.rotamq.server.cli;
 
+import java.net.Socket;
+import java.net.ServerSocket;
+import java.net.InetAddress;
+import java.util.Random;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.util.zip.ZipInputStream;
+import io.rotamq.testkit.process.Wait;
+import io.rotamq.testkit.process.FreePort;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -53,7 +67,11 @@ class BackupDownloadIT {
                                                 .map(Assignment::set)
                                                 .toList())
                                 .configuration());
-        admin = "127.0.0.1:" + broker.endpoints().getLast().port();
+        admin = "127.0.0.1:" + adminPort();
+    }
+
+    private int adminPort() {
+        return broker.endpoints().getLast().port();
     }
 
     private String path(String name) {
@@ -101,6 +119,116 @@ class BackupDownloadIT {
     }
 
     @Test
+    void aDownloadOnASilentLineFailsAndIsNotCounted() throws Exception {
+        start("data");
+
+        Cli result = downloadUntilSilent();
+
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(result.err()).contains("nothing has come from the broker for 3 seconds");
+        await().until(() -> Files.notExists(directory.resolve("data/backup-download")));
+        assertThat(lastBackup()).isZero();
+        assertThat(directory).isDirectoryNotContaining("glob:**/b.zip*");
+    }
+
+    @Test
+    void aClientThatHasFallenSilentDoesNotKeepTheNextBackupOut() throws Exception {
+        start("data");
+        Cli.output("groups", "create", "pool", "jobs/#", "--admin", admin);
+        byte[] noise = new byte[512 * 1024];
+        Random random = new Random(1);
+        for (int i = 0; i < 24; i++) { // more than the sockets' buffers take
+            random.nextBytes(noise);
+            String file = Files.write(directory.resolve("job"), noise).toString();
+            Cli.output("publish", "jobs/1", "--file", file, "--qos", "1", "--admin", admin);
+        }
+        try (Socket silent = new Socket(InetAddress.getLoopbackAddress(), adminPort())) {
+            String request =
+                    "POST /api/v1/backup/archive HTTP/1.1\r\nHost: localhost\r\nContent-Length: 18"
+                            + "\r\nContent-Type: application/json\r\n\r\n{\"idle-seconds\":1}";
+            silent.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            assertThat(silent.getInputStream().readNBytes(12)).asString().endsWith("200");
+
+            await().atMost(Wait.LIMIT)
+                    .until(
+                            () ->
+                                    Cli.run("backup", "--download", path("b.zip"), "--admin", admin)
+                                                    .status()
+                                            == 0);
+        }
+    }
+
+    /** Through a proxy that passes on the start of the archive, and swallows the rest. */
+    private Cli downloadUntilSilent() throws IOException {
+        try (ServerSocket proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                Socket node = new Socket(InetAddress.getLoopbackAddress(), adminPort())) {
+            String address = "--admin=127.0.0.1:" + proxy.getLocalPort();
+            CompletableFuture<Cli> result =
+                    CompletableFuture.supplyAsync(
+                            () ->
+                                    Cli.run(
+                                            "backup",
+                                            "--download",
+                                            path("b.zip"),
+                                            "--idle-timeout=3s",
+                                            address),
+                            Thread::startVirtualThread);
+            try (Socket client = proxy.accept()) {
+                Thread.startVirtualThread(
+                        new FutureTask<>(
+                                () -> client.getInputStream().transferTo(node.getOutputStream())));
+                for (int i = 0; i < 1_000; i++) {
+                    client.getOutputStream().write(node.getInputStream().read());
+                }
+                return result.orTimeout(90, TimeUnit.SECONDS).join();
+            }
+        }
+    }
+
+    @Test
+    void theRouteStillGivesAPlainArchiveThatRestoresAlsoWhenZippedAgainWithItsFolder()
+            throws Exception {
+        start("data");
+        Cli.output("groups", "create", "pool", "jobs/#", "--admin", admin);
+        HttpRequest request =
+                HttpRequest.newBuilder(URI.create("http://" + admin + "/api/v1/backup/archive"))
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.noBody())
+                        .build();
+        Path again = directory.resolve("again.zip");
+        try (HttpClient http = HttpClient.newHttpClient();
+                ZipInputStream in =
+                        new ZipInputStream(http.send(request, BodyHandlers.ofInputStream()).body());
+                ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(again))) {
+            for (String extra : List.of("b/", "b/.DS_Store", "__MACOSX/b/._rotamq-backup.json")) {
+                out.putNextEntry(new ZipEntry(extra));
+            }
+            for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
+                out.putNextEntry(new ZipEntry("b/" + entry.getName()));
+                in.transferTo(out);
+            }
+            await().until(() -> lastBackup() > 0);
+            http.shutdownNow();
+        }
+
+        Cli.output("restore", again.toString(), "--data", path("new"));
+
+        start("new");
+        assertThat(Cli.output("groups", "list", "--admin", admin)).contains("pool");
+    }
+
+    @Test
+    void anEmptyFileForASecretIsNamedAsTheCause() throws IOException {
+        String empty = Files.writeString(directory.resolve("secret"), "\n").toString();
+        String nobody = "127.0.0.1:" + FreePort.take();
+
+        assertThat(Cli.run("backup", path("b"), "--admin", nobody, "--token-file", empty).err())
+                .contains(empty + ": the token file is empty");
+        assertThat(Cli.run("work", "-gpool", "-b", nobody, "--password-file", empty, "--", "true").err())
+                .contains("--password-file: " + empty + " is empty");
+    }
+
+    @Test
     void anArchiveThatIsCutShortOrDamagedIsRefused() throws Exception {
         byte[] whole = Files.readAllBytes(download());
         byte[] flipped = whole.clone();
@@ -114,6 +242,8 @@ class BackupDownloadIT {
     @Test
     void anArchiveOfAnotherKindIsRefused() throws IOException {
         assertRefused(zip("notes.txt", "{}"), "it has no rotamq-backup.json");
+        assertRefused(
+                zip("a/rotamq-backup.json", "{}", "b/rotamq-backup.json", "{}"), "several backups");
         assertRefused(zip("rotamq-backup.json", "{\"format\": 2}"), "a later release");
         assertRefused(
                 zip("rotamq-backup.json", "{\"format\": 1}", "../outside", "x"),

@@ -118,6 +118,10 @@ public final class ConnectionOptions {
             throw new IllegalArgumentException("give either --password or --password-file");
         }
         String text = passwordFile == null ? password : firstLine("--password-file", passwordFile);
+        if (passwordFile != null && "".equals(text)) {
+            throw new IllegalArgumentException(
+                    "--password-file: " + passwordFile + " is empty, or its first line is");
+        }
         byte[] bytes = text == null ? null : text.getBytes(StandardCharsets.UTF_8);
         if (bytes != null && bytes.length > MAX_PASSWORD_BYTES) {
             throw new IllegalArgumentException("the password is longer than 65,535 bytes");
