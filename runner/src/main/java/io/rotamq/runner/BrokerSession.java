@@ -285,7 +285,7 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
 
     private void connected(MqttMessage connAck) {
         if (Packets.reasonCode(connAck) != 0) {
-            refused(connAck);
+            refused(connAck, "");
             return;
         }
         int granted = Packets.property(connAck, MqttProperties.SERVER_KEEP_ALIVE, 0);
@@ -325,7 +325,7 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
             if (Packets.reasonCode(subAck) < Packets.FAILURE) {
                 end(Kind.REFUSED, Subscription.shortcoming(subAck));
             } else {
-                refused(subAck);
+                refused(subAck, AccessAdvice.toSubscribe(subAck, settings.source()));
             }
             return;
         }
@@ -352,7 +352,7 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
         if (terms == null) {
             String problem = accepted().subscription().found(subAck);
             if (problem != null) {
-                end(Kind.REFUSED, problem);
+                end(Kind.ofLookup(subAck), problem);
             }
         } else if (GroupLookup.isEmpty(subAck)) {
             listener.empty();
@@ -372,8 +372,8 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
         }
     }
 
-    private void refused(MqttMessage packet) {
-        end(Kind.ofRefusal(packet), Packets.reason(packet));
+    private void refused(MqttMessage packet, String advice) {
+        end(Kind.ofRefusal(packet), Packets.reason(packet) + advice);
     }
 
     private void deliver(MqttPublishMessage publish) {

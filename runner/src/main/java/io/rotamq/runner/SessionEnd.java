@@ -25,6 +25,11 @@ record SessionEnd(Kind kind, String cause, boolean wasSubscribed) {
             return TEMPORARY.contains(Packets.reasonCode(packet)) ? LOST : REFUSED;
         }
 
+        /** For a group that was not found. Another broker's code says nothing about it. */
+        static Kind ofLookup(MqttMessage subAck) {
+            return GroupLookup.isUnderstood(subAck) ? ofRefusal(subAck) : REFUSED;
+        }
+
         static Kind ofDisconnect(MqttMessage packet) {
             return Packets.reasonCode(packet) == SESSION_TAKEN_OVER ? TAKEN_OVER : LOST;
         }

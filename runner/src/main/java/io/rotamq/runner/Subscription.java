@@ -75,7 +75,7 @@ final class Subscription {
         }
         if (whole == null) {
             return Objects.requireNonNullElse(
-                    Packets.text(subAck, MqttProperties.REASON_STRING), "no such group");
+                    Packets.text(subAck, MqttProperties.REASON_STRING), "no such group") + AccessAdvice.toSubscribe(subAck, settings.source());
         }
         filter = whole;
         request(offersExplicit);

@@ -1,5 +1,10 @@
 package io.rotamq.core.connection;
 
+import java.util.Map;
+import java.util.LinkedHashMap;
+import io.rotamq.mqtt.SubscribeRequest;
+import io.rotamq.core.port.Meter;
+import io.rotamq.core.port.Operation;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.GateFigure;
@@ -51,6 +56,39 @@ final class GroupLookup {
                 .findFirst()
                 .map(each -> new GroupLookup(streams, subscribe.packetId(), each.value()))
                 .orElse(null);
+    }
+
+    /** What the client needs access for: a SUBSCRIBE to every group of that name. */
+    Subscribe joining() {
+        List<SubscribeRequest> requests = new ArrayList<>();
+        for (Found each : named()) {
+            requests.add(new SubscribeRequest(each.group.group().toString(), 1, false, false, 0));
+        }
+        return new Subscribe(packetId, 0, requests, List.of());
+    }
+
+    /**
+     * The operator learns the filters that are refused, although the client does not.
+     *
+     * @return the answer if the authorization service has failed, so that the client tries again
+     */
+    @Nullable Suback reportRefusals(ConnectionState peer, Meter meter) {
+        Map<String, ClientAccess.Refusal> refusals = new LinkedHashMap<>();
+        for (Found each : named()) {
+            var refusal = peer.access.refusal(each.group.group(), 1, peer.session());
+            if (refusal == null) {
+                return null;
+            }
+            refusals.put(each.group.group().toString(), refusal);
+        }
+        Suback outage = null;
+        for (var each : refusals.entrySet()) {
+            ClientAccess.Refusal refusal = each.getValue();
+            String detail = refusal.reason() + ": " + each.getKey();
+            meter.refuse(Operation.SUBSCRIBE, refusal.code(), peer.identity, detail);
+            outage = refusal.outage() ? notFound(refusal.code(), refusal.reason()) : outage;
+        }
+        return outage;
     }
 
     /**
@@ -144,6 +182,10 @@ final class GroupLookup {
                     "%d pools are named %s; give one of their filters, such as %s"
                             .formatted(allowed.size(), quoted(name), String.join(" or ", some));
         }
+        return notFound(code, reason);
+    }
+
+    private Suback notFound(ReasonCode code, String reason) {
         return new Suback(
                 packetId,
                 List.of(code),

@@ -1,5 +1,7 @@
 package io.rotamq.core.connection;
 
+import java.util.Deque;
+import io.rotamq.core.access.AccessRequest;
 import io.rotamq.core.choice.Enrollment;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.loop.EventLoop;
@@ -196,7 +198,26 @@ public final class SubscribeHandler {
                     // Outside the mailbox, which subscribe() drains.
                     loop.schedule(loop.now(), () -> resume(client));
                 };
-        lookup.answer(peer, suback -> loop.execute(() -> reply.accept(suback)));
+        Consumer<Suback> later = suback -> loop.execute(() -> reply.accept(suback));
+        Runnable answer =
+                () -> {
+                    if (client.isClosed()) {
+                        loop.schedule(loop.now(), () -> resume(client));
+                        return;
+                    }
+                    Suback outage = lookup.reportRefusals(peer, loop.meter());
+                    if (outage == null) {
+                        lookup.answer(peer, later);
+                    } else {
+                        later.accept(outage);
+                    }
+                };
+        Deque<AccessRequest> undecided = peer.access.unanswered(lookup.joining());
+        if (undecided == null) {
+            answer.run();
+        } else {
+            peer.access.ask(undecided, () -> !client.isClosed(), answer);
+        }
     }
 
     private boolean postpones(ClientConnection client, Runnable packet) {
