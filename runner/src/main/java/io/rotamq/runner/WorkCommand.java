@@ -28,7 +28,8 @@ import picocli.CommandLine.Spec;
         usageHelpWidth = 100,
         customSynopsis = {
             "rotamq work (--group NAME | FILTER) [OPTIONS]",
-            "                   (--database URL | --kafka SERVERS | --http URL | -- COMMAND...)"
+            "                   (--database URL | --kafka SERVERS | --http URL | -- COMMAND...)",
+            "       rotamq work --config FILE [OPTIONS]"
         },
         description = {
             "Runs a command, calls an endpoint, or writes to a database or Kafka for each job.",

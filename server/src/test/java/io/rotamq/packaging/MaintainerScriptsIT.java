@@ -60,6 +60,26 @@ class MaintainerScriptsIT {
     }
 
     @Test
+    void anUpgradeStopsTheRunnersBeforeTheBrokerAndStartsThemAgain() throws Exception {
+        writeScript(
+                directory.resolve("bin/systemctl"),
+                "[ $1 != list-units ] || printf 'rotamq-work@%s.service loaded active\\n' a b");
+        writeScript(
+                directory.resolve("bin/deb-systemd-invoke"),
+                "echo $* >>'%s'".formatted(directory.resolve("actions")));
+
+        assertThat(dpkg("-i " + rotamq(2, Map.of())).status()).isZero();
+
+        assertThat(takeActions())
+                .containsExactly(
+                        "stop rotamq-work@a.service rotamq-work@b.service",
+                        "stop rotamq.service",
+                        "restart rotamq.service",
+                        "start rotamq-work@a.service rotamq-work@b.service");
+        assertThat(root.resolve("run/rotamq-work.stopped")).doesNotExist();
+    }
+
+    @Test
     void anUpgradeThatFailsBeforeUnpackingRestartsTheOldVersion() throws Exception {
         assertRestartedAfterFailure("-i " + rotamq(2, FAILING_PREINST));
     }

@@ -1,5 +1,7 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.commands.connection.RunnerFile;
+import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.commands.access.AclCommand;
 import io.rotamq.commands.access.CertCommand;
 import io.rotamq.commands.access.UsersCommand;
@@ -168,14 +170,25 @@ public final class Main implements Callable<Integer> {
         if (command != null
                 && command.commandSpec().userObject() instanceof WorkCommand
                 && !command.isUsageHelpRequested()) {
-            try {
-                RunnerContext.apply(command, context.environment());
-            } catch (IOException e) {
-                context.printError(e);
-                return ExitStatus.USAGE;
-            }
+            return work(parsed, context);
         }
         return new CommandLine.RunLast().execute(parsed);
+    }
+
+    /** An option comes from the arguments, or else the file, or else the context. */
+    private static int work(ParseResult parsed, CommandContext context) {
+        ParseResult whole = parsed;
+        try {
+            if (RunnerFile.isGiven(parsed.subcommand())) {
+                String[] arguments = RunnerFile.expand(parsed.subcommand());
+                whole = parsed.commandSpec().commandLine().parseArgs(arguments);
+            }
+            RunnerContext.apply(whole.subcommand(), context.environment());
+        } catch (IOException | ConfigurationException e) {
+            context.printError(e);
+            return ExitStatus.USAGE;
+        }
+        return new CommandLine.RunLast().execute(whole);
     }
 
     /** The names of all commands. */
@@ -214,7 +227,7 @@ public final class Main implements Callable<Integer> {
         commands.put("delayed", () -> DelayedCommand.commandLine(context));
         commands.put("restore", () -> new RestoreCommand(context));
         commands.put("store", () -> StoreCommand.commandLine(context));
-        commands.put("work", () -> RunnerContext.withFlag(new WorkCommand(stopSignal::onStop)));
+        commands.put("work", () -> RunnerFile.withFlag(RunnerContext.withFlag(new WorkCommand(stopSignal::onStop))));
         commands.put("context", () -> ContextCommand.commandLine(context));
         commands.put("gate", GateCommand::new);
         commands.put("qualify", QualifyCommand::new);

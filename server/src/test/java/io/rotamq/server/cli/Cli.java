@@ -1,5 +1,6 @@
 package io.rotamq.server.cli;
 
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.commands.terminal.CommandContext;
@@ -18,6 +19,21 @@ public record Cli(int status, String out, String err) {
     }
 
     public static Cli run(Map<String, String> environment, String... arguments) {
+        return run(environment, new StopAtOnce(), arguments);
+    }
+
+    /** A runner that gets no stop signal, and so must end by itself. */
+    public static Cli runToItsEnd(String... arguments) {
+        return run(
+                Map.of(),
+                new StopAtOnce() {
+                    @Override
+                    public void onStop(Duration needed, Runnable action) {}
+                },
+                arguments);
+    }
+
+    private static Cli run(Map<String, String> environment, StopSignal signal, String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         CommandContext context =
@@ -26,7 +42,7 @@ public record Cli(int status, String out, String err) {
                         new PrintWriter(out),
                         new PrintWriter(err),
                         prompt -> PASSWORD);
-        int status = new Main(Broker::start, new StopAtOnce()).run(context, arguments);
+        int status = new Main(Broker::start, signal).run(context, arguments);
         return new Cli(status, out.toString(), err.toString());
     }
 
@@ -37,7 +53,7 @@ public record Cli(int status, String out, String err) {
         return result.out();
     }
 
-    static final class StopAtOnce implements StopSignal {
+    static class StopAtOnce implements StopSignal {
         @Override
         public void arm() {}
 
