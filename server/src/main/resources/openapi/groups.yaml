@@ -98,6 +98,7 @@ paths:
               waiting: {type: integer}
               running: {type: integer}
               failing: {type: integer}
+              retrying: {type: integer, description: Those that count as both running and failing}
               parked: {type: integer}
           unavailable-partitions: {type: array, description: Those whose jobs the list lacks, items: {type: integer}}
   /api/v1/group/job:

@@ -25,8 +25,6 @@ final class Output {
                     new Mask(
                             "(?m)^(STREAM\\S+ \\S+) \\d+ \\d\\w+ (in \\w+|now|running)",
                             "$1 ATTEMPTS"),
-                    // An error is cut to a length, in which the digits of its port count.
-                    new Mask("Connection ref\\w*\\.\\.\\.", "Connection refused"),
                     // pg_ctl prints a dot for each second that it waits.
                     new Mask("\\.{3,} done", "... done"));
 

@@ -4,6 +4,7 @@ import io.rotamq.commands.remote.ListOptions;
 import io.rotamq.commands.remote.RemoteCommand;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
+import io.rotamq.commands.terminal.WidthOption;
 import io.rotamq.formats.tls.CertificateAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -94,11 +95,18 @@ public final class CertCommand extends RemoteCommand.WithUsage {
     }
 
     @Command(name = "list", description = "Lists the issued certificates.")
-    int list(@Mixin JsonOptions api, @Mixin ListOptions list) {
+    int list(@Mixin JsonOptions api, @Mixin ListOptions list, @Mixin WidthOption width) {
         return run(
                 api,
                 broker -> list.fetch(broker, PATH, Map.of(), "items"),
-                page("name", "state", "expires-at", "serial", "changed-at", "changed-by"));
+                page(
+                        width.listing().optional("CHANGED-AT", "CHANGED-BY"),
+                        "name",
+                        "state",
+                        "expires-at",
+                        "serial",
+                        "changed-at",
+                        "changed-by"));
     }
 
     @Command(

@@ -8,6 +8,7 @@ import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.commands.terminal.JsonTables;
 import io.rotamq.commands.terminal.Table;
+import io.rotamq.commands.terminal.WidthOption;
 import io.rotamq.config.bridge.BridgeDefinition;
 import io.rotamq.formats.text.Tokens;
 import java.util.List;
@@ -55,14 +56,14 @@ public final class BridgesCommand extends RemoteCommand {
     }
 
     @Command(name = "list", description = "Lists the bridges with their state and queue.")
-    int list(@Mixin JsonOptions api) {
+    int list(@Mixin JsonOptions api, @Mixin WidthOption width) {
         return run(
                 api,
                 broker -> broker.get(BRIDGES, Map.of()),
-                answer -> printList(answer.path("items")));
+                answer -> printList(answer.path("items"), width));
     }
 
-    private void printList(JsonNode bridges) {
+    private void printList(JsonNode bridges, WidthOption width) {
         if (bridges.isEmpty()) {
             printLine(
                     "No bridges. Add one under bridges: in the configuration file, and send"
@@ -92,7 +93,7 @@ public final class BridgesCommand extends RemoteCommand {
                     text(bridge, "/dead-letters"),
                     text(bridge, bridge.hasNonNull("problem") ? "/problem" : "/notices/0"));
         }
-        table.print(context.out());
+        width.listing().freeText("PROBLEM").print(table, context.out());
     }
 
     @Command(

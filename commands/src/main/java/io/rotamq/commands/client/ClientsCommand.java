@@ -5,6 +5,7 @@ import io.rotamq.commands.remote.ListOptions;
 import io.rotamq.commands.remote.RemoteCommand;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.JsonTables;
+import io.rotamq.commands.terminal.WidthOption;
 import java.util.HashMap;
 import java.util.Map;
 import picocli.CommandLine;
@@ -44,6 +45,7 @@ public final class ClientsCommand extends RemoteCommand {
             description = "Lists sessions; a search also matches user names and addresses.")
     int list(
             @Mixin JsonOptions api,
+            @Mixin WidthOption width,
             @Mixin ListOptions list,
             @Option(
                             names = "--state",
@@ -55,6 +57,7 @@ public final class ClientsCommand extends RemoteCommand {
                 api,
                 broker -> list.fetch(broker, "/api/v1/clients", Map.of("state", state), "items"),
                 page(
+                        width.listing().optional("REMOTE-ADDRESS", "PROTOCOL"),
                         "client-id",
                         "node",
                         "connected",
@@ -173,6 +176,7 @@ public final class ClientsCommand extends RemoteCommand {
             description = "Lists recent refused logins, subscriptions and publishes.")
     int refusals(
             @Mixin JsonOptions api,
+            @Mixin WidthOption width,
             @Option(
                             names = "--operation",
                             paramLabel = "NAME",
@@ -204,6 +208,7 @@ public final class ClientsCommand extends RemoteCommand {
                                         "limit",
                                         String.valueOf(limit))),
                 items(
+                        width.listing().optional("NODE", "OPERATION").freeText("REASON", "DETAIL"),
                         "time",
                         "node",
                         "operation",

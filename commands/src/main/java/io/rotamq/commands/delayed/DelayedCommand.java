@@ -5,6 +5,7 @@ import io.rotamq.commands.remote.ListOptions;
 import io.rotamq.commands.remote.RemoteCommand;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
+import io.rotamq.commands.terminal.WidthOption;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -39,6 +40,7 @@ public final class DelayedCommand extends RemoteCommand {
     @Command(name = "list", description = "Lists delayed messages, the first due first.")
     int list(
             @Mixin JsonOptions api,
+            @Mixin WidthOption width,
             @Option(
                             names = {"-t", "--topic"},
                             paramLabel = "FILTER",
@@ -54,7 +56,15 @@ public final class DelayedCommand extends RemoteCommand {
         return run(
                 api,
                 broker -> ListOptions.fetch(broker, PATH, Map.of("filter", filter), "items", limit),
-                items("id", "due", "topic", "publisher", "qos", "bytes", "preview")
+                items(
+                                width.listing().freeText("PREVIEW"),
+                                "id",
+                                "due",
+                                "topic",
+                                "publisher",
+                                "qos",
+                                "bytes",
+                                "preview")
                         .andThen(this::footer));
     }
 

@@ -8,6 +8,7 @@ import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.commands.terminal.JobTables;
 import io.rotamq.commands.terminal.JsonTables;
 import io.rotamq.commands.terminal.Table;
+import io.rotamq.commands.terminal.WidthOption;
 import io.rotamq.formats.text.Tokens;
 import io.rotamq.mqtt.Internal;
 import java.util.HashMap;
@@ -38,6 +39,7 @@ public final class DeadLettersCommand extends JsonApiCommand {
     private static final List<String> ALL = List.of("all");
 
     @Mixin private GroupArguments group = new GroupArguments();
+    @Mixin private WidthOption width = new WidthOption();
 
     @Option(
             names = "--redrive",
@@ -265,7 +267,10 @@ public final class DeadLettersCommand extends JsonApiCommand {
                     letter.hasNonNull("job-id") ? letter.path("job-id").asString() : origin(letter),
                     Tokens.abbreviate(letter.path("payload").asString("(binary)")));
         }
-        table.print(context.out());
+        width.listing()
+                .optional("WORKER", "PUBLISHER")
+                .freeText("REASON", "PAYLOAD")
+                .print(table, context.out());
         printLine(ListOptions.footer(page));
     }
 

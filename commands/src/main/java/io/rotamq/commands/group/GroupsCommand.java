@@ -8,6 +8,7 @@ import io.rotamq.commands.remote.RemoteCommand;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.GroupTables;
 import io.rotamq.commands.terminal.OptionSections;
+import io.rotamq.commands.terminal.WidthOption;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.stream.model.Position;
 import java.util.HashMap;
@@ -47,7 +48,12 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
                 () ->
                         new OptionSections()
                                 .section(
-                                        "Options", "--all-options", "--json", "--search", "--limit")
+                                        "Options",
+                                        "--all-options",
+                                        "--wide",
+                                        "--json",
+                                        "--search",
+                                        "--limit")
                                 .applyTo(CommandSpec.forAnnotatedObject(new Show(context))));
         all.put("set", () -> set(context));
         all.put("pause", () -> "pause");
@@ -59,7 +65,7 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
                         new OptionSections()
                                 .section(
                                         "Options", "--state", "--key", "--limit", "--retry",
-                                        "--skip", "--json")
+                                        "--skip", "--wide", "--json")
                                 .applyTo(
                                         CommandSpec.forAnnotatedObject(
                                                 new JobCommands.Jobs(context))));
@@ -76,6 +82,7 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
                                         "--newest-first",
                                         "--limit",
                                         "--show",
+                                        "--wide",
                                         "--json")
                                 .section("Deciding", "--redrive", "--discard")
                                 .applyTo(
@@ -107,6 +114,7 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
     /** Reads the figures of all nodes, or of the one that is asked. */
     abstract static class Reading extends JsonApiCommand {
         @Mixin ListOptions list = new ListOptions();
+        @Mixin WidthOption width = new WidthOption();
 
         @Option(
                 names = "--all-nodes",
@@ -169,7 +177,7 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
 
         @Override
         protected void table(JsonNode answer) {
-            GroupTables.list(answer, context.out());
+            GroupTables.list(answer, width, context.out());
         }
     }
 
@@ -202,7 +210,7 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
 
         @Override
         protected void table(JsonNode answer) {
-            GroupTables.group(answer, allOptions, context.out());
+            GroupTables.group(answer, allOptions, width, context.out());
         }
     }
 

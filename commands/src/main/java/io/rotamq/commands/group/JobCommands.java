@@ -6,6 +6,7 @@ import io.rotamq.commands.remote.ListOptions;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.commands.terminal.JobTables;
+import io.rotamq.commands.terminal.WidthOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -43,6 +44,7 @@ final class JobCommands {
         private static final int DEFAULT_LIMIT = 100;
 
         @Mixin private GroupArguments group = new GroupArguments();
+        @Mixin private WidthOption width = new WidthOption();
 
         @Option(
                 names = "--state",
@@ -167,7 +169,7 @@ final class JobCommands {
         @Override
         protected void table(JsonNode answer) {
             if (answer.has("items")) {
-                JobTables.list(answer, stateName(), context.out());
+                JobTables.list(answer, stateName(), width, context.out());
                 return;
             }
             printLine(

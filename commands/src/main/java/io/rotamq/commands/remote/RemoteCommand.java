@@ -3,6 +3,7 @@ package io.rotamq.commands.remote;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.commands.terminal.JsonTables;
+import io.rotamq.commands.terminal.Listing;
 import io.rotamq.commands.terminal.Table;
 import io.rotamq.mqtt.Internal;
 import java.lang.reflect.Method;
@@ -137,6 +138,15 @@ public abstract class RemoteCommand {
     /** The same, and how many items there are in all. */
     protected Consumer<JsonNode> page(String... columns) {
         return items(columns).andThen(answer -> printLine(ListOptions.footer(answer)));
+    }
+
+    protected Consumer<JsonNode> items(Listing listing, String... columns) {
+        return answer ->
+                listing.print(JsonTables.table(answer.path("items"), columns), context.out());
+    }
+
+    protected Consumer<JsonNode> page(Listing listing, String... columns) {
+        return items(listing, columns).andThen(answer -> printLine(ListOptions.footer(answer)));
     }
 
     protected void printLine(String line) {

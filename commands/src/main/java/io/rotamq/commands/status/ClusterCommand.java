@@ -6,6 +6,7 @@ import io.rotamq.commands.remote.RemoteCommand;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.commands.terminal.Table;
+import io.rotamq.commands.terminal.WidthOption;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Map;
@@ -41,8 +42,11 @@ public final class ClusterCommand extends RemoteCommand.WithUsage {
     @Command(
             name = "status",
             description = "Shows nodes, links, etcd and replicas, as the broker sees them.")
-    int status(@Mixin JsonOptions api) {
-        return run(api, ClusterCommand::statusWithDrains, answer -> show(answer, context.out()));
+    int status(@Mixin JsonOptions api, @Mixin WidthOption width) {
+        return run(
+                api,
+                ClusterCommand::statusWithDrains,
+                answer -> show(answer, width, context.out()));
     }
 
     private static JsonNode statusWithDrains(AdminClient broker) throws AdminClient.Failed {
@@ -161,7 +165,7 @@ public final class ClusterCommand extends RemoteCommand.WithUsage {
         }
     }
 
-    private static void show(JsonNode status, PrintWriter out) {
+    private static void show(JsonNode status, WidthOption width, PrintWriter out) {
         if (!status.path("enabled").asBoolean(false)) {
             out.println("The broker is standalone: cluster.enabled is false");
             return;
@@ -210,7 +214,7 @@ public final class ClusterCommand extends RemoteCommand.WithUsage {
         }
         summary.print(out);
         out.println();
-        peers(status.path("peers"), out);
+        peers(status.path("peers"), width, out);
         if (status.has("replication")) {
             replication(status.path("replication"), out);
         }
@@ -265,7 +269,7 @@ public final class ClusterCommand extends RemoteCommand.WithUsage {
                 + (lag > 0 ? " (lag " + lag + ")" : "");
     }
 
-    private static void peers(JsonNode peers, PrintWriter out) {
+    private static void peers(JsonNode peers, WidthOption width, PrintWriter out) {
         Table table =
                 new Table(
                         "PEER",
@@ -295,7 +299,10 @@ public final class ClusterCommand extends RemoteCommand.WithUsage {
                     text(peer, "frames-received"),
                     text(peer, "last-failure"));
         }
-        table.print(out);
+        width.listing()
+                .optional("MEMBERS", "SENT", "RECEIVED")
+                .freeText("LAST FAILURE")
+                .print(table, out);
         out.println(peers.size() + (peers.size() == 1 ? " peer" : " peers"));
     }
 

@@ -21,7 +21,7 @@ public final class GroupTables {
 
     private GroupTables() {}
 
-    public static void list(JsonNode answer, PrintWriter out) {
+    public static void list(JsonNode answer, WidthOption width, PrintWriter out) {
         List<JsonNode> groups = new ArrayList<>(answer.path("groups").values());
         groups.sort(
                 Comparator.comparing((JsonNode group) -> text(group, "share"))
@@ -61,7 +61,15 @@ public final class GroupTables {
                     orDash(group.path("stream")),
                     isDurable(group) ? "-" : text(group, "rule"));
         }
-        table.print(out);
+        width.listing()
+                .optional(
+                        "DELIVERED",
+                        "ACKNOWLEDGED",
+                        "REDISPATCHED",
+                        "DROPPED",
+                        "STREAM",
+                        "SHARING RULE")
+                .print(table, out);
         out.println(groups.size() + (groups.size() == 1 ? " group" : " groups"));
         groups.forEach(group -> problems(name(group) + ": ", group, out));
         problems("", answer, out);
@@ -89,7 +97,8 @@ public final class GroupTables {
      *
      * @param allOptions whether to list the options that have their default too
      */
-    public static void group(JsonNode group, boolean allOptions, PrintWriter out) {
+    public static void group(
+            JsonNode group, boolean allOptions, WidthOption width, PrintWriter out) {
         Table facts = identity(group);
         if (group.hasNonNull("next")) {
             facts.add("next", text(group, "next"));
@@ -104,19 +113,20 @@ public final class GroupTables {
         (allOptions ? options : options.changed()).print(out);
         if (!group.path("members").isEmpty()) {
             out.println();
-            members(group.path("members"), out);
+            members(group.path("members"), width, out);
         }
         if (!group.path("jobs").isEmpty()) {
             out.println();
-            JsonTables.rows(
-                    group.path("jobs"),
-                    out,
-                    "client-id",
-                    "partition",
-                    "offset",
-                    "key",
-                    "attempt",
-                    "running-seconds");
+            Table jobs =
+                    JsonTables.table(
+                            group.path("jobs"),
+                            "client-id",
+                            "partition",
+                            "offset",
+                            "key",
+                            "attempt",
+                            "running-seconds");
+            width.listing().print(jobs, out);
         }
         problems("", group, out);
     }
@@ -251,7 +261,7 @@ public final class GroupTables {
         facts.add("dropped", dropped(group.path("dropped")));
     }
 
-    private static void members(JsonNode members, PrintWriter out) {
+    private static void members(JsonNode members, WidthOption width, PrintWriter out) {
         Table table =
                 new Table(
                         "WORKER",
@@ -283,7 +293,9 @@ public final class GroupTables {
                             : seconds(member.path("longest-running-seconds")),
                     keys(member.path("key-filters")));
         }
-        table.print(out);
+        width.listing()
+                .optional("CONNECTION", "QOS", "DELIVERED", "REDISPATCHED")
+                .print(table, out);
     }
 
     public static void rules(JsonNode answer, PrintWriter out) {
@@ -336,7 +348,7 @@ public final class GroupTables {
     }
 
     private static String seconds(JsonNode value) {
-        return value.isNumber() ? value.asString() + " s" : "-";
+        return value.isNumber() ? JsonTables.rounded(value.asDouble()) + " s" : "-";
     }
 
     private static String window(JsonNode member) {

@@ -1,7 +1,6 @@
 package io.rotamq.commands.terminal;
 
 import io.rotamq.formats.text.Durations;
-import io.rotamq.formats.text.Tokens;
 import io.rotamq.mqtt.Internal;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -14,7 +13,7 @@ public final class JobTables {
     private JobTables() {}
 
     /** A list of jobs, with the columns that tell something about that state. */
-    public static void list(JsonNode page, String state, PrintWriter out) {
+    public static void list(JsonNode page, String state, WidthOption width, PrintWriter out) {
         Instant now = Instant.now();
         Table table =
                 switch (state) {
@@ -35,18 +34,20 @@ public final class JobTables {
                 };
         page.path("items").forEach(job -> table.add(row(job, state, now)));
         if (!page.path("items").isEmpty()) {
-            table.print(out);
+            width.listing().freeText("LAST ERROR").print(table, out);
             out.println();
         }
         JsonNode counts = page.path("counts");
+        long retrying = counts.path("retrying").asLong(0);
         out.println(
-                "Listed %d. The backlog is %s: %s waiting, %s running, %s failing."
+                "Listed %d. The backlog is %s: %s waiting, %s running, %s failing%s."
                         .formatted(
                                 page.path("items").size(),
                                 counts.path("backlog"),
                                 counts.path("waiting"),
-                                counts.path("running"),
-                                counts.path("failing")));
+                                counts.path("running").asLong(0) - retrying,
+                                counts.path("failing"),
+                                retrying == 0 ? "" : " (" + retrying + " being tried again)"));
         if (page.hasNonNull("next-cursor")) {
             out.println("For more, raise --limit.");
         }
@@ -202,7 +203,7 @@ public final class JobTables {
     }
 
     private static String cell(JsonNode object, String key) {
-        return object.hasNonNull(key) ? Tokens.abbreviate(text(object, key)) : "-";
+        return object.hasNonNull(key) ? text(object, key) : "-";
     }
 
     private static String text(JsonNode object, String key) {

@@ -2,6 +2,8 @@ package io.rotamq.commands.terminal;
 
 import io.rotamq.mqtt.Internal;
 import java.io.PrintWriter;
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -13,6 +15,11 @@ public final class JsonTables {
 
     /** One row per object, one column per key. */
     public static void rows(JsonNode objects, PrintWriter out, String... keys) {
+        table(objects, keys).print(out);
+    }
+
+    @Internal
+    public static Table table(JsonNode objects, String... keys) {
         Table table =
                 new Table(
                         Stream.of(keys)
@@ -20,7 +27,7 @@ public final class JsonTables {
                                 .toArray(String[]::new));
         objects.forEach(
                 object -> table.add(Stream.of(keys).map(key -> text(object.path(key))).toArray()));
-        table.print(out);
+        return table;
     }
 
     /** One row per key that the object has. */
@@ -55,7 +62,21 @@ public final class JsonTables {
         }
     }
 
+    /** To three significant digits, or to a whole number if it has more before the point. */
+    static String rounded(double number) {
+        if (Math.abs(number) >= 100 || !Double.isFinite(number)) {
+            return String.format(Locale.ROOT, "%.0f", number);
+        }
+        return BigDecimal.valueOf(number)
+                .round(new MathContext(3))
+                .stripTrailingZeros()
+                .toPlainString();
+    }
+
     private static String text(JsonNode value) {
+        if (value.isFloatingPointNumber()) {
+            return rounded(value.asDouble());
+        }
         if (value.isArray() && !value.isEmpty()) {
             return value.valueStream().map(JsonTables::text).collect(Collectors.joining(", "));
         }

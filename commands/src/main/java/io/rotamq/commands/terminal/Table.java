@@ -14,6 +14,8 @@ import java.util.stream.Collectors;
 public final class Table {
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
 
+    static final int GAP = 2;
+
     private final List<List<String>> rows = new ArrayList<>();
 
     public Table(String... titles) {
@@ -28,17 +30,27 @@ public final class Table {
         rows.add(row);
     }
 
-    public void print(PrintWriter out) {
+    /** The titles, and then the rows. */
+    List<List<String>> rows() {
+        return rows;
+    }
+
+    int[] widths() {
         int[] widths = new int[rows.getFirst().size()];
         for (List<String> row : rows) {
             for (int i = 0; i < widths.length; i++) {
                 widths[i] = Math.max(widths[i], row.get(i).length());
             }
         }
+        return widths;
+    }
+
+    public void print(PrintWriter out) {
+        int[] widths = widths();
         for (List<String> row : rows) {
             StringBuilder line = new StringBuilder();
             for (int i = 0; i < widths.length; i++) {
-                line.append(row.get(i)).repeat(' ', widths[i] - row.get(i).length() + 2);
+                line.append(row.get(i)).repeat(' ', widths[i] - row.get(i).length() + GAP);
             }
             out.println(line.toString().stripTrailing());
         }

@@ -107,6 +107,7 @@ final class JobViews {
         counts.put("waiting", Math.max(0, status.lag() - busy));
         counts.put("running", (long) status.inFlight());
         counts.put("failing", failing.count());
+        counts.put("retrying", failing.running());
         counts.put("parked", failing.parked());
         return counts;
     }

@@ -99,7 +99,7 @@ class ClientActivityIT {
 
         assertThat(api.get("/refusals?operation=connect&limit=1000").path("items").size())
                 .isBetween(256, 512);
-        assertThat(run("clients refusals --search eve"))
+        assertThat(run("clients refusals --search eve --wide"))
                 .contains("typo", "bad_user_name_or_password", "127.0.0.1")
                 .doesNotContain("hunter2", "stranger");
     }

@@ -50,7 +50,7 @@ class GroupDeadLettersIT {
         group.await("/dead-letters/waiting", 4);
         assertThat(group.problems()).containsExactly("dead_letters");
         assertThat(group.metric("dead_letters")).isEqualTo("4.0");
-        assertThat(group.output("groups dead-letters NAME"))
+        assertThat(group.output("groups dead-letters NAME --wide"))
                 .containsPattern(
                         "rejected +1 +%s-a +%<s/2 +%<s-publisher .*job 2".formatted(group.name))
                 .contains("4 of 4");

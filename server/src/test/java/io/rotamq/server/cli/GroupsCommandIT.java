@@ -71,7 +71,7 @@ class GroupsCommandIT {
             member.acknowledge(member.delivery());
             member.ping();
 
-            assertThat(groups("show", "g", "t/+")).isZero();
+            assertThat(groups("show", "g", "t/+", "--wide")).isZero();
 
             assertThat(out.toString())
                     .containsPattern("GROUP +\\$share/g/t/\\+")

@@ -1,0 +1,17 @@
+package io.rotamq.commands.terminal;
+
+import io.rotamq.mqtt.Internal;
+import picocli.CommandLine.Option;
+
+/** The flag of a command whose table may be too wide for a terminal. */
+@Internal
+public final class WidthOption {
+    @Option(
+            names = "--wide",
+            description = "Print all columns whole, also beyond " + Listing.WIDTH + " characters.")
+    private boolean wide;
+
+    public Listing listing() {
+        return new Listing(wide);
+    }
+}
