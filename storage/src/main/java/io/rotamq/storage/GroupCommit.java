@@ -1,5 +1,6 @@
 package io.rotamq.storage;
 
+import io.rotamq.core.port.Log;
 import io.rotamq.core.port.Store.Failure;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,6 +71,10 @@ final class GroupCommit {
 
     void start() {
         thread.start();
+    }
+
+    Log.Space space() {
+        return health.space();
     }
 
     long queuedBytes() {

@@ -196,6 +196,11 @@ public final class RocksDbLog implements Log {
     }
 
     @Override
+    public Space space() {
+        return commits.space();
+    }
+
+    @Override
     public void saveCursor(long epoch, String reader, Cursor cursor, Answer answer) {
         commits.submit(
                 new LogWrite(epoch, 0, answer) {

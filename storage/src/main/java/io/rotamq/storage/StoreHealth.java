@@ -1,5 +1,6 @@
 package io.rotamq.storage;
 
+import io.rotamq.core.port.Log;
 import io.rotamq.core.port.Store.Failure;
 import io.rotamq.core.port.Store.State;
 import io.rotamq.core.port.StoreException;
@@ -80,6 +81,14 @@ final class StoreHealth {
 
     long spareBytes() {
         return spareBytes;
+    }
+
+    /** Space is short once less than half of the reserve is free beyond the reserve. */
+    Log.Space space() {
+        if (isNearlyFull()) {
+            return Log.Space.NEARLY_FULL;
+        }
+        return spareBytes < reserve / 2 ? Log.Space.SHORT : Log.Space.AMPLE;
     }
 
     boolean isNearlyFull() {

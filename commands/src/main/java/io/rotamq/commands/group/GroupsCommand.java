@@ -100,6 +100,7 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
                         "--on-reject",
                         "--dead-letter-topic")
                 .section("Pace", "--max-rate", "--max-running", "--max-inflight")
+                .section("Replays", "--keep")
                 .section("Sharing rules, for several groups", "--share", "--filter")
                 .applyTo(OptionFlags.add(new SetGroupCommand(context), GroupOption.ALL, null));
     }

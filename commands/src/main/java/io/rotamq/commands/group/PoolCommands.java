@@ -112,6 +112,7 @@ final class PoolCommands {
                     .section("Order", "--key", "--type")
                     .section("Failing jobs", "--retry-for", "--max-attempts", "--ack-timeout")
                     .section("Pace", "--max-rate", "--max-running")
+                    .section("Replays", "--keep")
                     .section(
                             "The stream",
                             "--stream",

@@ -19,6 +19,7 @@ public final class PoolText {
         lines.add(text(answer, "retries"));
         lines.add(pace(group));
         lines.add(retention(stream));
+        lines.add(keep(group, stream));
         if (!answer.path("stream-created").asBoolean(false)
                 && answer.path("created").asBoolean(false)) {
             lines.add(start(text(group, "start")));
@@ -96,6 +97,17 @@ public final class PoolText {
                         partitions,
                         partitions == 1 ? "" : "s",
                         limits.isEmpty() ? "for good" : String.join(", ", limits));
+    }
+
+    /** Empty if the stream keeps finished jobs anyway. */
+    private static String keep(JsonNode group, JsonNode stream) {
+        if (!stream.at("/retention/until-acknowledged").asBoolean(false)) {
+            return "";
+        }
+        return isLimit(group.path("keep"))
+                ? "Finished jobs stay for replays until they are %s old."
+                        .formatted(text(group, "keep"))
+                : "To keep finished jobs for replays, set --keep, such as --keep 7d.";
     }
 
     private static String start(String position) {

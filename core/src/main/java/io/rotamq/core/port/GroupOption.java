@@ -258,6 +258,17 @@ public record GroupOption<T>(
                             How fast the group's jobs are delivered at most, such as `100/s`, over
                             all workers and partitions. Retries count too. 0: no limit.
                             """);
+    public static final GroupOption<Long> KEEP =
+            option("keep", DURABLE, new Millis(3_650 * 24 * HOUR), 0L)
+                    .since(4)
+                    .declare(
+                            "Keep finished jobs",
+                            """
+                            The age up to which finished jobs are kept for replays and searches, such
+                            as `7d`. It never removes an unfinished job, and kept jobs go first when
+                            the disk is short of space. 0: none are kept.
+                            """);
+
     public static final GroupOption<UnmatchedKeys> UNMATCHED_KEYS =
             option("unmatched-keys", DURABLE, new OneOf<>(UnmatchedKeys.class), UnmatchedKeys.SKIP)
                     .declare(

@@ -165,6 +165,15 @@ public interface Log {
         }
     }
 
+    /** How much room is left on the log's disk. */
+    @Internal
+    enum Space {
+        AMPLE,
+        /** Appends will soon be refused. */
+        SHORT,
+        NEARLY_FULL
+    }
+
     /** Receives rows. Called once. */
     @Internal
     interface RowReading {
@@ -285,6 +294,12 @@ public interface Log {
     @Internal
     default void clear(long epoch, boolean records, Row kept, Answer answer) {
         answer.refused(new Refusal.Failed(unsupported("be cleared")));
+    }
+
+    /** As of the latest check; never waits. */
+    @Internal
+    default Space space() {
+        return Space.AMPLE;
     }
 
     private static Store.Failure unsupported(String operation) {

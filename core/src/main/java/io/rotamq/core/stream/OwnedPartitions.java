@@ -57,6 +57,7 @@ public final class OwnedPartitions {
 
     private static final long RETENTION_MILLIS = 1_000;
     private static final EventType STORAGE_FAILED = EventType.warning("stream_storage_failed");
+    private static final EventType KEPT_EVICTED = EventType.warning("stream_kept_jobs_removed");
 
     private final StreamShard home;
     private final EventLoop loop;
@@ -455,6 +456,20 @@ public final class OwnedPartitions {
                     .mapToLong(each -> each.acknowledged(partition))
                     .min()
                     .orElse(0);
+        }
+
+        @Override
+        public long keep() {
+            return definition.keep();
+        }
+
+        @Override
+        public void evicted(long records) {
+            loop.meter()
+                    .event(
+                            KEPT_EVICTED,
+                            subject,
+                            records + " finished jobs, since the disk is short of space");
         }
 
         @Override

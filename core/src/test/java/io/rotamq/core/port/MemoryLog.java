@@ -24,6 +24,7 @@ public final class MemoryLog implements Log {
     private final Map<String, Cursor> cursors = new HashMap<>();
     private final TreeMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
     private final Queue<Runnable> queue = new ArrayDeque<>();
+    private Space space = Space.AMPLE;
     private long owner;
     private long end;
     private @Nullable Failure failure;
@@ -366,6 +367,15 @@ public final class MemoryLog implements Log {
     private void refuse(Answer answer) {
         Failure broken = failure;
         answer.refused(broken == null ? new Refusal.Fenced(owner) : new Refusal.Failed(broken));
+    }
+
+    @Override
+    public Space space() {
+        return space;
+    }
+
+    public void space(Space left) {
+        space = left;
     }
 
     /** Undoes {@link #fail}. */

@@ -25,6 +25,7 @@ class NewerOptionsTest {
         GroupOptions base = GroupOptions.DEFAULTS;
         return List.of(
                 Arguments.of("retry-for", base.with(GroupOption.RETRY_FOR, OptionType.FOREVER)),
+                Arguments.of("keep", base.with(GroupOption.KEEP, 60_000L)),
                 Arguments.of("max-running", base.with(GroupOption.MAX_RUNNING, 5)),
                 Arguments.of(
                         "max-rate", base.with(GroupOption.MAX_RATE, new DeliveryRate(5, 1_000))));

@@ -35,6 +35,10 @@ final class ColdReads implements AutoCloseable {
         this.reader = new SegmentReader(objects, status, cacheBytes);
     }
 
+    TierStatus status() {
+        return status;
+    }
+
     void submit(TieredLog log, long from, int max, int maxBytes, Log.Reading reading) {
         Request request = new Request(log, from, max, maxBytes, reading, System.nanoTime());
         try {

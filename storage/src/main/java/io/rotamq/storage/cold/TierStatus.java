@@ -54,6 +54,10 @@ public final class TierStatus {
         return String.join("; ", problems.values());
     }
 
+    synchronized boolean failsToUpload() {
+        return problems.containsKey(TierOperation.UPLOAD);
+    }
+
     /** The maintenance thread begins a step. */
     synchronized void working() {
         stalledAt = clock.instant().plus(MAX_SILENCE);

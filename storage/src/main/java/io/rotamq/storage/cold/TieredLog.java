@@ -183,6 +183,12 @@ final class TieredLog implements Log {
         local.trim(epoch, to, new Forwarding(answer, trim::finish));
     }
 
+    /** While the cold tier takes uploads, offloading makes the room and no record has to go. */
+    @Override
+    public Space space() {
+        return coldReads.status().failsToUpload() ? local.space() : Space.AMPLE;
+    }
+
     @Override
     public void saveCursor(long epoch, String reader, Cursor cursor, Answer answer) {
         local.saveCursor(epoch, reader, cursor, answer);

@@ -126,6 +126,10 @@ public final class OwnedLog {
         };
     }
 
+    Log.Space space() {
+        return log.space();
+    }
+
     /** Whether the latest refusal was for a nearly full disk. */
     public boolean wasFull() {
         return full;

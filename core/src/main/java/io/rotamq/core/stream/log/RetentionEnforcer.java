@@ -26,6 +26,12 @@ public final class RetentionEnforcer {
     /** Bounds the rounds of reads in one pass; the next pass continues with what they found. */
     private static final int MAX_ROUNDS = 64;
 
+    /** The store takes about this long to free the space of trimmed records. */
+    private static final long RECLAIM_MILLIS = 15_000;
+
+    /** While the disk is short, one in so many of the kept records goes at a time. */
+    private static final int RECLAIMED_PART = 4;
+
     private final Map<Integer, TimeIndex> local = new TreeMap<>();
     private final Map<Integer, List<RecordRange>> remote = new TreeMap<>();
 
@@ -33,6 +39,7 @@ public final class RetentionEnforcer {
     private final Set<TimeIndex> busy = new HashSet<>();
 
     private final Readers readers;
+    private long nextEviction = Long.MIN_VALUE;
     private boolean awaitsReport;
     private boolean passDue;
     private boolean reportDue;
@@ -44,6 +51,12 @@ public final class RetentionEnforcer {
 
         /** The start of the partition has moved. */
         void trimmed(Partition partition);
+
+        /** The age up to which some subscription keeps its finished records; 0 if none does. */
+        long keep();
+
+        /** So many kept records go early, to make room on the disk. */
+        void evicted(long records);
 
         void failed(StreamException problem);
     }
@@ -117,17 +130,14 @@ public final class RetentionEnforcer {
         return ranges;
     }
 
-    /**
-     * Removes the records before an offset, those older than a time and those before a position.
-     */
-    private void trim(
-            TimeIndex index, long minOffset, long minTime, long minPosition, Callback<Long> then) {
+    /** The first offset of a record that is not older than a time, nor before a position. */
+    private static void firstWithin(
+            TimeIndex index, long minTime, long minPosition, Callback<Long> then) {
         if (index.startsBefore(minTime, minPosition)) {
             index.partition.search(
-                    record -> record.time() >= minTime && record.position() >= minPosition,
-                    then.after(offset -> trim(index, Math.max(offset, minOffset), then)));
+                    record -> record.time() >= minTime && record.position() >= minPosition, then);
         } else {
-            trim(index, minOffset, then);
+            then.done(0L);
         }
     }
 
@@ -157,6 +167,11 @@ public final class RetentionEnforcer {
         private final long now;
         private final long minTime;
 
+        /** Finished records from this time on are kept. */
+        private final long keptSince;
+
+        private final boolean mayEvict;
+
         /** A range that is still there after its split is unreadable, and not tried again. */
         private final Set<RecordRange> tried = new HashSet<>();
 
@@ -167,6 +182,12 @@ public final class RetentionEnforcer {
                     retention.maxAge() == 0
                             ? Long.MIN_VALUE
                             : clock.wallMillisAgo(retention.maxAge());
+            long keep = retention.untilAcknowledged() ? readers.keep() : 0;
+            this.keptSince = keep == 0 ? Long.MAX_VALUE : clock.wallMillisAgo(keep);
+            this.mayEvict = clock.millis() >= nextEviction;
+            if (mayEvict) {
+                nextEviction = clock.millis() + RECLAIM_MILLIS;
+            }
         }
 
         /**
@@ -201,10 +222,6 @@ public final class RetentionEnforcer {
         void trimAlone(TimeIndex index, Callback<Long> then) {
             Partition partition = index.partition;
             long acknowledged = readers.acknowledged(partition);
-            long minOffset =
-                    Math.max(
-                            lowerBound(partition.end(), retention.maxMessages()),
-                            retention.untilAcknowledged() ? acknowledged : 0);
             Callback<Long> trimmed = then;
             if (retention.limitsSize()) {
                 // Also after a failure: a subscription may have been moved past a lost segment.
@@ -216,18 +233,71 @@ public final class RetentionEnforcer {
                                     index.readAcknowledged(acknowledged, then);
                                 });
             }
+            long minOffset = lowerBound(partition.end(), retention.maxMessages());
             long minPosition = lowerBound(partition.endPosition(), retention.maxBytes());
             Callback<Long> done = trimmed;
-            outdatedFuture(
+            firstCurrent(
                     index,
-                    done.after(
-                            offset ->
+                    minTime,
+                    minPosition,
+                    done.after(limit -> trimFinished(index, Math.max(limit, minOffset), done)));
+        }
+
+        /** Removes the records before an offset, and the finished ones that are not kept. */
+        private void trimFinished(TimeIndex index, long minOffset, Callback<Long> then) {
+            Partition partition = index.partition;
+            // The progress is read last, since a seek may take it back during a search.
+            Callback<Long> trim =
+                    then.after(
+                            kept ->
                                     trim(
                                             index,
-                                            Math.max(offset, minOffset),
-                                            minTime,
+                                            Math.max(minOffset, finishedBefore(partition, kept)),
+                                            then));
+            if (keptSince == Long.MAX_VALUE
+                    || readers.acknowledged(partition) <= partition.start()) {
+                trim.done(keptSince == Long.MAX_VALUE ? Long.MAX_VALUE : 0);
+            } else {
+                firstCurrent(index, keptSince, Long.MIN_VALUE, trim);
+            }
+        }
+
+        /** Where the finished records that may go end, if those from {@code kept} on are kept. */
+        private long finishedBefore(Partition partition, long kept) {
+            long acknowledged = retention.untilAcknowledged() ? readers.acknowledged(partition) : 0;
+            long first = Math.max(kept, partition.start());
+            if (first >= acknowledged) {
+                return acknowledged;
+            }
+            long evicted =
+                    switch (partition.log().space()) {
+                        case AMPLE -> 0;
+                        case SHORT ->
+                                mayEvict ? Math.ceilDiv(acknowledged - first, RECLAIMED_PART) : 0;
+                        case NEARLY_FULL -> acknowledged - first;
+                    };
+            if (evicted > 0) {
+                readers.evicted(evicted);
+            }
+            return first + evicted;
+        }
+
+        /** As {@link #firstWithin}, also past records whose time is wrong. */
+        private void firstCurrent(
+                TimeIndex index, long since, long minPosition, Callback<Long> then) {
+            outdatedFuture(
+                    index,
+                    since,
+                    then.after(
+                            outdated ->
+                                    firstWithin(
+                                            index,
+                                            since,
                                             minPosition,
-                                            done)));
+                                            then.after(
+                                                    first ->
+                                                            then.done(
+                                                                    Math.max(first, outdated))))));
         }
 
         /**
@@ -235,10 +305,10 @@ public final class RetentionEnforcer {
          * The result is their end if the partition starts with them and they are too old, otherwise
          * 0.
          */
-        private void outdatedFuture(TimeIndex index, Callback<Long> then) {
+        private void outdatedFuture(TimeIndex index, long since, Callback<Long> then) {
             long future = now + Partition.MAX_SKEW_MILLIS;
             Partition partition = index.partition;
-            if (minTime == Long.MIN_VALUE || !index.startsAfter(future)) {
+            if (since == Long.MIN_VALUE || !index.startsAfter(future)) {
                 then.done(0L);
                 return;
             }
@@ -255,7 +325,7 @@ public final class RetentionEnforcer {
                                                                                             record ->
                                                                                                     record
                                                                                                                     .time()
-                                                                                                            < minTime)
+                                                                                                            < since)
                                                                                     .isPresent()
                                                                             ? offset
                                                                             : 0L)))));
@@ -327,7 +397,11 @@ public final class RetentionEnforcer {
         private void remove(TimeIndex index, List<Removal> removals, Callback<Long> then) {
             long offset = removals.stream().mapToLong(Removal::offset).max().orElseThrow();
             long position = removals.stream().mapToLong(Removal::position).max().orElseThrow();
-            trim(index, offset, Long.MIN_VALUE, position, then);
+            firstWithin(
+                    index,
+                    Long.MIN_VALUE,
+                    position,
+                    then.after(first -> trim(index, Math.max(first, offset), then)));
         }
     }
 }

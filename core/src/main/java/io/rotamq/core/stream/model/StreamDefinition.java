@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.model;
 
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -204,5 +205,11 @@ public record StreamDefinition(
         return subscriptions.stream()
                 .filter(each -> each.backlog() == SubscriptionDefinition.Backlog.IMPORTING)
                 .findFirst();
+    }
+
+    /** The longest {@code keep} of its subscriptions, in milliseconds. */
+    @Internal
+    public long keep() {
+        return subscriptions.stream().mapToLong(each -> each.get(GroupOption.KEEP)).max().orElse(0);
     }
 }
