@@ -82,7 +82,10 @@ final class Replies {
                 packetId -> packet(packetId, to, payload, text),
                 pubAck -> {
                     if (Packets.reasonCode(pubAck) >= Packets.FAILURE) {
-                        failed(delivery, Packets.reason(pubAck) + AccessAdvice.toPublish(pubAck, to.topic()));
+                        failed(
+                                delivery,
+                                Packets.reason(pubAck)
+                                        + AccessAdvice.toPublish(pubAck, to.topic()));
                     }
                     settle.run();
                 });

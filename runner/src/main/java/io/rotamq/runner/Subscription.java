@@ -75,7 +75,8 @@ final class Subscription {
         }
         if (whole == null) {
             return Objects.requireNonNullElse(
-                    Packets.text(subAck, MqttProperties.REASON_STRING), "no such group") + AccessAdvice.toSubscribe(subAck, settings.source());
+                            Packets.text(subAck, MqttProperties.REASON_STRING), "no such group")
+                    + AccessAdvice.toSubscribe(subAck, settings.source());
         }
         filter = whole;
         request(offersExplicit);

@@ -34,8 +34,7 @@ public final class RunnerFile {
 
     private static final Setting<List<String>> FILTER =
             setting("filter", new Arguments("a topic filter", false, (text, _) -> token(text)));
-    private static final Setting<List<String>> COMMAND =
-            setting("command", new CommandLineType());
+    private static final Setting<List<String>> COMMAND = setting("command", new CommandLineType());
 
     private RunnerFile() {}
 
@@ -138,7 +137,8 @@ public final class RunnerFile {
         if (type.isEnum()) {
             return choice(type.getEnumConstants(), token);
         }
-        boolean sqlite = option.longestName().equals("--database") && !token.matches("(?s).*[:=].*");
+        boolean sqlite =
+                option.longestName().equals("--database") && !token.matches("(?s).*[:=].*");
         return type == Path.class || sqlite ? resolve(base, token) : token;
     }
 

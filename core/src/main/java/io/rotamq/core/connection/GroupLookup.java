@@ -1,8 +1,5 @@
 package io.rotamq.core.connection;
 
-import java.util.Map;
-import java.util.LinkedHashMap;
-import io.rotamq.mqtt.SubscribeRequest;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.port.Operation;
 import io.rotamq.core.stream.Streams;
@@ -17,9 +14,12 @@ import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Suback;
 import io.rotamq.mqtt.Subscribe;
+import io.rotamq.mqtt.SubscribeRequest;
 import io.rotamq.mqtt.UserProperty;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

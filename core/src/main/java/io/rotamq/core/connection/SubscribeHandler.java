@@ -1,6 +1,5 @@
 package io.rotamq.core.connection;
 
-import java.util.Deque;
 import io.rotamq.core.access.AccessRequest;
 import io.rotamq.core.choice.Enrollment;
 import io.rotamq.core.cluster.Cluster;
@@ -28,6 +27,7 @@ import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -81,7 +81,9 @@ public final class ArchiveHandler implements Route.Handler {
         }
     }
 
-    /** {@code POST /api/v1/backup/saved}. Any node takes it, as a load balancer may pick another. */
+    /**
+     * {@code POST /api/v1/backup/saved}. Any node takes it, as a load balancer may pick another.
+     */
     public Object saved(ApiRequest request) throws ApiException, IOException {
         String text = request.fields("time").getOrDefault("time", "");
         try {

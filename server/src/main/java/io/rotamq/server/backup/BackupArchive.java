@@ -1,6 +1,5 @@
 package io.rotamq.server.backup;
 
-import java.util.List;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.storage.integrity.DurableFiles;
@@ -13,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.zip.CRC32;
@@ -118,8 +118,7 @@ public final class BackupArchive {
                 .matches("(?s)(.*/)?(__MACOSX/.*|\\._[^/]*|\\.DS_Store|Thumbs\\.db|desktop\\.ini)");
     }
 
-    private static void copy(ZipFile zip, ZipEntry entry, OutputStream out)
-            throws IOException {
+    private static void copy(ZipFile zip, ZipEntry entry, OutputStream out) throws IOException {
         try (out;
                 CheckedInputStream in =
                         new CheckedInputStream(zip.getInputStream(entry), new CRC32())) {

@@ -1,29 +1,22 @@
 package io.rotamq.server.cli;
 
-import io.rotamq.tools.client.OptionValues;
 import io.rotamq.commands.remote.AdminClient;
 import io.rotamq.commands.remote.JsonApiCommand;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.formats.text.FileErrors;
-import io.rotamq.server.backup.BackupArchive;
-import io.rotamq.storage.integrity.DurableFiles;
+import io.rotamq.tools.client.OptionValues;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Has a running broker copy what it stores. */
 @Command(

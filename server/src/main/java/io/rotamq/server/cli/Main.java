@@ -1,7 +1,5 @@
 package io.rotamq.server.cli;
 
-import io.rotamq.commands.connection.RunnerFile;
-import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.commands.access.AclCommand;
 import io.rotamq.commands.access.CertCommand;
 import io.rotamq.commands.access.UsersCommand;
@@ -10,6 +8,7 @@ import io.rotamq.commands.client.ClientsCommand;
 import io.rotamq.commands.completion.CompletionCommand;
 import io.rotamq.commands.connection.ContextCommand;
 import io.rotamq.commands.connection.RunnerContext;
+import io.rotamq.commands.connection.RunnerFile;
 import io.rotamq.commands.delayed.DelayedCommand;
 import io.rotamq.commands.group.GroupsCommand;
 import io.rotamq.commands.group.SharingCommand;
@@ -25,6 +24,7 @@ import io.rotamq.commands.stream.StreamsCommand;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.commands.terminal.PasswordPrompt;
+import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.config.parser.Suggestions;
 import io.rotamq.formats.tls.TlsRuntime;
 import io.rotamq.runner.WorkCommand;
@@ -227,7 +227,11 @@ public final class Main implements Callable<Integer> {
         commands.put("delayed", () -> DelayedCommand.commandLine(context));
         commands.put("restore", () -> new RestoreCommand(context));
         commands.put("store", () -> StoreCommand.commandLine(context));
-        commands.put("work", () -> RunnerFile.withFlag(RunnerContext.withFlag(new WorkCommand(stopSignal::onStop))));
+        commands.put(
+                "work",
+                () ->
+                        RunnerFile.withFlag(
+                                RunnerContext.withFlag(new WorkCommand(stopSignal::onStop))));
         commands.put("context", () -> ContextCommand.commandLine(context));
         commands.put("gate", GateCommand::new);
         commands.put("qualify", QualifyCommand::new);

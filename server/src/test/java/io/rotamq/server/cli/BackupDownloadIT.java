@@ -1,36 +1,36 @@
 package io.rotamq.server.cli;
 
-import java.net.Socket;
-import java.net.ServerSocket;
-import java.net.InetAddress;
-import java.util.Random;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.util.zip.ZipInputStream;
-import io.rotamq.testkit.process.Wait;
-import io.rotamq.testkit.process.FreePort;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rotamq.config.Assignment;
 import io.rotamq.config.ConfigurationReader;
 import io.rotamq.server.Broker;
+import io.rotamq.testkit.process.FreePort;
+import io.rotamq.testkit.process.Wait;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -198,7 +198,8 @@ class BackupDownloadIT {
         Path again = directory.resolve("again.zip");
         try (HttpClient http = HttpClient.newHttpClient();
                 ZipInputStream in =
-                        new ZipInputStream(http.send(request, BodyHandlers.ofInputStream()).body());
+                        new ZipInputStream(
+                                http.send(request, BodyHandlers.ofInputStream()).body());
                 ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(again))) {
             for (String extra : List.of("b/", "b/.DS_Store", "__MACOSX/b/._rotamq-backup.json")) {
                 out.putNextEntry(new ZipEntry(extra));
@@ -224,7 +225,17 @@ class BackupDownloadIT {
 
         assertThat(Cli.run("backup", path("b"), "--admin", nobody, "--token-file", empty).err())
                 .contains(empty + ": the token file is empty");
-        assertThat(Cli.run("work", "-gpool", "-b", nobody, "--password-file", empty, "--", "true").err())
+        assertThat(
+                        Cli.run(
+                                        "work",
+                                        "-gpool",
+                                        "-b",
+                                        nobody,
+                                        "--password-file",
+                                        empty,
+                                        "--",
+                                        "true")
+                                .err())
                 .contains("--password-file: " + empty + " is empty");
     }
 

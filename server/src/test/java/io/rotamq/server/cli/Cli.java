@@ -1,12 +1,12 @@
 package io.rotamq.server.cli;
 
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.server.Broker;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.time.Duration;
 import java.util.Map;
 
 /** The outcome of a {@code rotamq} command that was run in this JVM. */
@@ -33,7 +33,8 @@ public record Cli(int status, String out, String err) {
                 arguments);
     }
 
-    private static Cli run(Map<String, String> environment, StopSignal signal, String... arguments) {
+    private static Cli run(
+            Map<String, String> environment, StopSignal signal, String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         CommandContext context =

@@ -38,7 +38,8 @@ class RunnerFileIT {
                 Files.writeString(
                         directory.resolve("work.yaml"),
                         yaml.replace("POOL", pool.name).replace("PORT", "" + broker.port()));
-        return Cli.runToItsEnd(Commands.of("work", "--config", file, List.of(more)).toArray(String[]::new));
+        return Cli.runToItsEnd(
+                Commands.of("work", "--config", file, List.of(more)).toArray(String[]::new));
     }
 
     private void drain(String yaml, Object... more) throws IOException {
@@ -60,7 +61,10 @@ class RunnerFileIT {
         Files.writeString(script, "#!/bin/sh\nprintf '%s|' \"$(cat)\" \"$@\" >\"$0.out\"\n");
         assertThat(script.toFile().setExecutable(true)).isTrue();
 
-        drain(start + "command: [./note.sh, --tls, 'a, b', '', 007]" + (start.startsWith("{") ? "}" : ""));
+        drain(
+                start
+                        + "command: [./note.sh, --tls, 'a, b', '', 007]"
+                        + (start.startsWith("{") ? "}" : ""));
 
         assertThat(directory.resolve("note.sh.out")).hasContent("job|--tls|a, b||007|");
     }
@@ -79,7 +83,9 @@ class RunnerFileIT {
 
     @Test
     void eachItemOfAListIsOneValueOfARepeatableOption() throws IOException {
-        try (var endpoint = new ScriptedEndpoint((request, _) -> request.header("X-A").equals("1, 2") ? 200 : 400)) {
+        try (var endpoint =
+                new ScriptedEndpoint(
+                        (request, _) -> request.header("X-A").equals("1, 2") ? 200 : 400)) {
             drain(
                     "group: POOL\nuntil-empty: true\nheader: ['X-A: 1, 2', 'X-B: 3']",
                     "-b127.0.0.1:" + broker.port(),
