@@ -24,7 +24,7 @@ class RunnerAccessIT {
     }
 
     private static RunningWork work(String group) {
-        return new RunningWork(broker.port("mqtt"), "--group=" + group, "-uann", "--", "true");
+        return new RunningWork(broker.port("mqtt"), "--group=" + group, "--", "true");
     }
 
     @ParameterizedTest
@@ -40,7 +40,7 @@ class RunnerAccessIT {
         assertThat(broker.json("clients refusals").toString())
                 .contains("no rule allows it: $share/%s/%<s/jobs/+".formatted(name));
 
-        assertThat(broker.run("acl add " + topic + " --action subscribe --user ann").status())
+        assertThat(broker.run("acl add " + topic + " --action subscribe").status())
                 .isZero();
 
         try (RunningWork work = work(group)) {

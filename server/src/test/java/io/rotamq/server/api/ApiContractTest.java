@@ -94,6 +94,7 @@ class ApiContractTest {
                     .forEach(action -> stored.call("POST", subscription + action, ""));
             stored.call("POST", subscription + "/seek", "{'to':'earliest'}");
             stored.call("POST", "/backup", "{'directory':'" + data.resolve("backup") + "'}");
+            stored.call("POST", "/backup/saved", "{'time':'2026-01-01T00:00:00Z'}");
             Stream.of(subscription, "/streams/s", "/sharing/rules?share=x")
                     .forEach(path -> stored.call("DELETE", path, ""));
         }
