@@ -74,6 +74,17 @@ backup:
   # The archive to restore, only for `helm template`; see docs/operations/deploy.md.
   restore: ""
 
+# Runs `rotamq apply` after each installation, upgrade and rollback.
+apply:
+  # The text of the file, as from --set-file apply.file=groups.yaml; empty for none.
+  file: ""
+  # A Secret whose key `token` is an admin's token.
+  tokenSecret: ""
+  # The command's options of these names.
+  prune: false
+  discard: false
+  force: false
+
 # Closes the ports between the nodes to other pods.
 networkPolicy: true
 

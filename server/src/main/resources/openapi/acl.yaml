@@ -29,6 +29,25 @@ paths:
           before: {type: [string, integer], description: "A runtime rule's id or number; without it, the rule comes last"}
           force: {type: boolean}
       x-answer: {$ref: "#/components/schemas/AclChange"}
+    patch:
+      operationId: setAclRules
+      summary: Put a list of runtime rules in force on all nodes, in one change
+      description: The first rules get 428 while sessions exist, unless force is true.
+      x-body:
+        type: object
+        required: [rules]
+        properties:
+          rules: {type: array, description: In the order in which they decide, items: {$ref: "#/components/schemas/AclFields"}}
+          prune: {type: boolean, description: "Remove the other runtime rules; otherwise each stays behind the rule that it follows"}
+          force: {type: boolean}
+          dry-run: {type: boolean, description: Check the request and change nothing}
+      x-answer:
+        allOf: [{$ref: "#/components/schemas/AccessChange"}]
+        type: object
+        required: [before, after]
+        properties:
+          before: {type: array, items: {$ref: "#/components/schemas/AclFields"}}
+          after: {type: array, items: {$ref: "#/components/schemas/AclFields"}}
     delete:
       operationId: removeAclRule
       summary: Remove a runtime rule on all nodes

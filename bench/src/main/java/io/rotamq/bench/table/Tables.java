@@ -1,5 +1,6 @@
 package io.rotamq.bench.table;
 
+import io.rotamq.bench.table.stream.ApplyTable;
 import io.rotamq.bench.measure.Plan;
 import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.table.bridge.BridgeTables;
@@ -81,6 +82,7 @@ final class Tables implements Iterable<String> {
         add("delayed", new DelayedTable(), USUAL);
         add("kafka-output", new KafkaOutputTable(), USUAL);
         add("make-durable", new MakeDurableTable(), USUAL);
+        add("apply", new ApplyTable(), USUAL);
         add("database", new DatabaseTable(), USUAL);
         add("slow-member", new SlowMemberTable(), USUAL);
         add("settlement", new SettlementTable(), USUAL);

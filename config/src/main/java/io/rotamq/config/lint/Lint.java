@@ -1,5 +1,6 @@
 package io.rotamq.config.lint;
 
+import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.config.bridge.BridgeDefinition;
 import io.rotamq.config.bridge.BridgeSettings;
 import io.rotamq.config.parser.ConfigurationException;
@@ -53,9 +54,17 @@ public final class Lint {
         CaveatCheck.check(values, Settings.ALL);
         lint.zeroLimits();
         lint.rules();
+        lint.untypedGroups(configuration.streams().declared());
         lint.bridges(configuration);
         lint.deadLetters(configuration);
         lint.exposedAdmin(configuration.admin(), configuration.node().adminAccess());
+    }
+
+    /** Warns of the values in a file that consists of these lists. */
+    public static void checkLists(Values values, List<Setting<List<RawValue.Entry>>> lists)
+            throws ConfigurationException {
+        CaveatCheck.check(values, List.copyOf(lists));
+        strayCharacters(values, lists);
     }
 
     /** The warning for a path that a shell would have expanded. */
@@ -135,6 +144,29 @@ public final class Lint {
                 "0 does not mean unlimited: " + effect + "; allowed: " + limit.type().allowed());
     }
 
+    private void untypedGroups(List<StreamDefinition> streams) throws ConfigurationException {
+        List<RawValue.Entry> entries = values.get(StreamSettings.STREAMS);
+        Setting<?> onReject = OptionSettings.of(GroupOption.ON_REJECT);
+        for (int i = 0; i < entries.size(); i++) {
+            for (RawValue.Entry group : StreamOptions.subscriptions(entries.get(i))) {
+                String rejections =
+                        group.assigned().containsKey(onReject)
+                                ? ""
+                                : ". Unlike a group of rotamq groups create, it also discards the jobs that a worker rejects; to retry them, add on-reject: redeliver";
+                lostOrder(group, streams.get(i)).ifPresent(text -> values.warn(group, text + rejections));
+            }
+        }
+    }
+
+    /** The warning for a group whose author has probably taken the stream's key to keep order. */
+    public static Optional<String> lostOrder(RawValue.Entry group, StreamDefinition stream) {
+        return group.assigned().containsKey(StreamOptions.typeSetting()) || stream.key().equals(RoutingKey.BY_CLIENT_ID)
+                ? Optional.empty()
+                : Optional.of(
+                        "without a type, its jobs run in any order, although stream %s has the key %s; add type: key_shared, or type: shared if that is meant"
+                                .formatted(stream.name(), StreamOptions.describe(stream.key())));
+    }
+
     /** A bridge's queue is that of a session. */
     private void bridges(Configuration configuration) {
         if (configuration.bridges().isEmpty()) {
@@ -187,8 +219,12 @@ public final class Lint {
             RulePatternWarnings.warnings(rule.get(SharingRule.SHARE), rule.get(SharingRule.FILTER))
                     .forEach(warning -> values.warn(entry, warning));
         }
-        for (Setting<List<RawValue.Entry>> list :
-                List.of(SharingSettings.RULES, SecuritySettings.ACL)) {
+        strayCharacters(values, List.of(SharingSettings.RULES, SecuritySettings.ACL));
+    }
+
+    private static void strayCharacters(Values values, List<Setting<List<RawValue.Entry>>> lists)
+            throws ConfigurationException {
+        for (Setting<List<RawValue.Entry>> list : lists) {
             for (RawValue.Entry entry : values.get(list)) {
                 Values rule = values.with(entry.assigned());
                 entry.assigned().keySet().forEach(setting -> strayCharacters(rule, setting));

@@ -1,5 +1,6 @@
 package io.rotamq.config.parser;
 
+import io.rotamq.mqtt.Internal;
 import io.rotamq.formats.text.Tokens;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -50,6 +51,16 @@ public final class Schema {
         Schema schema = of(settings);
         schema.aliases.putAll(aliases);
         aliases.forEach((key, setting) -> schema.byFoldedKey.put(Tokens.fold(key), setting));
+        return schema;
+    }
+
+    /** A copy that also takes these keys. */
+    @Internal
+    public Schema with(Map<String, Setting<?>> otherKeys) {
+        Schema schema = new Schema();
+        schema.byKey.putAll(byKey);
+        schema.byFoldedKey.putAll(byFoldedKey);
+        otherKeys.forEach((key, setting) -> schema.byFoldedKey.put(Tokens.fold(key), setting));
         return schema;
     }
 

@@ -76,7 +76,8 @@ public final class YamlFile {
             ScalarNode name = key(tuple);
             String key = prefix + name.getValue();
             Setting<?> setting = schema.find(key);
-            if (setting != null) {
+            boolean nested = tuple.getValueNode() instanceof MappingNode && schema.isSection(key);
+            if (setting != null && !nested) {
                 value(setting, shown + key, at(name), tuple.getValueNode())
                         .assignOnce(setting, assigned);
             } else if (schema.isSection(key)) {

@@ -343,6 +343,12 @@ public record SecuritySettings(
         return rule(origin, "the rule", Values.of(assigned), true);
     }
 
+    /** The same for an entry of the file of {@code rotamq apply}. */
+    @Internal
+    public static AclRule runtimeRule(RawValue.Entry entry) throws ConfigurationException {
+        return rule(entry.origin(), entry.name(), Values.of(entry.assigned()), true);
+    }
+
     private static AclRule rule(Origin origin, String name, Values fields, boolean hasUsers)
             throws ConfigurationException {
         if (!fields.isSet(ACL_TOPIC)) {

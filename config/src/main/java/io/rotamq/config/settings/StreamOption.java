@@ -392,7 +392,7 @@ public record StreamOption<T>(
     }
 
     /** Its value in the form of a request; null if the stream does not have it. */
-    @Nullable Object describe(StreamDefinition stream) {
+    public @Nullable Object describe(StreamDefinition stream) {
         T value = getter.apply(stream);
         if (value == null) {
             return null;

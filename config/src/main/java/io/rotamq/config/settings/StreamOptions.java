@@ -1,5 +1,6 @@
 package io.rotamq.config.settings;
 
+import io.rotamq.mqtt.Internal;
 import io.rotamq.config.parser.Caveat;
 import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.config.parser.EntryListType;
@@ -88,6 +89,22 @@ public final class StreamOptions {
 
     private StreamOptions() {}
 
+    @Internal
+    public static Setting<SubscriptionType> typeSetting() {
+        return TYPE;
+    }
+
+    @Internal
+    public static Setting<Position> startSetting() {
+        return START;
+    }
+
+    /** The entries of a stream's groups. */
+    @Internal
+    public static List<RawValue.Entry> subscriptions(RawValue.Entry stream) throws ConfigurationException {
+        return Values.of(stream.assigned()).get(SUBSCRIPTIONS);
+    }
+
     /**
      * Reads a stream from a request, a tree of maps, lists and scalars, which overrides the options
      * in {@code base}.
@@ -101,7 +118,7 @@ public final class StreamOptions {
         }
     }
 
-    static StreamDefinition stream(RawValue.Entry entry) throws ConfigurationException {
+    @Internal public static StreamDefinition stream(RawValue.Entry entry) throws ConfigurationException {
         Values values = require(entry, StreamOption.NAME.setting(), StreamOption.TOPICS.setting());
         List<SubscriptionDefinition> subscriptions = new ArrayList<>();
         for (RawValue.Entry each : values.get(SUBSCRIPTIONS)) {

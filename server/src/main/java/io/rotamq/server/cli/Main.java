@@ -1,5 +1,7 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.server.apply.ExportCommand;
+import io.rotamq.server.apply.ApplyCommand;
 import io.rotamq.commands.access.AclCommand;
 import io.rotamq.commands.access.CertCommand;
 import io.rotamq.commands.access.UsersCommand;
@@ -193,6 +195,8 @@ public final class Main implements Callable<Integer> {
         commands.put("passwd", () -> new PasswdCommand(context));
         commands.put("token", () -> TokenCommand.commandLine(context));
         commands.put("groups", () -> GroupsCommand.commandLine(context, subcommand));
+        commands.put("apply", () -> new ApplyCommand(context));
+        commands.put("export", () -> new ExportCommand(context));
         commands.put("sharing", () -> SharingCommand.commandLine(context));
         commands.put("clients", () -> ClientsCommand.commandLine(context));
         commands.put("retained", () -> RetainedCommand.commandLine(context));

@@ -43,6 +43,8 @@ final class Overview {
             Commands to set up:
               context     Save how to reach a broker, for the other commands.
               config      Check or show the configuration.
+              apply       Make groups, streams and access rules match a file.
+              export      Print that file for a running broker.
               cluster     Create a cluster, show it, remove a node, or recover it.
               bridges     Show, pause and resume the bridges to other brokers.
               import      Translate another broker's configuration.

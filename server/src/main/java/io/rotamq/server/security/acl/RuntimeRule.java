@@ -67,6 +67,10 @@ public record RuntimeRule(AclRule rule, BigDecimal rank, AccessRecord record) {
         } else {
             rank = after == null ? before.subtract(BigDecimal.ONE) : between(after, before);
         }
+        return value(rule, rank);
+    }
+
+    public static String value(AclRule rule, BigDecimal rank) {
         return ApiJson.MAPPER.writeValueAsString(
                 new Stored(rank.toPlainString(), new TreeMap<>(rule.texts())));
     }

@@ -32,7 +32,10 @@ public final class AclRoutes implements ApiModule {
     private static final String PATH = "/api/v1/acl";
 
     /** All runtime rules cross the link in one message. */
-    private static final int MAX_RULES = 5_000;
+    static final int MAX_RULES = 5_000;
+
+    static final String FIRST_RULE = "from the first rule on, even if it is removed again, whatever no rule allows is denied";
+    static final String NO_RULE = "no rule is left, so everything is denied; a rule for the topic # allows all but $SYS";
 
     private static final int MAX_RULE_LENGTH = 512;
 
@@ -49,6 +52,7 @@ public final class AclRoutes implements ApiModule {
         return List.of(
                 Route.get(PATH, _ -> list()),
                 Route.post(PATH, this::add),
+                Route.patch(PATH, new AclUpdate(changes, security)),
                 Route.delete(PATH, this::remove),
                 Route.get(PATH + "/test", new AclTestHandler(security)));
     }
@@ -84,10 +88,14 @@ public final class AclRoutes implements ApiModule {
                         .createObjectNode()
                         .put("number", number)
                         .put("id", record == null ? null : record.name());
+        return AccessChanges.withOrigin(putFields(view, rule), record);
+    }
+
+    static ObjectNode putFields(ObjectNode view, AclRule rule) {
         Map<String, String> texts = rule.texts();
         List.of("permission", "action", "topic", "user", "client")
                 .forEach(key -> view.put(key, texts.get(key)));
-        return AccessChanges.withOrigin(view.put("anonymous", rule.anonymous()), record);
+        return view.put("anonymous", rule.anonymous());
     }
 
     private ObjectNode add(ApiRequest request) throws ApiException, IOException {
@@ -113,7 +121,7 @@ public final class AclRoutes implements ApiModule {
                 });
     }
 
-    private static AclRule parse(Map<String, String> fields) throws ApiException {
+    static AclRule parse(Map<String, String> fields) throws ApiException {
         String all = String.join("", fields.values());
         if (all.length() > MAX_RULE_LENGTH || all.chars().anyMatch(Character::isISOControl)) {
             throw ApiException.badRequest(
@@ -129,12 +137,16 @@ public final class AclRoutes implements ApiModule {
         }
     }
 
-    private void check(Change change, Acl acl, AclRule rule, boolean force) throws ApiException {
+    static void requireUsers(AclRule rule, ReloadableSecurity security) throws ApiException {
         if (rule.usesUserName() && !security.settings().verifiesUsers()) {
             throw ApiException.conflict(
                     "the rule is about user names, but without users anybody can claim any: add a"
                             + " user first");
         }
+    }
+
+    private void check(Change change, Acl acl, AclRule rule, boolean force) throws ApiException {
+        requireUsers(rule, security);
         if (acl.runtime().size() >= MAX_RULES) {
             throw ApiException.conflict(
                     "there are " + MAX_RULES + " runtime rules; one with %u can replace many");
@@ -143,8 +155,7 @@ public final class AclRoutes implements ApiModule {
         if (!acl.denies()) {
             change.closesBroker(
                     force,
-                    "from the first rule on, even if it is removed again, whatever no rule allows"
-                            + " is denied",
+                    FIRST_RULE,
                     "each loses the subscriptions and queued messages that this rule does not"
                             + " allow");
         }
@@ -189,9 +200,7 @@ public final class AclRoutes implements ApiModule {
                     request.auditAs(
                             new TreeMap<>(acl.runtime().get(index).rule().texts()).toString());
                     if (acl.rules().size() == 1) {
-                        change.warn(
-                                "no rule is left, so everything is denied; a rule for the topic #"
-                                        + " allows all but $SYS");
+                        change.warn(NO_RULE);
                     }
                 });
     }

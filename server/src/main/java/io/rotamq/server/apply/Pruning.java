@@ -1,0 +1,104 @@
+package io.rotamq.server.apply;
+
+import io.rotamq.commands.remote.AdminClient;
+import io.rotamq.commands.terminal.ExitStatus;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import io.rotamq.commands.remote.RemoteCommand;
+
+/** Plans what becomes of the groups and streams that the file does not have. */
+final class Pruning {
+    private final Plan plan;
+    private final Plan.Consent consent;
+    private final List<String> losses = new ArrayList<>();
+
+    Pruning(Plan plan, Plan.Consent consent) {
+        this.plan = plan;
+        this.consent = consent;
+    }
+
+    void group(BrokerState.Group present) {
+        SubscriptionFilter group = present.subscription().group();
+        String subject = "group " + group.shareName();
+        if (!consent.prune()) {
+            plan.keep(subject);
+            return;
+        }
+        List<String> details = new ArrayList<>(List.of("filter: " + group.filter()));
+        details.addAll(loss(subject, present.unfinished(), "unfinished job"));
+        StreamDefinition rest = plan.catalog().find(present.stream()).orElseThrow().without(group);
+        plan.reduceTo(plan.catalog().with(rest));
+        boolean streamStays = plan.isDeclared(rest.name()) && !present.changing();
+        if (!streamStays && plan.state().endsWithItsGroups(rest)) {
+            remove(rest);
+        }
+        // The route of groups would delete the stream together with its last group.
+        boolean keepsStream = streamStays && plan.state().endsWithItsGroups(rest);
+        plan.add(new Change("delete", subject, details, deletion(present, keepsStream)));
+    }
+
+    private RemoteCommand.Calls deletion(BrokerState.Group group, boolean keepsStream) {
+        String share = group.subscription().share();
+        String filter = group.subscription().filter().toString();
+        if (keepsStream) {
+            String path = Plan.path(group.stream()) + "/subscriptions/" + encoded(share);
+            return broker -> broker.delete(path, Map.of("filter", filter));
+        }
+        String discard = String.valueOf(consent.discard());
+        return broker -> broker.delete(BrokerState.GROUP, Map.of("share", share, "filter", filter, "discard", discard));
+    }
+
+    private static String encoded(String segment) {
+        return URLEncoder.encode(segment, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    void stream(StreamDefinition stream) {
+        String name = stream.name();
+        String subject = "stream " + name;
+        if (plan.isDeclared(name)
+                || plan.state().isConfigured(name)
+                || StreamFields.isTheBrokers(stream)
+                || !stream.subscriptions().isEmpty()) {
+            return;
+        }
+        if (!consent.prune()) {
+            plan.keep(subject);
+        } else if (remove(stream)) {
+            List<String> details = loss(subject, plan.state().messages(name), "message");
+            plan.add(new Change("delete", subject, details, broker -> broker.delete(Plan.path(name), Map.of())));
+        }
+    }
+
+    /** False if it has to stay, because it keeps the dead letters of another stream. */
+    private boolean remove(StreamDefinition stream) {
+        try {
+            plan.reduceTo(plan.catalog().without(stream.name()));
+            return true;
+        } catch (StreamException needed) {
+            return false;
+        }
+    }
+
+    private List<String> loss(String subject, long count, String noun) {
+        if (count == 0) {
+            return List.of();
+        }
+        String amount = count < 0 ? noun + "s that cannot be counted now" : count + " " + noun + (count == 1 ? "" : "s");
+        losses.add(subject + " has " + amount);
+        return List.of("gives up " + amount);
+    }
+
+    void refuseLosses() throws AdminClient.Failed {
+        if (!losses.isEmpty() && !consent.discard()) {
+            throw new AdminClient.Failed(
+                    "nothing was changed: " + ApplyCommand.some(losses) + "; to give them up, add --discard",
+                    ExitStatus.FAILED);
+        }
+    }
+}
