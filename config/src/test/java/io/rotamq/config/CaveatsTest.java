@@ -75,9 +75,16 @@ class CaveatsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"subscriptions[1]: without a type, its jobs run in any order", "discards the jobs that a worker rejects"})
+    @ValueSource(
+            strings = {
+                "subscriptions[1]: without a type, its jobs run in any order",
+                "discards the jobs that a worker rejects"
+            })
     void warnsOfAGroupWithoutATypeOnAKeyedStream(String expected) throws Exception {
-        assertWarns("streams: [{name: s, topics: a, key: topic, subscriptions: [{share: g, filter: a}, {share: h, filter: a, type: shared}]}]", expected);
+        assertWarns(
+                "streams: [{name: s, topics: a, key: topic, subscriptions: [{share: g, filter: a},"
+                        + " {share: h, filter: a, type: shared}]}]",
+                expected);
     }
 
     @ParameterizedTest

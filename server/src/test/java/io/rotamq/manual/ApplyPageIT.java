@@ -13,7 +13,9 @@ class ApplyPageIT {
     void everyCommandPrintsWhatThePageShows(@TempDir Path directory) throws IOException {
         try (Sandbox sandbox = new Sandbox(directory)) {
             Terminal terminal = sandbox.openTerminal();
-            terminal.run("rotamq start >broker.log 2>&1 &\nuntil grep -q ready broker.log; do sleep 0.2; done");
+            terminal.run(
+                    "rotamq start >broker.log 2>&1 &\n"
+                            + "until grep -q ready broker.log; do sleep 0.2; done");
             Page page = Page.read("docs/guides/apply.md");
             while (page.hasNext()) {
                 terminal.run(page.next());

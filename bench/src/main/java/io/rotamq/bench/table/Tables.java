@@ -1,6 +1,5 @@
 package io.rotamq.bench.table;
 
-import io.rotamq.bench.table.stream.ApplyTable;
 import io.rotamq.bench.measure.Plan;
 import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.table.bridge.BridgeTables;
@@ -13,6 +12,7 @@ import io.rotamq.bench.table.cluster.SubscriptionsTable;
 import io.rotamq.bench.table.database.DatabaseTable;
 import io.rotamq.bench.table.jobs.FailingJobTables;
 import io.rotamq.bench.table.reconnect.ReconnectTable;
+import io.rotamq.bench.table.stream.ApplyTable;
 import io.rotamq.bench.table.stream.BacklogTable;
 import io.rotamq.bench.table.stream.DelayedTable;
 import io.rotamq.bench.table.stream.DurableTable;

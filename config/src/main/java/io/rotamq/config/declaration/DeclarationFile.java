@@ -37,10 +37,12 @@ public record DeclarationFile(
         @Nullable List<Declaration<AclRule>> acl,
         List<String> warnings) {
 
-    private static final Setting<List<RawValue.Entry>> GROUPS = section("groups", DeclaredGroup.SCHEMA);
+    private static final Setting<List<RawValue.Entry>> GROUPS =
+            section("groups", DeclaredGroup.SCHEMA);
     private static final Setting<List<RawValue.Entry>> STREAMS =
             section("streams", schemaOf(StreamSettings.STREAMS).with(flagsOf(StreamOption.ALL)));
-    private static final Setting<List<RawValue.Entry>> ACL = section("acl", schemaOf(SecuritySettings.ACL));
+    private static final Setting<List<RawValue.Entry>> ACL =
+            section("acl", schemaOf(SecuritySettings.ACL));
     private static final List<Setting<?>> SECTIONS = List.of(GROUPS, STREAMS, ACL);
 
     private interface Reader<T> {
@@ -58,25 +60,29 @@ public record DeclarationFile(
     /** An option may also be written as its flag is, as in {@code max-age}. */
     static Map<String, Setting<?>> flagsOf(List<StreamOption<?>> options) {
         Map<String, Setting<?>> flags = new HashMap<>();
-        options.forEach(option -> option.flags().forEach(flag -> flags.put(flag, option.setting())));
+        options.forEach(
+                option -> option.flags().forEach(flag -> flags.put(flag, option.setting())));
         return flags;
     }
 
-    /**
-     * @throws ConfigurationException for the first mistake, with its line
-     */
+    /** Fails at the first mistake, and names its line. */
     public static DeclarationFile read(Path file) throws ConfigurationException {
-        Map<Setting<?>, RawValue> assigned = new HashMap<>(YamlFile.read(file, Schema.of(SECTIONS)));
+        Map<Setting<?>, RawValue> assigned =
+                new HashMap<>(YamlFile.read(file, Schema.of(SECTIONS)));
         if (assigned.isEmpty()) {
-            throw new ConfigurationException(file + ": the file has none of groups, streams and acl");
+            throw new ConfigurationException(
+                    file + ": the file has none of groups, streams and acl");
         }
-        if (assigned.get(GROUPS) instanceof RawValue.Table(String key, var entries, Origin origin)) {
-            List<RawValue.Entry> typed = entries.stream().map(DeclaredGroup::withImpliedType).toList();
+        if (assigned.get(GROUPS)
+                instanceof RawValue.Table(String key, var entries, Origin origin)) {
+            List<RawValue.Entry> typed =
+                    entries.stream().map(DeclaredGroup::withImpliedType).toList();
             assigned.put(GROUPS, new RawValue.Table(key, typed, origin));
         }
         Values values = Values.of(assigned);
         var groups = read(values, GROUPS, DeclaredGroup::of, group -> "group " + group.name());
-        var streams = read(values, STREAMS, DeclarationFile::stream, each -> "stream " + each.name());
+        var streams =
+                read(values, STREAMS, DeclarationFile::stream, each -> "stream " + each.name());
         var acl = read(values, ACL, SecuritySettings::runtimeRule, DeclarationFile::describe);
         Lint.checkLists(values, List.of(GROUPS, STREAMS, ACL));
         if (groups != null && streams != null) {
@@ -85,30 +91,41 @@ public record DeclarationFile(
         return new DeclarationFile(groups, streams, acl, values.warnings());
     }
 
-    private static void warnOfLostOrder(Values values, List<Declaration<DeclaredGroup>> groups, List<Declaration<StreamDefinition>> streams) {
+    private static void warnOfLostOrder(
+            Values values,
+            List<Declaration<DeclaredGroup>> groups,
+            List<Declaration<StreamDefinition>> streams) {
         Map<String, StreamDefinition> byName = new HashMap<>();
         streams.forEach(each -> byName.put(each.value().name(), each.value()));
         for (Declaration<DeclaredGroup> group : groups) {
             StreamDefinition stream = byName.get(group.value().stream());
             if (stream != null) {
-                Lint.lostOrder(group.entry(), stream).ifPresent(text -> values.warn(group.entry(), text));
+                Lint.lostOrder(group.entry(), stream)
+                        .ifPresent(text -> values.warn(group.entry(), text));
             }
         }
     }
 
     private static <T> @Nullable List<Declaration<T>> read(
-            Values values, Setting<List<RawValue.Entry>> section, Reader<T> reader, Function<T, String> identity)
+            Values values,
+            Setting<List<RawValue.Entry>> section,
+            Reader<T> reader,
+            Function<T, String> identity)
             throws ConfigurationException {
         if (!values.isSet(section)) {
             return null;
         }
         Map<String, Declaration<T>> all = new LinkedHashMap<>();
         for (RawValue.Entry entry : values.get(section)) {
-            Declaration<T> declared = new Declaration<>(reader.read(entry), entry, schemaOf(section));
+            Declaration<T> declared =
+                    new Declaration<>(reader.read(entry), entry, schemaOf(section));
             String name = identity.apply(declared.value());
             Declaration<T> earlier = all.put(name, declared);
             if (earlier != null) {
-                throw declared.error(name + " is declared twice, first at " + earlier.entry().origin().describe());
+                throw declared.error(
+                        name
+                                + " is declared twice, first at "
+                                + earlier.entry().origin().describe());
             }
         }
         return List.copyOf(all.values());
@@ -118,7 +135,10 @@ public record DeclarationFile(
         StreamDefinition stream = StreamOptions.stream(entry);
         if (!stream.subscriptions().isEmpty()) {
             throw new Declaration<>(stream, entry, schemaOf(STREAMS))
-                    .error("subscriptions: in this file, list them under groups, each with stream: " + stream.name());
+                    .error(
+                            "subscriptions: in this file, list them under groups, each with stream:"
+                                    + " "
+                                    + stream.name());
         }
         return stream;
     }
@@ -133,18 +153,24 @@ public record DeclarationFile(
                         rule.topic(),
                         rule.anonymous() ? " for anonymous clients" : "",
                         rule.user().equals(Glob.ANY) ? "" : " for user " + rule.user().pattern(),
-                        rule.client().equals(Glob.ANY) ? "" : " for client " + rule.client().pattern());
+                        rule.client().equals(Glob.ANY)
+                                ? ""
+                                : " for client " + rule.client().pattern());
     }
 
     /** The fields of an access rule that a file needs, in the order of the reference. */
     public static Map<String, String> withoutDefaults(AclRule rule) {
         Map<String, String> fields = new LinkedHashMap<>();
-        schemaOf(ACL).settings().forEach((key, setting) -> {
-            String text = Objects.requireNonNull(rule.texts().get(key));
-            if (setting.equals(SecuritySettings.ACL_TOPIC) || !text.equals(setting.defaultText())) {
-                fields.put(key, text);
-            }
-        });
+        schemaOf(ACL)
+                .settings()
+                .forEach(
+                        (key, setting) -> {
+                            String text = Objects.requireNonNull(rule.texts().get(key));
+                            if (setting.equals(SecuritySettings.ACL_TOPIC)
+                                    || !text.equals(setting.defaultText())) {
+                                fields.put(key, text);
+                            }
+                        });
         return fields;
     }
 }

@@ -52,10 +52,22 @@ public record DeclaredGroup(
     public static final String TYPE = "type";
 
     private static final Setting<String> NAME =
-            Setting.of("name", ValueType.of("a share name, without /, + and #", (text, _) -> parseName(text)), "-", "")
+            Setting.of(
+                            "name",
+                            ValueType.of(
+                                    "a share name, without /, + and #",
+                                    (text, _) -> parseName(text)),
+                            "-",
+                            "")
                     .with(Caveat.NOT_A_LIST);
     private static final Setting<String> FILTER =
-            Setting.of("filter", ValueType.of("a topic filter, in quotes if it begins with #", (text, _) -> parseFilter(text)), "#", "")
+            Setting.of(
+                            "filter",
+                            ValueType.of(
+                                    "a topic filter, in quotes if it begins with #",
+                                    (text, _) -> parseFilter(text)),
+                            "#",
+                            "")
                     .with(Caveat.NOT_A_LIST);
     private static final Setting<String> STREAM = Setting.of("stream", ValueTypes.text(), "", "");
 
@@ -68,7 +80,14 @@ public record DeclaredGroup(
     static final Schema SCHEMA = schema();
 
     private static Schema schema() {
-        List<Setting<?>> settings = new ArrayList<>(List.of(NAME, FILTER, StreamOptions.typeSetting(), STREAM, StreamOptions.startSetting()));
+        List<Setting<?>> settings =
+                new ArrayList<>(
+                        List.of(
+                                NAME,
+                                FILTER,
+                                StreamOptions.typeSetting(),
+                                STREAM,
+                                StreamOptions.startSetting()));
         OF_STREAM.forEach(option -> settings.add(option.setting()));
         settings.addAll(OptionSettings.of(GroupOption.OF_SUBSCRIPTIONS));
         settings.addAll(OptionSettings.of(OF_RULE));
@@ -108,7 +127,9 @@ public record DeclaredGroup(
         RawValue key = assigned.get(StreamOption.KEY.setting());
         if (key != null) {
             String type = SubscriptionType.KEY_SHARED.label();
-            assigned.putIfAbsent(StreamOptions.typeSetting(), new RawValue.Scalar(key.key(), type, key.origin()));
+            assigned.putIfAbsent(
+                    StreamOptions.typeSetting(),
+                    new RawValue.Scalar(key.key(), type, key.origin()));
         }
         return new RawValue.Entry(entry.name(), entry.origin(), assigned);
     }
@@ -117,22 +138,28 @@ public record DeclaredGroup(
         Values values = Values.of(entry.assigned());
         for (Setting<?> required : List.of(NAME, FILTER)) {
             if (!values.isSet(required)) {
-                throw ConfigurationException.at(entry.origin(), entry.name(), required.key() + " is required");
+                throw ConfigurationException.at(
+                        entry.origin(), entry.name(), required.key() + " is required");
             }
         }
         Map<String, String> given = given(values, GroupOption.OF_SUBSCRIPTIONS);
         putIfSet(values, StreamOptions.typeSetting(), TYPE, given);
         Map<String, String> ofStream = new LinkedHashMap<>();
         OF_STREAM.forEach(option -> putIfSet(values, option.setting(), option.key(), ofStream));
-        Map<String, String> options = defaults(key -> given.containsKey(key) || ofStream.containsKey(key));
+        Map<String, String> options =
+                defaults(key -> given.containsKey(key) || ofStream.containsKey(key));
         options.putAll(given);
         return new DeclaredGroup(
-                new SubscriptionFilter(values.get(NAME), Objects.requireNonNull(TopicFilter.parse(values.get(FILTER)))),
+                new SubscriptionFilter(
+                        values.get(NAME),
+                        Objects.requireNonNull(TopicFilter.parse(values.get(FILTER)))),
                 options,
                 ofStream,
                 given(values, OF_RULE),
                 values.get(STREAM).isBlank() ? null : Tokens.unquote(values.get(STREAM)),
-                values.isSet(StreamOptions.startSetting()) ? values.text(StreamOptions.startSetting()) : null);
+                values.isSet(StreamOptions.startSetting())
+                        ? values.text(StreamOptions.startSetting())
+                        : null);
     }
 
     private static Map<String, String> given(Values values, List<GroupOption<?>> options) {
@@ -141,7 +168,8 @@ public record DeclaredGroup(
         return texts;
     }
 
-    private static <T> void putIfSet(Values values, Setting<T> setting, String key, Map<String, String> texts) {
+    private static <T> void putIfSet(
+            Values values, Setting<T> setting, String key, Map<String, String> texts) {
         if (values.isSet(setting)) {
             texts.put(key, setting.type().show(values.get(setting)));
         }

@@ -1,6 +1,5 @@
 package io.rotamq.config.lint;
 
-import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.config.bridge.BridgeDefinition;
 import io.rotamq.config.bridge.BridgeSettings;
 import io.rotamq.config.parser.ConfigurationException;
@@ -16,6 +15,7 @@ import io.rotamq.config.settings.RetainedSettings;
 import io.rotamq.config.settings.SecuritySettings;
 import io.rotamq.config.settings.SessionSettings;
 import io.rotamq.config.settings.Settings;
+import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.config.settings.StreamSettings;
 import io.rotamq.config.sharing.OptionSettings;
 import io.rotamq.config.sharing.SharingRule;
@@ -152,15 +152,19 @@ public final class Lint {
                 String rejections =
                         group.assigned().containsKey(onReject)
                                 ? ""
-                                : ". Unlike a group of rotamq groups create, it also discards the jobs that a worker rejects; to retry them, add on-reject: redeliver";
-                lostOrder(group, streams.get(i)).ifPresent(text -> values.warn(group, text + rejections));
+                                : ". Unlike a group of rotamq groups create, it also discards the"
+                                      + " jobs that a worker rejects; to retry them, add on-reject:"
+                                      + " redeliver";
+                lostOrder(group, streams.get(i))
+                        .ifPresent(text -> values.warn(group, text + rejections));
             }
         }
     }
 
     /** The warning for a group whose author has probably taken the stream's key to keep order. */
     public static Optional<String> lostOrder(RawValue.Entry group, StreamDefinition stream) {
-        return group.assigned().containsKey(StreamOptions.typeSetting()) || stream.key().equals(RoutingKey.BY_CLIENT_ID)
+        return group.assigned().containsKey(StreamOptions.typeSetting())
+                        || stream.key().equals(RoutingKey.BY_CLIENT_ID)
                 ? Optional.empty()
                 : Optional.of(
                         "without a type, its jobs run in any order, although stream %s has the key %s; add type: key_shared, or type: shared if that is meant"

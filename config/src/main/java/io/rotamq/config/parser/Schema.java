@@ -1,7 +1,7 @@
 package io.rotamq.config.parser;
 
-import io.rotamq.mqtt.Internal;
 import io.rotamq.formats.text.Tokens;
+import io.rotamq.mqtt.Internal;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.rotamq.config.settings;
 
-import io.rotamq.mqtt.Internal;
 import io.rotamq.config.parser.Caveat;
 import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.config.parser.EntryListType;
@@ -27,6 +26,7 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -101,7 +101,8 @@ public final class StreamOptions {
 
     /** The entries of a stream's groups. */
     @Internal
-    public static List<RawValue.Entry> subscriptions(RawValue.Entry stream) throws ConfigurationException {
+    public static List<RawValue.Entry> subscriptions(RawValue.Entry stream)
+            throws ConfigurationException {
         return Values.of(stream.assigned()).get(SUBSCRIPTIONS);
     }
 
@@ -118,7 +119,8 @@ public final class StreamOptions {
         }
     }
 
-    @Internal public static StreamDefinition stream(RawValue.Entry entry) throws ConfigurationException {
+    @Internal
+    public static StreamDefinition stream(RawValue.Entry entry) throws ConfigurationException {
         Values values = require(entry, StreamOption.NAME.setting(), StreamOption.TOPICS.setting());
         List<SubscriptionDefinition> subscriptions = new ArrayList<>();
         for (RawValue.Entry each : values.get(SUBSCRIPTIONS)) {

@@ -20,15 +20,26 @@ import tools.jackson.databind.JsonNode;
 final class AclPlanner {
     static final String PATH = "/api/v1/acl";
     private static final Pattern OF_ONE_RULE = Pattern.compile("(?s)rules\\[(\\d+)]: (.*)");
-    private static final List<String> FIELDS = List.of("user", "anonymous", "client", "action", "topic", "permission");
+    private static final List<String> FIELDS =
+            List.of("user", "anonymous", "client", "action", "topic", "permission");
 
     private AclPlanner() {}
 
-    static void plan(Plan plan, List<Declaration<AclRule>> declared, Plan.Consent consent, AdminClient broker)
+    static void plan(
+            Plan plan,
+            List<Declaration<AclRule>> declared,
+            Plan.Consent consent,
+            AdminClient broker)
             throws ConfigurationException, AdminClient.Failed {
         List<AclRule> listed = declared.stream().map(Declaration::value).toList();
         Map<String, Object> request =
-                Map.of("rules", listed.stream().map(AclRule::texts).toList(), "prune", consent.prune(), "force", consent.force());
+                Map.of(
+                        "rules",
+                        listed.stream().map(AclRule::texts).toList(),
+                        "prune",
+                        consent.prune(),
+                        "force",
+                        consent.force());
         Map<String, Object> trial = new HashMap<>(request);
         trial.put("dry-run", true);
         JsonNode answer;
@@ -45,7 +56,12 @@ final class AclPlanner {
         List<AclRule> after = rules(answer.path("after").values());
         without(after, listed).forEach(rule -> plan.keep(DeclarationFile.describe(rule)));
         if (!before.equals(after)) {
-            plan.add(new Change("change", "access rules", details(before, after), client -> client.patch(PATH, request)));
+            plan.add(
+                    new Change(
+                            "change",
+                            "access rules",
+                            details(before, after),
+                            client -> client.patch(PATH, request)));
         }
     }
 

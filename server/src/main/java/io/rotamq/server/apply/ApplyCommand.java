@@ -23,13 +23,18 @@ import tools.jackson.databind.node.ObjectNode;
         name = "apply",
         headerHeading = "Example:%n  rotamq apply groups.yaml --dry-run%n%n",
         description = {
-            "Makes the durable groups, streams and access rules of a running broker match a file, and prints the differences.",
-            "It checks the whole file before it changes anything, and changes nothing the second time. rotamq export writes such a file."
+            "Makes the durable groups, streams and access rules of a running broker match a file,"
+                    + " and prints the differences.",
+            "It checks the whole file before it changes anything, and changes nothing the second"
+                    + " time. rotamq export writes such a file."
         })
 public final class ApplyCommand extends JsonApiCommand {
     private static final int MAX_NAMED = 10;
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "YAML with groups, streams and acl; - for standard input.")
+    @Parameters(
+            index = "0",
+            paramLabel = "FILE",
+            description = "YAML with groups, streams and acl; - for standard input.")
     private Path path = Path.of("");
 
     @Option(names = "--dry-run", description = "Print the differences, and change nothing.")
@@ -37,15 +42,22 @@ public final class ApplyCommand extends JsonApiCommand {
 
     @Option(
             names = "--prune",
-            description = "Also delete the groups, streams and access rules that the file does not list, if it has that section.")
+            description =
+                    "Also delete the groups, streams and access rules that the file does not list,"
+                            + " if it has that section.")
     private boolean prune;
 
-    @Option(names = "--discard", description = "With --prune: give up the unfinished jobs and messages of what is deleted.")
+    @Option(
+            names = "--discard",
+            description =
+                    "With --prune: give up the unfinished jobs and messages of what is deleted.")
     private boolean discard;
 
     @Option(
             names = "--force",
-            description = "Add the first access rules although sessions lose the subscriptions and queued messages that they do not allow.")
+            description =
+                    "Add the first access rules although sessions lose the subscriptions and queued"
+                            + " messages that they do not allow.")
     private boolean force;
 
     private @Nullable DeclarationFile file;
@@ -75,7 +87,11 @@ public final class ApplyCommand extends JsonApiCommand {
     protected void execute(AdminClient broker) throws AdminClient.Failed {
         Plan plan;
         try {
-            plan = Plan.of(Objects.requireNonNull(file), new Plan.Consent(prune, discard, force), broker);
+            plan =
+                    Plan.of(
+                            Objects.requireNonNull(file),
+                            new Plan.Consent(prune, discard, force),
+                            broker);
         } catch (ConfigurationException e) {
             throw new AdminClient.Failed(String.valueOf(e.getMessage()), ExitStatus.USAGE);
         }
@@ -86,7 +102,10 @@ public final class ApplyCommand extends JsonApiCommand {
             if (!dryRun) {
                 make(change, broker, made.size(), changes.size());
             }
-            ObjectNode view = made.addObject().put("action", change.action()).put("subject", change.subject());
+            ObjectNode view =
+                    made.addObject()
+                            .put("action", change.action())
+                            .put("subject", change.subject());
             change.details().forEach(view.putArray("details")::add);
             if (!printsJson()) {
                 printLine(change.action() + " " + change.subject());
@@ -97,13 +116,15 @@ public final class ApplyCommand extends JsonApiCommand {
         print(report);
     }
 
-    private static void make(Change change, AdminClient broker, int made, int all) throws AdminClient.Failed {
+    private static void make(Change change, AdminClient broker, int made, int all)
+            throws AdminClient.Failed {
         try {
             change.calls().execute(broker);
         } catch (AdminClient.Failed e) {
             throw new AdminClient.Failed(
                     "cannot %s %s: %s. %d of %d changes were made; apply the file again for the rest"
-                            .formatted(change.action(), change.subject(), e.getMessage(), made, all),
+                            .formatted(
+                                    change.action(), change.subject(), e.getMessage(), made, all),
                     ExitStatus.FAILED);
         }
     }
@@ -115,7 +136,10 @@ public final class ApplyCommand extends JsonApiCommand {
         if (count == 0) {
             printLine("Nothing to change.");
         } else {
-            printLine(dryRun ? "Without --dry-run, this makes " + changes + "." : "Made " + changes + ".");
+            printLine(
+                    dryRun
+                            ? "Without --dry-run, this makes " + changes + "."
+                            : "Made " + changes + ".");
         }
         List<String> kept = report.path("kept").valueStream().map(JsonNode::asString).toList();
         if (!kept.isEmpty()) {

@@ -40,7 +40,12 @@ public final class BrokerState {
      * @param unfinished its backlog; negative if that cannot be counted now
      * @param configured whether the broker's configuration file declares it
      */
-    record Group(SubscriptionDefinition subscription, String stream, long unfinished, boolean configured, boolean changing) {}
+    record Group(
+            SubscriptionDefinition subscription,
+            String stream,
+            long unfinished,
+            boolean configured,
+            boolean changing) {}
 
     private BrokerState() {}
 
@@ -58,11 +63,14 @@ public final class BrokerState {
             }
         } catch (StreamException e) {
             throw new AdminClient.Failed(
-                    "this version of rotamq cannot read the broker's streams: " + e.getMessage(), ExitStatus.FAILED);
+                    "this version of rotamq cannot read the broker's streams: " + e.getMessage(),
+                    ExitStatus.FAILED);
         }
         for (JsonNode rule : broker.get("/sharing/rules", Map.of()).path("rules")) {
             if (rule.path("origin").asString("").equals("running")) {
-                state.rules.put(rule.path("share").asString("") + "/" + rule.path("filter").asString(""), rule);
+                state.rules.put(
+                        rule.path("share").asString("") + "/" + rule.path("filter").asString(""),
+                        rule);
             }
         }
         return state;
@@ -70,7 +78,8 @@ public final class BrokerState {
 
     private void add(JsonNode view) throws StreamException {
         StreamDefinition stream =
-                StreamOptions.stream(Map.of(), fields(view, StreamOption.ALL.stream().map(StreamOption::key)));
+                StreamOptions.stream(
+                        Map.of(), fields(view, StreamOption.ALL.stream().map(StreamOption::key)));
         boolean counted = view.path("unavailable-partitions").isEmpty();
         for (JsonNode each : view.path("subscriptions")) {
             Stream<String> keys =
@@ -78,10 +87,13 @@ public final class BrokerState {
                             Stream.of("share", "filter", DeclaredGroup.TYPE),
                             GroupOption.OF_SUBSCRIPTIONS.stream().map(GroupOption::key));
             SubscriptionDefinition subscription =
-                    StreamOptions.subscription(Map.of(), fields(each, keys)).withPaused(each.path("paused").asBoolean(false));
+                    StreamOptions.subscription(Map.of(), fields(each, keys))
+                            .withPaused(each.path("paused").asBoolean(false));
             stream = stream.with(subscription);
             long unfinished = counted ? each.path("lag").asLong(0) : -1;
-            groups.put(subscription.group(), new Group(subscription, stream.name(), unfinished, isConfigured(each), false));
+            groups.put(
+                    subscription.group(),
+                    new Group(subscription, stream.name(), unfinished, isConfigured(each), false));
         }
         streams.put(stream.name(), stream);
         views.put(stream.name(), view);
@@ -102,14 +114,19 @@ public final class BrokerState {
     }
 
     /** Moves a group into the stream that is reserved for it, as the broker will. */
-    private void finishChange(JsonNode reserved, AdminClient broker) throws AdminClient.Failed, StreamException {
+    private void finishChange(JsonNode reserved, AdminClient broker)
+            throws AdminClient.Failed, StreamException {
         String share = reserved.path("reserved-for").asString().split("/", 3)[1];
         String filter = reserved.path("reserved-for").asString().split("/", 3)[2];
         JsonNode view = broker.get(GROUP, Map.of("share", share, "filter", filter));
         JsonNode change = view.path("change");
-        Group old = groups.remove(SubscriptionFilter.parse("$share/" + share + "/" + view.path("filter").asString("")));
+        Group old =
+                groups.remove(
+                        SubscriptionFilter.parse(
+                                "$share/" + share + "/" + view.path("filter").asString("")));
         if (old == null || !change.isObject()) {
-            throw new AdminClient.Failed("the group " + share + " has changed meanwhile; try again", ExitStatus.FAILED);
+            throw new AdminClient.Failed(
+                    "the group " + share + " has changed meanwhile; try again", ExitStatus.FAILED);
         }
         SubscriptionDefinition next =
                 StreamOptions.subscription(
@@ -128,7 +145,8 @@ public final class BrokerState {
                     StreamDefinition rest = stream.without(old.subscription().group());
                     return endsWithItsGroups(rest) ? null : rest;
                 });
-        long unfinished = change.path("earlier-jobs").asLong(0) + change.path("later-jobs").asLong(0);
+        long unfinished =
+                change.path("earlier-jobs").asLong(0) + change.path("later-jobs").asLong(0);
         groups.put(next.group(), new Group(next, name, unfinished, false, true));
     }
 
@@ -158,7 +176,9 @@ public final class BrokerState {
 
     /** Negative if they cannot be counted now. */
     long messages(String stream) {
-        return view(stream).path("unavailable-partitions").isEmpty() ? view(stream).path("messages").asLong(0) : -1;
+        return view(stream).path("unavailable-partitions").isEmpty()
+                ? view(stream).path("messages").asLong(0)
+                : -1;
     }
 
     private JsonNode view(String stream) {
@@ -167,7 +187,9 @@ public final class BrokerState {
 
     /** The options that govern SUBSCRIBE, as far as the group's own sharing rule sets them. */
     Map<String, String> admission(SubscriptionFilter group) {
-        JsonNode rule = rules.getOrDefault(group.shareName() + "/" + group.filter(), MissingNode.getInstance());
+        JsonNode rule =
+                rules.getOrDefault(
+                        group.shareName() + "/" + group.filter(), MissingNode.getInstance());
         Map<String, String> texts = new LinkedHashMap<>();
         for (String key : GroupOption.keysIn(GroupOption.Scope.ADMISSION)) {
             if (rule.hasNonNull(key)) {

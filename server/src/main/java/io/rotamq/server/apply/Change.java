@@ -17,20 +17,34 @@ import org.jspecify.annotations.Nullable;
 record Change(String action, String subject, List<String> details, RemoteCommand.Calls calls) {
 
     /** The values of {@code wanted} that differ; null for those that it does not have. */
-    static Map<String, @Nullable Object> differences(Map<String, ?> present, Map<String, ?> wanted) {
+    static Map<String, @Nullable Object> differences(
+            Map<String, ?> present, Map<String, ?> wanted) {
         Map<String, @Nullable Object> different = new LinkedHashMap<>(wanted);
-        different.entrySet().removeIf(each -> Objects.equals(each.getValue(), present.get(each.getKey())));
-        present.keySet().stream().filter(key -> !wanted.containsKey(key)).forEach(key -> different.put(key, null));
+        different
+                .entrySet()
+                .removeIf(each -> Objects.equals(each.getValue(), present.get(each.getKey())));
+        present.keySet().stream()
+                .filter(key -> !wanted.containsKey(key))
+                .forEach(key -> different.put(key, null));
         return different;
     }
 
     static List<String> lines(Map<String, ?> fields) {
-        return fields.entrySet().stream().map(each -> each.getKey() + ": " + shown(each.getValue())).toList();
+        return fields.entrySet().stream()
+                .map(each -> each.getKey() + ": " + shown(each.getValue()))
+                .toList();
     }
 
-    static List<String> lines(Map<String, ?> present, Map<String, ? extends @Nullable Object> differences) {
+    static List<String> lines(
+            Map<String, ?> present, Map<String, ? extends @Nullable Object> differences) {
         return differences.keySet().stream()
-                .map(key -> key + ": " + shown(present.get(key)) + " -> " + shown(differences.get(key)))
+                .map(
+                        key ->
+                                key
+                                        + ": "
+                                        + shown(present.get(key))
+                                        + " -> "
+                                        + shown(differences.get(key)))
                 .toList();
     }
 

@@ -37,7 +37,13 @@ record Export(BrokerState state, List<AclRule> acl) {
                 .forEach(each -> groups.add(group(each, catalog)));
         yaml.append(groups.isEmpty() ? "groups: []\n" : "");
         section("groups", groups, yaml);
-        section("streams", catalog.streams().stream().filter(this::isListed).map(StreamFields::withoutDefaults).toList(), yaml);
+        section(
+                "streams",
+                catalog.streams().stream()
+                        .filter(this::isListed)
+                        .map(StreamFields::withoutDefaults)
+                        .toList(),
+                yaml);
         section("acl", acl.stream().map(DeclarationFile::withoutDefaults).toList(), yaml);
         return yaml.toString();
     }
@@ -46,8 +52,12 @@ record Export(BrokerState state, List<AclRule> acl) {
         if (state.isConfigured(stream.name()) || StreamFields.isOwnedByItsGroup(stream)) {
             return false;
         }
-        boolean untouched = stream.retention().equals(Retention.FOREVER) || stream.name().equals(DefaultDeadLetters.NAME);
-        return !StreamFields.isTheBrokers(stream) || !untouched || !stream.subscriptions().isEmpty();
+        boolean untouched =
+                stream.retention().equals(Retention.FOREVER)
+                        || stream.name().equals(DefaultDeadLetters.NAME);
+        return !StreamFields.isTheBrokers(stream)
+                || !untouched
+                || !stream.subscriptions().isEmpty();
     }
 
     private Map<String, ?> group(BrokerState.Group group, Catalog catalog) {
@@ -62,9 +72,13 @@ record Export(BrokerState state, List<AclRule> acl) {
             fields.put("stream", stream.name());
         }
         Map<String, String> ofStream = own ? ofStream(stream, subscription.type()) : Map.of();
-        fields.putAll(withoutDefaults(ofStream, DeclaredGroup.texts(subscription.type(), subscription.options())));
+        fields.putAll(
+                withoutDefaults(
+                        ofStream,
+                        DeclaredGroup.texts(subscription.type(), subscription.options())));
         if (!own && !stream.key().equals(RoutingKey.BY_CLIENT_ID)) {
-            fields.putIfAbsent(DeclaredGroup.TYPE, subscription.type().label()); // or it is warned of
+            fields.putIfAbsent(
+                    DeclaredGroup.TYPE, subscription.type().label()); // or it is warned of
         }
         Map<String, String> admission = state.admission(subscription.group());
         admission.entrySet().removeAll(BrokerState.defaultAdmission().entrySet());
@@ -86,17 +100,22 @@ record Export(BrokerState state, List<AclRule> acl) {
     }
 
     /** The given options, and those of the others whose value would not follow from them. */
-    static Map<String, String> withoutDefaults(Map<String, String> given, Map<String, String> options) {
+    static Map<String, String> withoutDefaults(
+            Map<String, String> given, Map<String, String> options) {
         Map<String, String> plain = DeclaredGroup.defaults(given::containsKey);
         Map<String, String> defaults =
-                DeclaredGroup.defaults(key -> given.containsKey(key) || !Objects.equals(options.get(key), plain.get(key)));
+                DeclaredGroup.defaults(
+                        key ->
+                                given.containsKey(key)
+                                        || !Objects.equals(options.get(key), plain.get(key)));
         Map<String, String> fields = new LinkedHashMap<>(given);
         fields.putAll(options);
         fields.entrySet().removeAll(defaults.entrySet());
         return fields;
     }
 
-    private static void section(String name, List<? extends Map<String, ?>> entries, StringBuilder yaml) {
+    private static void section(
+            String name, List<? extends Map<String, ?>> entries, StringBuilder yaml) {
         if (entries.isEmpty()) {
             return;
         }

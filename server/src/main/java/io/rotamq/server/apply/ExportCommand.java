@@ -17,8 +17,10 @@ import tools.jackson.databind.JsonNode;
         name = "export",
         headerHeading = "Example:%n  rotamq export > groups.yaml%n%n",
         description = {
-            "Prints the durable groups, streams and access rules of a running broker as a file for rotamq apply.",
-            "It leaves out defaults, users and other secrets, and what the configuration file declares."
+            "Prints the durable groups, streams and access rules of a running broker as a file for"
+                    + " rotamq apply.",
+            "It leaves out defaults, users and other secrets, and what the configuration file"
+                    + " declares."
         })
 public final class ExportCommand extends ApiCommand {
     public ExportCommand(CommandContext context) {
@@ -29,7 +31,11 @@ public final class ExportCommand extends ApiCommand {
     protected void execute(AdminClient broker) throws AdminClient.Failed {
         BrokerState state = BrokerState.read(broker);
         List<JsonNode> runtime =
-                broker.get(AclPlanner.PATH, Map.of()).path("items").valueStream().filter(rule -> rule.hasNonNull("id")).toList();
+                broker.get(AclPlanner.PATH, Map.of())
+                        .path("items")
+                        .valueStream()
+                        .filter(rule -> rule.hasNonNull("id"))
+                        .toList();
         try {
             context.out().print(new Export(state, AclPlanner.rules(runtime)).yaml());
             context.out().flush();
@@ -40,7 +46,11 @@ public final class ExportCommand extends ApiCommand {
         for (BrokerState.Group group : state.groups()) {
             String name = group.subscription().share();
             if (!group.configured() && !names.add(name)) {
-                context.warn("several groups are named " + name + ", and rotamq apply takes only one of a name; remove the others from the file");
+                context.warn(
+                        "several groups are named "
+                                + name
+                                + ", and rotamq apply takes only one of a name; remove the others"
+                                + " from the file");
             }
         }
     }

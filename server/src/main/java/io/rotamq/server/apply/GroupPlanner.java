@@ -31,7 +31,8 @@ final class GroupPlanner {
     private static final String FILTER = "filter";
 
     /** With another value of one of these, a group goes on in a new stream. */
-    private static final List<String> MOVING = List.of(FILTER, StreamOption.KEY.key(), StreamOption.PARTITIONS.key());
+    private static final List<String> MOVING =
+            List.of(FILTER, StreamOption.KEY.key(), StreamOption.PARTITIONS.key());
 
     private final Plan plan;
     private final AdminClient broker;
@@ -48,11 +49,13 @@ final class GroupPlanner {
         }
     }
 
-    GroupPlanner(Plan plan, AdminClient broker, List<Declaration<DeclaredGroup>> groups) throws ConfigurationException {
+    GroupPlanner(Plan plan, AdminClient broker, List<Declaration<DeclaredGroup>> groups)
+            throws ConfigurationException {
         this.plan = plan;
         this.broker = broker;
         Map<String, List<BrokerState.Group>> byName =
-                plan.state().groups().stream().collect(Collectors.groupingBy(each -> each.subscription().share()));
+                plan.state().groups().stream()
+                        .collect(Collectors.groupingBy(each -> each.subscription().share()));
         for (Declaration<DeclaredGroup> declared : groups) {
             List<BrokerState.Group> named = byName.get(declared.value().name());
             if (named == null) {
@@ -63,7 +66,8 @@ final class GroupPlanner {
         }
     }
 
-    private static BrokerState.Group choose(Declaration<DeclaredGroup> declared, List<BrokerState.Group> named)
+    private static BrokerState.Group choose(
+            Declaration<DeclaredGroup> declared, List<BrokerState.Group> named)
             throws ConfigurationException {
         for (BrokerState.Group each : named) {
             if (named.size() == 1 || each.subscription().group().equals(declared.value().group())) {
@@ -72,12 +76,14 @@ final class GroupPlanner {
         }
         throw declared.error(
                 "filter: the broker has several groups of this name, with the filters %s; write one of them, or delete the others first"
-                        .formatted(named.stream().map(each -> each.subscription().filter()).toList()));
+                        .formatted(
+                                named.stream().map(each -> each.subscription().filter()).toList()));
     }
 
     /** The broker's groups that neither this file nor its configuration file has. */
     List<BrokerState.Group> unlisted() {
-        Set<SubscriptionFilter> listed = existing.stream().map(Existing::group).collect(Collectors.toSet());
+        Set<SubscriptionFilter> listed =
+                existing.stream().map(Existing::group).collect(Collectors.toSet());
         return plan.state().groups().stream()
                 .filter(each -> !each.configured() && !listed.contains(each.subscription().group()))
                 .toList();
@@ -89,7 +95,8 @@ final class GroupPlanner {
         }
     }
 
-    private void create(Declaration<DeclaredGroup> declared) throws ConfigurationException, AdminClient.Failed {
+    private void create(Declaration<DeclaredGroup> declared)
+            throws ConfigurationException, AdminClient.Failed {
         DeclaredGroup wanted = declared.value();
         Map<String, String> request = new LinkedHashMap<>(wanted.ofStream());
         request.putAll(wanted.options());
@@ -98,7 +105,9 @@ final class GroupPlanner {
         }
         GroupConversion.Outcome outcome;
         try {
-            outcome = GroupConversion.ofPool(wanted.group(), GroupSettings.DEFAULTS, request).plan(plan.catalog());
+            outcome =
+                    GroupConversion.ofPool(wanted.group(), GroupSettings.DEFAULTS, request)
+                            .plan(plan.catalog());
         } catch (StreamException e) {
             throw declared.error(e.getMessage().replace("--stream NAME", "stream: NAME"));
         }
@@ -106,7 +115,8 @@ final class GroupPlanner {
         plan.tryOut(declared, plan.catalog().with(stream));
         checkRule(declared, wanted.ofRule().keySet());
 
-        Map<String, String> shown = new LinkedHashMap<>(Map.of(FILTER, wanted.group().filter().toString()));
+        Map<String, String> shown =
+                new LinkedHashMap<>(Map.of(FILTER, wanted.group().filter().toString()));
         shown.putAll(Export.withoutDefaults(wanted.ofStream(), wanted.options()));
         shown.putAll(wanted.ofRule());
         shown.put("stream", stream.name() + (outcome.streamCreated() ? " (new)" : ""));
@@ -119,7 +129,12 @@ final class GroupPlanner {
         if (wanted.start() != null && !isPlain(wanted.group())) {
             request.put("start", wanted.start());
         }
-        plan.add(new Change("create", "group " + wanted.name(), Change.lines(shown), client -> post(client, request, wanted.group())));
+        plan.add(
+                new Change(
+                        "create",
+                        "group " + wanted.name(),
+                        Change.lines(shown),
+                        client -> post(client, request, wanted.group())));
     }
 
     /** A plain group goes on where it is. */
@@ -135,16 +150,21 @@ final class GroupPlanner {
     }
 
     /** Each request waits a few seconds for the backlog of a plain group to move. */
-    private static void post(AdminClient client, Map<String, String> request, SubscriptionFilter group) throws AdminClient.Failed {
+    private static void post(
+            AdminClient client, Map<String, String> request, SubscriptionFilter group)
+            throws AdminClient.Failed {
         JsonNode answer = client.post(CREATE, request);
         while (answer.has("moving")) {
             answer = client.post(CREATE, query(group));
         }
     }
 
-    private static void checkRule(Declaration<DeclaredGroup> declared, Set<String> keys) throws ConfigurationException {
+    private static void checkRule(Declaration<DeclaredGroup> declared, Set<String> keys)
+            throws ConfigurationException {
         if (!keys.isEmpty() && declared.value().group().toString().contains("*")) {
-            throw declared.error(keys.iterator().next() + ": cannot be set for a group with * in its name or filter");
+            throw declared.error(
+                    keys.iterator().next()
+                            + ": cannot be set for a group with * in its name or filter");
         }
     }
 
@@ -153,7 +173,8 @@ final class GroupPlanner {
         List<Existing> staying = new ArrayList<>();
         for (Existing each : existing) {
             Map<String, Object> present = ofStream(each, streamOf(each));
-            if (Collections.disjoint(Change.differences(present, wanted(each, false)).keySet(), MOVING)) {
+            if (Collections.disjoint(
+                    Change.differences(present, wanted(each, false)).keySet(), MOVING)) {
                 staying.add(each);
             } else {
                 change(each);
@@ -169,9 +190,13 @@ final class GroupPlanner {
     }
 
     private static Map<String, Object> ofStream(Existing group, StreamDefinition stream) {
-        Map<String, Object> fields = new LinkedHashMap<>(Map.of(FILTER, group.group().filter().toString()));
+        Map<String, Object> fields =
+                new LinkedHashMap<>(Map.of(FILTER, group.group().filter().toString()));
         Map<String, Object> all = StreamFields.of(stream);
-        DeclaredGroup.OF_STREAM.stream().map(StreamOption::key).filter(all::containsKey).forEach(key -> fields.put(key, all.get(key)));
+        DeclaredGroup.OF_STREAM.stream()
+                .map(StreamOption::key)
+                .filter(all::containsKey)
+                .forEach(key -> fields.put(key, all.get(key)));
         return fields;
     }
 
@@ -179,7 +204,8 @@ final class GroupPlanner {
      * What the file leaves out has its default in a group's own stream, and stays in any other. The
      * key always stays, since the default would put the jobs in another order.
      */
-    private Map<String, Object> wanted(Existing group, boolean ownStream) throws ConfigurationException {
+    private Map<String, Object> wanted(Existing group, boolean ownStream)
+            throws ConfigurationException {
         StreamDefinition stream = streamOf(group);
         DeclaredGroup wanted = group.wanted();
         if (!ownStream && wanted.ofStream().isEmpty() && wanted.group().equals(group.group())) {
@@ -192,7 +218,8 @@ final class GroupPlanner {
             base.put(StreamOption.KEY.key(), StreamOptions.describe(stream.key()));
         }
         try {
-            Map<String, Object> fields = ofStream(group, StreamOptions.stream(base, wanted.ofStream()));
+            Map<String, Object> fields =
+                    ofStream(group, StreamOptions.stream(base, wanted.ofStream()));
             fields.put(FILTER, wanted.group().filter().toString());
             return fields;
         } catch (StreamException e) {
@@ -203,7 +230,9 @@ final class GroupPlanner {
     private void change(Existing group) throws ConfigurationException, AdminClient.Failed {
         StreamDefinition stream = streamOf(group);
         boolean own =
-                !plan.isDeclared(stream.name()) && !plan.state().isConfigured(stream.name()) && StreamFields.isOwnedByItsGroup(stream);
+                !plan.isDeclared(stream.name())
+                        && !plan.state().isConfigured(stream.name())
+                        && StreamFields.isOwnedByItsGroup(stream);
         Map<String, Object> present = ofStream(group, stream);
         Map<String, @Nullable Object> ofGate = Change.differences(present, wanted(group, own));
         Map<String, @Nullable Object> ofGroup = new LinkedHashMap<>(ofGate);
@@ -217,8 +246,12 @@ final class GroupPlanner {
         }
         ofGroup.putAll(differentOptions(group, present));
         checkStream(group, own, moves, ofGate.keySet());
-        if (group.present().changing() && (moves || !ofGate.isEmpty() || ofGroup.containsKey(DeclaredGroup.TYPE))) {
-            throw group.declared().error("it has yet to finish the jobs from before its last change; see rotamq groups show, and apply the file after that");
+        if (group.present().changing()
+                && (moves || !ofGate.isEmpty() || ofGroup.containsKey(DeclaredGroup.TYPE))) {
+            throw group.declared()
+                    .error(
+                            "it has yet to finish the jobs from before its last change; see rotamq"
+                                    + " groups show, and apply the file after that");
         }
         if (ofGroup.isEmpty() && ofGate.isEmpty()) {
             return;
@@ -237,7 +270,10 @@ final class GroupPlanner {
         plan.add(new Change("change", subject, details, patches(group, ofGate, ofGroup)));
     }
 
-    private static RemoteCommand.Calls patches(Existing group, Map<String, @Nullable Object> ofGate, Map<String, @Nullable Object> ofGroup) {
+    private static RemoteCommand.Calls patches(
+            Existing group,
+            Map<String, @Nullable Object> ofGate,
+            Map<String, @Nullable Object> ofGroup) {
         return client -> {
             // First, because a new stream takes these over.
             if (!ofGate.isEmpty()) {
@@ -250,9 +286,11 @@ final class GroupPlanner {
     }
 
     /** Also adds the present values of these options to {@code present}. */
-    private Map<String, @Nullable Object> differentOptions(Existing group, Map<String, Object> present) {
+    private Map<String, @Nullable Object> differentOptions(
+            Existing group, Map<String, Object> present) {
         SubscriptionDefinition subscription = group.present().subscription();
-        Map<String, String> before = DeclaredGroup.texts(subscription.type(), subscription.options());
+        Map<String, String> before =
+                DeclaredGroup.texts(subscription.type(), subscription.options());
         before.putAll(BrokerState.defaultAdmission());
         before.put(GroupOption.PAUSED.key(), String.valueOf(subscription.paused()));
         Map<String, String> after = new LinkedHashMap<>(before);
@@ -284,15 +322,19 @@ final class GroupPlanner {
                             .formatted(present));
         }
         if (moves && !broker.get(BrokerState.GROUP, query(group.group())).has("change")) {
-            throw declared.error("this broker cannot change the filter, key or partitions of a group; upgrade it, or give the group another name");
+            throw declared.error(
+                    "this broker cannot change the filter, key or partitions of a group; upgrade"
+                            + " it, or give the group another name");
         }
     }
 
-    private void tryOut(Existing group, Map<String, @Nullable Object> ofGate, boolean moves) throws ConfigurationException {
+    private void tryOut(Existing group, Map<String, @Nullable Object> ofGate, boolean moves)
+            throws ConfigurationException {
         try {
             StreamDefinition stream = streamOf(group);
             SubscriptionDefinition next =
-                    StreamOptions.subscription(query(group.wanted().group()), group.wanted().options());
+                    StreamOptions.subscription(
+                            query(group.wanted().group()), group.wanted().options());
             Map<String, Object> fields = StreamFields.of(stream);
             Catalog catalog = plan.catalog().merge(StreamOptions.stream(fields, ofGate));
             stream = catalog.get(stream.name());
@@ -301,16 +343,21 @@ final class GroupPlanner {
                 return;
             }
             if (stream.gate().sequence() != null) {
-                throw StreamException.conflict("the filter, key and partitions of a group with sequence cannot be changed");
+                throw StreamException.conflict(
+                        "the filter, key and partitions of a group with sequence cannot be"
+                                + " changed");
             }
             String name = catalog.freeName(next.share(), "");
             StreamDefinition successor =
-                    StreamOptions.stream(Map.of("name", name, "topics", List.of(next.filter().toString())), Map.of());
+                    StreamOptions.stream(
+                            Map.of("name", name, "topics", List.of(next.filter().toString())),
+                            Map.of());
             StreamDefinition rest = stream.without(group.group());
             catalog = catalog.with(rest).with(successor.with(next));
             if (plan.isDeclared(rest.name()) && plan.state().endsWithItsGroups(rest)) {
                 throw StreamException.conflict(
-                        "stream %s ends when this group leaves it; remove it from streams".formatted(rest.name()));
+                        "stream %s ends when this group leaves it; remove it from streams"
+                                .formatted(rest.name()));
             }
             plan.tryOut(group.declared(), catalog);
         } catch (StreamException e) {
@@ -319,6 +366,7 @@ final class GroupPlanner {
     }
 
     private static Map<String, String> query(SubscriptionFilter group) {
-        return Map.of("share", String.valueOf(group.shareName()), FILTER, group.filter().toString());
+        return Map.of(
+                "share", String.valueOf(group.shareName()), FILTER, group.filter().toString());
     }
 }

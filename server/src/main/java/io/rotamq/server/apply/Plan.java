@@ -41,10 +41,14 @@ final class Plan {
     static Plan of(DeclarationFile file, Consent consent, AdminClient broker)
             throws ConfigurationException, AdminClient.Failed {
         Plan plan = new Plan(BrokerState.read(broker));
-        for (Declaration<StreamDefinition> stream : Objects.requireNonNullElse(file.streams(), List.<Declaration<StreamDefinition>>of())) {
+        for (Declaration<StreamDefinition> stream :
+                Objects.requireNonNullElse(
+                        file.streams(), List.<Declaration<StreamDefinition>>of())) {
             plan.stream(stream, broker);
         }
-        GroupPlanner groups = new GroupPlanner(plan, broker, Objects.requireNonNullElse(file.groups(), List.of()));
+        GroupPlanner groups =
+                new GroupPlanner(
+                        plan, broker, Objects.requireNonNullElse(file.groups(), List.of()));
         Pruning pruning = new Pruning(plan, consent);
         groups.createMissing();
         if (file.groups() != null) {
@@ -67,7 +71,8 @@ final class Plan {
         StreamDefinition wanted = declared.value();
         String subject = "stream " + wanted.name();
         declaredStreams.add(wanted.name());
-        if (wanted.slots().wanted() > 1 && !broker.get("/cluster", Map.of()).path("enabled").asBoolean(false)) {
+        if (wanted.slots().wanted() > 1
+                && !broker.get("/cluster", Map.of()).path("enabled").asBoolean(false)) {
             throw declared.error("slots: a standalone broker has no slots to spread a stream over");
         }
         StreamDefinition present = catalog.find(wanted.name()).orElse(null);
@@ -75,11 +80,17 @@ final class Plan {
             Map<String, Object> fields = StreamFields.withoutDefaults(wanted);
             tryOut(declared, catalog.with(wanted));
             List<String> details = Change.lines(fields).subList(1, fields.size());
-            add(new Change("create", subject, details, client -> client.post(BrokerState.STREAMS, fields)));
+            add(
+                    new Change(
+                            "create",
+                            subject,
+                            details,
+                            client -> client.post(BrokerState.STREAMS, fields)));
             return;
         }
         Map<String, Object> before = StreamFields.of(present);
-        Map<String, @Nullable Object> different = Change.differences(before, StreamFields.of(wanted));
+        Map<String, @Nullable Object> different =
+                Change.differences(before, StreamFields.of(wanted));
         if (wanted.slots().wanted() == 0) {
             different.remove(StreamOption.SLOTS.key());
         } else if (different.containsKey(StreamOption.SLOTS.key())) {
@@ -90,10 +101,18 @@ final class Plan {
         }
         refuseFixed(declared, before, different.keySet());
         tryOut(declared, catalog.merge(wanted));
-        add(new Change("change", subject, Change.lines(before, different), client -> client.patch(path(wanted.name()), different)));
+        add(
+                new Change(
+                        "change",
+                        subject,
+                        Change.lines(before, different),
+                        client -> client.patch(path(wanted.name()), different)));
     }
 
-    private void refuseFixed(Declaration<StreamDefinition> declared, Map<String, Object> present, Set<String> different)
+    private void refuseFixed(
+            Declaration<StreamDefinition> declared,
+            Map<String, Object> present,
+            Set<String> different)
             throws ConfigurationException {
         String name = declared.value().name();
         if (state.isConfigured(name)) {

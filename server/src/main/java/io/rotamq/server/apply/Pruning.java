@@ -1,6 +1,7 @@
 package io.rotamq.server.apply;
 
 import io.rotamq.commands.remote.AdminClient;
+import io.rotamq.commands.remote.RemoteCommand;
 import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
@@ -10,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import io.rotamq.commands.remote.RemoteCommand;
 
 /** Plans what becomes of the groups and streams that the file does not have. */
 final class Pruning {
@@ -51,7 +51,10 @@ final class Pruning {
             return broker -> broker.delete(path, Map.of("filter", filter));
         }
         String discard = String.valueOf(consent.discard());
-        return broker -> broker.delete(BrokerState.GROUP, Map.of("share", share, "filter", filter, "discard", discard));
+        return broker ->
+                broker.delete(
+                        BrokerState.GROUP,
+                        Map.of("share", share, "filter", filter, "discard", discard));
     }
 
     private static String encoded(String segment) {
@@ -71,7 +74,12 @@ final class Pruning {
             plan.keep(subject);
         } else if (remove(stream)) {
             List<String> details = loss(subject, plan.state().messages(name), "message");
-            plan.add(new Change("delete", subject, details, broker -> broker.delete(Plan.path(name), Map.of())));
+            plan.add(
+                    new Change(
+                            "delete",
+                            subject,
+                            details,
+                            broker -> broker.delete(Plan.path(name), Map.of())));
         }
     }
 
@@ -89,7 +97,10 @@ final class Pruning {
         if (count == 0) {
             return List.of();
         }
-        String amount = count < 0 ? noun + "s that cannot be counted now" : count + " " + noun + (count == 1 ? "" : "s");
+        String amount =
+                count < 0
+                        ? noun + "s that cannot be counted now"
+                        : count + " " + noun + (count == 1 ? "" : "s");
         losses.add(subject + " has " + amount);
         return List.of("gives up " + amount);
     }
@@ -97,7 +108,9 @@ final class Pruning {
     void refuseLosses() throws AdminClient.Failed {
         if (!losses.isEmpty() && !consent.discard()) {
             throw new AdminClient.Failed(
-                    "nothing was changed: " + ApplyCommand.some(losses) + "; to give them up, add --discard",
+                    "nothing was changed: "
+                            + ApplyCommand.some(losses)
+                            + "; to give them up, add --discard",
                     ExitStatus.FAILED);
         }
     }

@@ -55,7 +55,9 @@ final class StreamFields {
                 || !stream.topics().equals(List.of(stream.subscriptions().getFirst().filter()))) {
             return false;
         }
-        return keepsOnlyJobs(stream) && !stream.clientSubscriptions() && stream.slots().wanted() <= 1;
+        return keepsOnlyJobs(stream)
+                && !stream.clientSubscriptions()
+                && stream.slots().wanted() <= 1;
     }
 
     /** Whether it has the retention that {@code groups create} gives it. */

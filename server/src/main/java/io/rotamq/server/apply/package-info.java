@@ -1,4 +1,7 @@
-/** {@code rotamq apply} and {@code export}. They are clients of the admin API, and are in this module because they plan with the code that the broker decides with. */
+/**
+ * {@code rotamq apply} and {@code export}. They are clients of the admin API, and are in this
+ * module because they plan with the code that the broker decides with.
+ */
 @Internal
 @NullMarked
 package io.rotamq.server.apply;

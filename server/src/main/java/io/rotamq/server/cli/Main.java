@@ -1,7 +1,5 @@
 package io.rotamq.server.cli;
 
-import io.rotamq.server.apply.ExportCommand;
-import io.rotamq.server.apply.ApplyCommand;
 import io.rotamq.commands.access.AclCommand;
 import io.rotamq.commands.access.CertCommand;
 import io.rotamq.commands.access.UsersCommand;
@@ -30,6 +28,8 @@ import io.rotamq.formats.tls.TlsRuntime;
 import io.rotamq.runner.WorkCommand;
 import io.rotamq.runner.gate.GateCommand;
 import io.rotamq.server.Broker;
+import io.rotamq.server.apply.ApplyCommand;
+import io.rotamq.server.apply.ExportCommand;
 import io.rotamq.server.folder.InitCommand;
 import io.rotamq.tools.bench.BenchCommand;
 import io.rotamq.tools.qualify.QualifyCommand;

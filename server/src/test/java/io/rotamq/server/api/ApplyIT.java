@@ -95,11 +95,17 @@ class ApplyIT {
 
         String report = converge(FILE, "");
 
-        assertThat(report).contains("create group billing\n  filter: orders/#\n").endsWith("Made 5 changes.\n");
+        assertThat(report)
+                .contains("create group billing\n  filter: orders/#\n")
+                .endsWith("Made 5 changes.\n");
         assertThat(trial).startsWith(report.replace("Made 5 changes.\n", ""));
-        assertThat(output("groups create billing orders/# --key topic-level:2 --max-attempts 10 --on-reject redeliver"))
+        assertThat(
+                        output(
+                                "groups create billing orders/# --key topic-level:2 --max-attempts"
+                                        + " 10 --on-reject redeliver"))
                 .contains("exists already");
-        assertThat(api.get("/group?share=mail").at("/settings/retry-for").asString()).isEqualTo("0s");
+        assertThat(api.get("/group?share=mail").at("/settings/retry-for").asString())
+                .isEqualTo("0s");
     }
 
     @Test
@@ -115,7 +121,11 @@ class ApplyIT {
                         .replace("max-age: 7d", "max-age: 2d");
 
         assertThat(converge(edited, ""))
-                .contains("retry-for: 3d -> 1d", "deduplicate.id: json:id -> none", "max-rate: 0 -> 10/s", "retention.max-age: 7d -> 2d");
+                .contains(
+                        "retry-for: 3d -> 1d",
+                        "deduplicate.id: json:id -> none",
+                        "max-rate: 0 -> 10/s",
+                        "retention.max-age: 7d -> 2d");
         JsonNode billing = api.get("/group?share=billing");
         assertThat(billing.path("paused").asBoolean()).isTrue();
         assertThat(billing.at("/waiting/messages").asInt()).isOne();
@@ -127,12 +137,18 @@ class ApplyIT {
         String edited = FILE.replace("retry-for: 3d", "retry-for: 4d");
         Map<String, String> mistakes =
                 Map.of(
-                        edited.replace("max-attempts: 3", "dead-letter-topic: mail/dead"), ":14: groups[3]: stream mail: dead-letter loop",
-                        edited.replace("max-members: 5", "stream: meters"), ":17: groups[3].stream: the group reads stream mail",
-                        edited.replace("max-members: 5", "sequence.first: 1"), ":17: groups[3].sequence.first: needs sequence.number",
-                        edited.replace("key: topic\n", "key: client-id\n"), ":22: streams[1].key: stream meters has topic",
-                        edited.replace("name: audit", "name: new").replace("meters/+", "other/+"), ":4: groups[1].stream: meters does not capture",
-                        edited + "    user: app\n", ":30: acl[2]: the rule is about user names");
+                        edited.replace("max-attempts: 3", "dead-letter-topic: mail/dead"),
+                        ":14: groups[3]: stream mail: dead-letter loop",
+                        edited.replace("max-members: 5", "stream: meters"),
+                        ":17: groups[3].stream: the group reads stream mail",
+                        edited.replace("max-members: 5", "sequence.first: 1"),
+                        ":17: groups[3].sequence.first: needs sequence.number",
+                        edited.replace("key: topic\n", "key: client-id\n"),
+                        ":22: streams[1].key: stream meters has topic",
+                        edited.replace("name: audit", "name: new").replace("meters/+", "other/+"),
+                        ":4: groups[1].stream: meters does not capture",
+                        edited + "    user: app\n",
+                        ":30: acl[2]: the rule is about user names");
 
         for (Map.Entry<String, String> mistake : mistakes.entrySet()) {
             Cli refused = rotamq(apply(mistake.getKey()));
@@ -147,22 +163,33 @@ class ApplyIT {
         converge(FILE, "");
         output("publish mail/1 a --qos 1");
         output("publish mail/2 b --qos 1");
-        String less = FILE.substring(0, FILE.indexOf("  - name: mail")).replaceFirst("(?s)  - name: audit.*?failover\n", "");
+        String less =
+                FILE.substring(0, FILE.indexOf("  - name: mail"))
+                        .replaceFirst("(?s)  - name: audit.*?failover\n", "");
 
-        assertThat(output(apply(less + "streams: []\n"))).contains("Nothing to change", "only with --prune: group mail, group audit");
+        assertThat(output(apply(less + "streams: []\n")))
+                .contains("Nothing to change", "only with --prune: group mail, group audit");
         Cli refused = rotamq(apply(less + "streams: []\n") + " --prune");
-        assertThat(refused.err()).contains("nothing was changed: group mail has 2 unfinished jobs", "--discard");
+        assertThat(refused.err())
+                .contains("nothing was changed: group mail has 2 unfinished jobs", "--discard");
         assertThat(output("export")).isEqualTo(FILE);
 
         assertThat(output(apply(less + "streams: []\n") + " --prune --discard"))
-                .contains("delete group mail", "gives up 2 unfinished jobs", "delete stream meters");
+                .contains(
+                        "delete group mail", "gives up 2 unfinished jobs", "delete stream meters");
         assertThat(output("export")).isEqualTo(less + FILE.substring(FILE.indexOf("\nacl:")));
         assertThat(output("streams list")).contains("billing-dead").doesNotContain("mail");
     }
 
     @Test
     void keepsADeclaredStreamWhenItsLastGroupIsPruned() throws IOException {
-        String stream = "\nstreams:\n  - name: s\n    topics: [t]\n    retention:\n      until-acknowledged: true\n";
+        String stream =
+                "\n"
+                        + "streams:\n"
+                        + "  - name: s\n"
+                        + "    topics: [t]\n"
+                        + "    retention:\n"
+                        + "      until-acknowledged: true\n";
         output(apply("groups: [{name: a b, filter: t, stream: s}]" + stream));
 
         assertThat(converge("groups: []\n" + stream, " --prune")).contains("delete group a b");
@@ -178,7 +205,8 @@ class ApplyIT {
 
         api.client("p").send(PublishPacket.of("b/1", "still subscribed"));
         assertThat(subscriber.expect(Type.PUBLISH).text()).isEqualTo("still subscribed");
-        assertThat(output(apply("acl: [{topic: c}, {topic: b/#}]"))).contains("add access rule allow all c", "--prune: access rule allow all a/#");
+        assertThat(output(apply("acl: [{topic: c}, {topic: b/#}]")))
+                .contains("add access rule allow all c", "--prune: access rule allow all a/#");
         assertThat(api.get("/acl").findValuesAsString("topic")).containsExactly("a/#", "c", "b/#");
         assertThat(converge("groups: []\n\nacl:\n  - topic: \"b/#\"\n  - topic: c\n", " --prune"))
                 .contains("remove access rule allow all a/#", "in the order of the file");

@@ -12,7 +12,9 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How long the commands {@code apply} and {@code export} take for many groups, with their start. */
+/**
+ * How long the commands {@code apply} and {@code export} take for many groups, with their start.
+ */
 @Internal
 public final class ApplyTable implements Table {
     @Override
@@ -21,9 +23,12 @@ public final class ApplyTable implements Table {
         int groups = harness.scaled(1_000);
         StringBuilder yaml = new StringBuilder("groups:\n");
         for (int i = 0; i < groups; i++) {
-            yaml.append("  - {name: g%d, filter: 'site/%<d/#', key: 'topic-level:3', retry-for: 3d}\n".formatted(i));
+            yaml.append(
+                    "  - {name: g%d, filter: 'site/%<d/#', key: 'topic-level:3', retry-for: 3d}\n"
+                            .formatted(i));
         }
-        String file = Files.writeString(harness.directory().resolve("groups.yaml"), yaml).toString();
+        String file =
+                Files.writeString(harness.directory().resolve("groups.yaml"), yaml).toString();
         Node node = build.node();
         harness.header("Groups", "Creating, s", "Unchanged, s", "Export, s");
         harness.progress("creating the groups");
@@ -32,14 +37,20 @@ public final class ApplyTable implements Table {
         for (int run = 0; run < harness.runs(); run++) {
             unchanged.add(seconds(build, node, "apply", file));
         }
-        harness.row(groups, creating, Sample.median(unchanged, each -> each), seconds(build, node, "export"));
+        harness.row(
+                groups,
+                creating,
+                Sample.median(unchanged, each -> each),
+                seconds(build, node, "export"));
         node.wipe();
     }
 
     private static double seconds(Build build, Node node, String... arguments) throws IOException {
         long start = System.nanoTime();
         build.workspace()
-                .spawn(arguments[0], build.launcher().command(List.of(arguments), "--admin", node.admin()))
+                .spawn(
+                        arguments[0],
+                        build.launcher().command(List.of(arguments), "--admin", node.admin()))
                 .awaitExit();
         return Wait.secondsSince(start);
     }

@@ -34,8 +34,11 @@ public final class AclRoutes implements ApiModule {
     /** All runtime rules cross the link in one message. */
     static final int MAX_RULES = 5_000;
 
-    static final String FIRST_RULE = "from the first rule on, even if it is removed again, whatever no rule allows is denied";
-    static final String NO_RULE = "no rule is left, so everything is denied; a rule for the topic # allows all but $SYS";
+    static final String FIRST_RULE =
+            "from the first rule on, even if it is removed again, whatever no rule allows is"
+                    + " denied";
+    static final String NO_RULE =
+            "no rule is left, so everything is denied; a rule for the topic # allows all but $SYS";
 
     private static final int MAX_RULE_LENGTH = 512;
 

@@ -28,8 +28,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * {@code PATCH /api/v1/acl}: puts a list of runtime rules in force in one change. If they were added
- * one by one, sessions would lose the subscriptions that only a later rule allows.
+ * {@code PATCH /api/v1/acl}: puts a list of runtime rules in force in one change. If they were
+ * added one by one, sessions would lose the subscriptions that only a later rule allows.
  */
 record AclUpdate(AccessChanges changes, ReloadableSecurity security) implements Route.Handler {
     private static final int MAX_BODY = 4 << 20;
@@ -39,7 +39,8 @@ record AclUpdate(AccessChanges changes, ReloadableSecurity security) implements 
     public ObjectNode handle(ApiRequest request) throws ApiException, IOException {
         JsonNode body = request.body(MAX_BODY);
         if (!FIELDS.containsAll(body.propertyNames()) || !body.path("rules").isArray()) {
-            throw ApiException.badRequest("the body needs the list rules, and may have prune, force and dry-run");
+            throw ApiException.badRequest(
+                    "the body needs the list rules, and may have prune, force and dry-run");
         }
         List<AclRule> listed = parse(body.path("rules"));
         boolean prune = flag(body, "prune");
@@ -67,7 +68,8 @@ record AclUpdate(AccessChanges changes, ReloadableSecurity security) implements 
     }
 
     private static boolean flag(JsonNode body, String name) throws ApiException {
-        return AccessChanges.flag(name, body.hasNonNull(name) ? body.path(name).asString("") : null);
+        return AccessChanges.flag(
+                name, body.hasNonNull(name) ? body.path(name).asString("") : null);
     }
 
     private List<AclRule> parse(JsonNode rules) throws ApiException {
@@ -104,14 +106,23 @@ record AclUpdate(AccessChanges changes, ReloadableSecurity security) implements 
         return next;
     }
 
-    private static void check(Change change, Acl acl, List<AclRule> next, boolean force) throws ApiException {
+    private static void check(Change change, Acl acl, List<AclRule> next, boolean force)
+            throws ApiException {
         if (next.size() > AclRoutes.MAX_RULES) {
-            throw ApiException.conflict("there is room for " + AclRoutes.MAX_RULES + " runtime rules; one with %u can replace many");
+            throw ApiException.conflict(
+                    "there is room for "
+                            + AclRoutes.MAX_RULES
+                            + " runtime rules; one with %u can replace many");
         }
-        Set<AclRule> present = acl.runtime().stream().map(RuntimeRule::rule).collect(Collectors.toSet());
+        Set<AclRule> present =
+                acl.runtime().stream().map(RuntimeRule::rule).collect(Collectors.toSet());
         change.requireRoomFor((int) next.stream().filter(rule -> !present.contains(rule)).count());
         if (!acl.denies()) {
-            change.closesBroker(force, AclRoutes.FIRST_RULE, "each loses the subscriptions and queued messages that these rules do not allow");
+            change.closesBroker(
+                    force,
+                    AclRoutes.FIRST_RULE,
+                    "each loses the subscriptions and queued messages that these rules do not"
+                            + " allow");
         }
         List<AclRule> all = Stream.concat(acl.ofFile().stream(), next.stream()).toList();
         if (all.isEmpty()) {
