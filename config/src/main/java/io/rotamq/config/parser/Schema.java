@@ -1,6 +1,7 @@
 package io.rotamq.config.parser;
 
 import io.rotamq.formats.text.Tokens;
+import io.rotamq.mqtt.Internal;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -50,6 +51,16 @@ public final class Schema {
         Schema schema = of(settings);
         schema.aliases.putAll(aliases);
         aliases.forEach((key, setting) -> schema.byFoldedKey.put(Tokens.fold(key), setting));
+        return schema;
+    }
+
+    /** A copy that also takes these keys. */
+    @Internal
+    public Schema with(Map<String, Setting<?>> otherKeys) {
+        Schema schema = new Schema();
+        schema.byKey.putAll(byKey);
+        schema.byFoldedKey.putAll(byFoldedKey);
+        otherKeys.forEach((key, setting) -> schema.byFoldedKey.put(Tokens.fold(key), setting));
         return schema;
     }
 

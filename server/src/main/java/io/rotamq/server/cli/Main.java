@@ -30,6 +30,8 @@ import io.rotamq.formats.tls.TlsRuntime;
 import io.rotamq.runner.WorkCommand;
 import io.rotamq.runner.gate.GateCommand;
 import io.rotamq.server.Broker;
+import io.rotamq.server.apply.ApplyCommand;
+import io.rotamq.server.apply.ExportCommand;
 import io.rotamq.server.folder.InitCommand;
 import io.rotamq.tools.bench.BenchCommand;
 import io.rotamq.tools.qualify.QualifyCommand;
@@ -206,6 +208,8 @@ public final class Main implements Callable<Integer> {
         commands.put("passwd", () -> new PasswdCommand(context));
         commands.put("token", () -> TokenCommand.commandLine(context));
         commands.put("groups", () -> GroupsCommand.commandLine(context, subcommand));
+        commands.put("apply", () -> new ApplyCommand(context));
+        commands.put("export", () -> new ExportCommand(context));
         commands.put("sharing", () -> SharingCommand.commandLine(context));
         commands.put("clients", () -> ClientsCommand.commandLine(context));
         commands.put("retained", () -> RetainedCommand.commandLine(context));
