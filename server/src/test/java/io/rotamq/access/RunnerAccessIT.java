@@ -40,8 +40,7 @@ class RunnerAccessIT {
         assertThat(broker.json("clients refusals").toString())
                 .contains("no rule allows it: $share/%s/%<s/jobs/+".formatted(name));
 
-        assertThat(broker.run("acl add " + topic + " --action subscribe").status())
-                .isZero();
+        assertThat(broker.run("acl add " + topic + " --action subscribe").status()).isZero();
 
         try (RunningWork work = work(group)) {
             work.awaitSubscribed();
