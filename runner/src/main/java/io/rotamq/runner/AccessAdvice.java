@@ -11,8 +11,11 @@ final class AccessAdvice {
 
     /** The broker does not tell a group's filter to a client that may not join it. */
     static String toSubscribe(MqttMessage subAck, WorkSettings.Source source) {
-        String filter = source.named() ? "$share/" + source.text() + "/#" : source.text();
-        return rule(subAck, "subscribe", filter);
+        if (!source.named()) {
+            return rule(subAck, "subscribe", source.text());
+        }
+        String rule = rule(subAck, "subscribe", "$share/" + source.text() + "/FILTER");
+        return rule.isEmpty() ? "" : rule + " (rotamq clients refusals shows the filter)";
     }
 
     static String toPublish(MqttMessage pubAck, String topic) {

@@ -28,7 +28,7 @@ class RunnerAccessIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"a, a, $share/a/#", "b, $share/b/b/jobs/+, $share/b/b/jobs/+"})
+    @CsvSource({"a, a, $share/a/FILTER", "b, $share/b/b/jobs/+, $share/b/b/jobs/+"})
     void theBrokerListsTheRefusalAndTheRuleThatTheRunnerNamesLetsItIn(
             String name, String group, String topic) throws Exception {
         broker.reload(RULES);
@@ -40,7 +40,7 @@ class RunnerAccessIT {
         assertThat(broker.json("clients refusals").toString())
                 .contains("no rule allows it: $share/%s/%<s/jobs/+".formatted(name));
 
-        assertThat(broker.run("acl add " + topic + " --action subscribe").status()).isZero();
+        assertThat(broker.run("acl add " + topic.replace("FILTER", "a/jobs/+") + " --action subscribe").status()).isZero();
 
         try (RunningWork work = work(group)) {
             work.awaitSubscribed();
