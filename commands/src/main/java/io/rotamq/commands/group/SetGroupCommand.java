@@ -8,6 +8,7 @@ import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.commands.terminal.GroupTables;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -15,6 +16,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import tools.jackson.databind.node.ObjectNode;
+import java.util.Set;
 
 /** Sets options of one group, or a rule for several. */
 @Command(
@@ -24,12 +31,21 @@ import tools.jackson.databind.JsonNode;
             "Sets options of the named group, plain or durable, or a sharing rule for the groups"
                     + " that match --share and --filter.",
             "A change applies to the next message, on all nodes, and is stored. Options that it"
-                    + " does not name keep their values."
+                    + " does not name keep their values.",
+            "A durable group can also get another --key, --filter or --partitions while it is in use. It first finishes the jobs that it has, so that none is lost, repeated or overtaken."
         })
 final class SetGroupCommand extends JsonApiCommand {
+ private static final Duration POLL = Duration.ofSeconds(1);
+
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private GroupArguments group = new GroupArguments();
     @Mixin private Patterns patterns = new Patterns();
+
+    @Option(names = "--partitions", paramLabel = "N", description = "The new number of partitions of a durable group.")
+    private @Nullable String partitions;
+
+    @Option(names = "--wait", description = "With a new key, filter or partitions: wait until the group has finished its earlier jobs. Interrupting it does no harm.")
+    private boolean waits;
 
     SetGroupCommand(CommandContext context) {
         super(context);
@@ -38,6 +54,8 @@ final class SetGroupCommand extends JsonApiCommand {
     @Override
     protected void execute(AdminClient broker) throws AdminClient.Failed {
         Map<String, String> stated = OptionFlags.given(spec);
+        put(stated, "partitions", partitions);
+        put(stated, "filter", group.isSet() ? patterns.filter : null);
         if (stated.isEmpty()) {
             String command = spec.qualifiedName();
             throw new AdminClient.Failed(
@@ -45,17 +63,51 @@ final class SetGroupCommand extends JsonApiCommand {
         }
         Map<String, String> rule = patterns.of(group);
         if (group.isSet()) {
-            print(broker.patch(group.path(""), stated));
+            JsonNode answer = broker.patch(group.path(""), stated);
+ print(waits ? awaitChange(broker, answer) : answer);
             return;
         }
         rule.putAll(stated);
         print(broker.patch(GroupsCommand.RULES, rule));
     }
 
+    private JsonNode awaitChange(AdminClient broker, JsonNode first) throws AdminClient.Failed {
+        Map<String, String> name = Map.of("share", first.path("share").asString(""), "filter", first.path("filter").asString(""));
+        JsonNode last = first;
+        List<String> shown = List.of();
+        while (last.hasNonNull("change")) {
+            if (!progress(last).equals(shown)) {
+                shown = progress(last);
+                context.printError(String.join(" ", shown));
+            }
+            LockSupport.parkNanos(POLL.toNanos());
+            last = broker.get(GroupsCommand.GROUP, name);
+        }
+        return ((ObjectNode) last).set("warnings", first.get("warnings"));
+    }
+
+    /** What the group is changing to, and what it waits for; empty unless it is changing. */
+    private static List<String> progress(JsonNode group) {
+        return group.path("problems").values().stream()
+                .filter(problem -> problem.path("kind").asString("").equals("changing"))
+                .flatMap(problem -> Stream.of("text", "fix").map(field -> problem.path(field).asString("") + "."))
+                .toList();
+    }
+
     @Override
     protected void table(JsonNode answer) {
         if (group.isSet()) {
-            GroupTables.options(answer, OptionFlags.given(spec).keySet(), context.out());
+            Set<String> keys = new HashSet<>(OptionFlags.given(spec).keySet());
+            if (answer.hasNonNull("change")) {
+                // The group's own are still the old ones.
+                keys.removeAll(List.of("key", "type", "strategy"));
+            }
+            GroupTables.options(answer, keys, context.out());
+            if (partitions != null && !answer.hasNonNull("change")) {
+                int count = answer.path("partitions").asInt(1);
+                printLine("Its stream has " + count + (count == 1 ? " partition." : " partitions."));
+            }
+            progress(answer).forEach(this::printLine);
         } else {
             GroupTables.changed("set", answer, context.out());
         }
@@ -82,19 +134,19 @@ final class SetGroupCommand extends JsonApiCommand {
                 paramLabel = "PATTERN",
                 description =
                         "The topic filters it applies to, as they are written in SUBSCRIBE. Without"
-                                + " --share and --filter: the default of all plain groups.")
+                                + " --share and --filter: the default of all plain groups. With the name of a durable group: its new filter.")
         private @Nullable String filter;
 
         /** Empty if the arguments name a group. */
         Map<String, String> of(GroupArguments group) throws AdminClient.Failed {
-            if (group.isSet() && (share != null || filter != null)) {
+            if (group.isSet() && share != null) {
                 throw new AdminClient.Failed(
                         "name one group, or give --share and --filter, but not both",
                         ExitStatus.USAGE);
             }
             Map<String, String> texts = new LinkedHashMap<>();
             put(texts, "share", share);
-            put(texts, "filter", filter);
+            put(texts, "filter", group.isSet() ? null : filter);
             return texts;
         }
     }

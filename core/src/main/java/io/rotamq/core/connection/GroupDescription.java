@@ -13,6 +13,7 @@ import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** The user properties of a SUBACK that tell a worker, on request, how its group treats jobs. */
 final class GroupDescription {
@@ -31,7 +32,15 @@ final class GroupDescription {
                         stream ->
                                 stream.subscription(group)
                                         .map(each -> durable(each, stream.key(), sessionWindow)))
+                .or(() -> coming(group, catalog, sessionWindow))
                 .orElseGet(() -> plain(routes.settingsOf(group)));
+    }
+
+    /** A worker may subscribe with a group's new filter before that has its first job. */
+    private static Optional<List<UserProperty>> coming(SubscriptionFilter name, Catalog catalog, int sessionWindow) {
+        return catalog.reserving(name).flatMap(group -> Optional.ofNullable(group.change())
+                .flatMap(change -> catalog.find(change.stream()))
+                .map(stream -> durable(group.changed(), stream.key(), sessionWindow)));
     }
 
     private static List<UserProperty> durable(

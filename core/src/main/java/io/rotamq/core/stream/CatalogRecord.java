@@ -46,6 +46,9 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
     /** With a JSON key, so that an earlier release calls it newer, and not damaged. */
     private static final int JSON_KEY_VERSION = 3;
 
+    /** With a group that is changing or has had another filter, which no release may ignore. */
+    private static final int CHANGE_VERSION = 5;
+
     private static final String BACKLOG = "plain-backlog";
 
     /** The options that have their own places in the format. */
@@ -96,6 +99,9 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
     }
 
     private int version() {
+        if (stream.subscriptions().stream().anyMatch(each -> !ChangeFields.of(each).isEmpty())) {
+            return CHANGE_VERSION;
+        }
         if (stream.key() instanceof RoutingKey.Json) {
             return JSON_KEY_VERSION;
         }
@@ -124,6 +130,7 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
         if (subscription.backlog() != SubscriptionDefinition.Backlog.NONE) {
             text(text(out.u64(subscription.id()), BACKLOG), subscription.backlog().name());
         }
+        ChangeFields.of(subscription).forEach(field -> text(text(out.u64(subscription.id()), field.getKey()), field.getValue()));
         for (GroupOption<?> option : EXTENSIONS) {
             if (!subscription.options().isDefault(option)) {
                 Object value = subscription.get(option);
@@ -168,7 +175,7 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
                         option ->
                                 subscription.withOptions(
                                         with(subscription.options(), option, value)))
-                .orElse(subscription);
+                .orElseGet(() -> ChangeFields.apply(subscription, name, value));
     }
 
     @SuppressWarnings("unchecked") // each case gives the type's own T
@@ -245,7 +252,7 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
         ByteBuffer in = ByteBuffer.wrap(value);
         try {
             byte version = in.get();
-            if (version < VERSION || version > JSON_KEY_VERSION) {
+            if (version < VERSION || version > CHANGE_VERSION) {
                 throw new StoreException(
                         "the entry "
                                 + name

@@ -108,6 +108,11 @@ public final class Redrive implements DeadLetterQueue.Groups {
     }
 
     @Override
+    public Map<String, String> currentNames() {
+        return streams.changes().currentNames();
+    }
+
+    @Override
     public boolean areKeptElsewhere(String stream, TopicName topic) {
         return streams.catalog().hasOnlyCopies(stream, topic);
     }
@@ -118,14 +123,15 @@ public final class Redrive implements DeadLetterQueue.Groups {
             then.done(true); // a bridge sends its letters itself, and then has them marked
             return;
         }
-        SubscriptionFilter group = SubscriptionFilter.parse(letter.group());
+        SubscriptionFilter group = SubscriptionFilter.parse(currentNames().getOrDefault(letter.group(), letter.group()));
         if (group == null) {
             then.failed(
                     StreamException.conflict("dead letter " + id + " names no group; discard it"));
             return;
         }
         Publish original = letter.redriven(id);
-        StreamDefinition stream = streams.catalog().serving(group).orElse(null);
+        Catalog catalog = streams.catalog();
+ StreamDefinition stream = catalog.serving(group).orElse(null);
         if (stream == null) {
             streams.host()
                     .deadLetters(shard)
@@ -136,14 +142,26 @@ public final class Redrive implements DeadLetterQueue.Groups {
                             outcome -> report(group, outcome, then));
             return;
         }
-        String key =
-                stream.name().equals(letter.added().get(DeadLetters.ORIGINAL_STREAM))
+        SubscriptionDefinition subscription = stream.subscription(group).orElseThrow();
+        SubscriptionDefinition.Change change = subscription.change();
+        // During a change it is a later job. The new stream has no other group to keep it from.
+        SubscriptionDefinition reader = subscription.changed();
+        if (reader.filter().matches(original.topic())) {
+            append(letter, id, change == null ? stream : catalog.find(change.stream()).orElseThrow(), reader.id(), then);
+        } else {
+            then.failed(StreamException.conflict("dead letter %s has the topic %s, which the group's filter %s no longer matches; it is kept until you discard it".formatted(id, original.topic(), reader.filter())));
+        }
+    }
+
+    private void append(StoredDeadLetter letter, String id, StreamDefinition stream, long target, Callback<Boolean> then) {
+        Publish original = letter.redriven(id);
+        String key = stream.name().equals(letter.added().get(DeadLetters.ORIGINAL_STREAM))
                         ? letter.added().getOrDefault(Catalog.ORIGINAL_KEY, "")
                         : new RoutingKeys(stream.key())
                                 .keyOf(
                                         new Message(
                                                 original, new Publisher(letter.publisher()), 0, 0));
-        long target = stream.subscription(group).orElseThrow().id();
+        
         Stream capture = streams.capture(stream);
         if (capture == null) {
             then.failed(StreamException.notFound("stream " + stream.name() + " has been deleted"));

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import io.rotamq.core.stream.change.RunningChanges;
 
 /**
  * The streams of a standalone broker: definitions and all partitions are in its own store. Guarded
@@ -103,7 +104,7 @@ final class StandaloneStreams implements StreamBackend {
         // Groups get live messages again before capturing ends, and the reverse.
         for (StreamDefinition old : before.streams()) {
             Running stream = stream(old);
-            after.missing(old).forEach(each -> steps.add(done -> unsubscribe(stream, each, done)));
+            after.missing(old).forEach(each -> steps.add(done -> unsubscribe(stream, each, after, done)));
         }
         Map<Long, Cutover> cutovers = beginCutovers(changed, before);
         steps.add(
@@ -191,9 +192,9 @@ final class StandaloneStreams implements StreamBackend {
     }
 
     private void unsubscribe(
-            Running stream, SubscriptionDefinition removed, Callback<List<Long>> then) {
+            Running stream, SubscriptionDefinition removed, Catalog after, Callback<List<Long>> then) {
         streams.imports().remove(removed);
-        host.routes().sources().unbind(removed.group().toString());
+        if (!RunningChanges.continues(after, removed.group())) { host.routes().sources().unbind(removed.group().toString()); }
         stream.owned().unsubscribe(removed, then);
     }
 
@@ -286,7 +287,14 @@ final class StandaloneStreams implements StreamBackend {
     }
 
     private void install(Catalog next) {
+        Runnable changes = streams.changes().prepare(streams.catalog(), next, this::local);
         streams.install(next, each -> stream(each).capture());
+        changes.run();
+    }
+
+    private RunningChanges.Local local(StreamDefinition definition) {
+        Running stream = stream(definition);
+        return new RunningChanges.Local(stream.capture(), new OwnedSource(stream.capture(), stream.owned()), null);
     }
 
     private Running create(StreamDefinition definition) {

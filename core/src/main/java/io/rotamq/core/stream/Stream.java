@@ -21,6 +21,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import java.util.function.BooleanSupplier;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
 
 /**
  * The publishers' side of a stream: chooses a message's partition and carries it to the stream's
@@ -38,11 +40,14 @@ public final class Stream implements TargetStream {
     private final List<PartitionWriter> partitions;
     private volatile boolean degraded;
 
-    /** The stream itself, if this is its view during a {@code Cutover}. */
+    /** The stream itself, if this is its view during a {@code Cutover} or a group's change. */
     private final @Nullable Stream base;
 
     /** The groups of a view that get its messages from the stream alone. */
     private final Set<String> bypassed;
+
+    /** The subscription that skips the records of a view, because it is changing; else 0. */
+    private final long leaving;
 
     private volatile @Nullable Stream view;
 
@@ -67,9 +72,10 @@ public final class Stream implements TargetStream {
         this.partitions = List.copyOf(partitions);
         this.base = null;
         this.bypassed = Set.of();
+ this.leaving = 0;
     }
 
-    private Stream(Stream base, List<PartitionWriter> partitions, Set<String> bypassed) {
+    private Stream(Stream base, List<PartitionWriter> partitions, Set<String> bypassed, long leaving) {
         this.definition = base.definition;
         this.host = base.host;
         this.postedBytes = base.postedBytes;
@@ -79,6 +85,7 @@ public final class Stream implements TargetStream {
         this.partitions = partitions;
         this.base = base;
         this.bypassed = bypassed;
+ this.leaving = leaving;
     }
 
     void declare(StreamDefinition next) {
@@ -104,8 +111,25 @@ public final class Stream implements TargetStream {
 
     /** What a publish must use for all its steps: one read decides where its message goes. */
     Stream current() {
-        Stream during = view;
-        return during == null ? this : during;
+        Stream during = base == null ? view : base.view;
+        if (during == null) {
+            return this;
+        }
+        return base == null ? during : new Stream(base, during.partitions, during.bypassed, leaving);
+    }
+
+    /**
+     * A view for the index of topics. So the same read tells a publish of a group's new stream, and
+     * that the group skips it in this one.
+     */
+    Stream skippedBy(SubscriptionDefinition subscription) {
+        return new Stream(this, partitions, Set.of(), subscription.id());
+    }
+
+    /** As {@link PartitionWriter#barrier}, for all partitions; null during a cutover. */
+    @Nullable BooleanSupplier barrier() {
+        List<BooleanSupplier> all = partitions.stream().map(PartitionWriter::barrier).toList();
+        return view == null ? () -> all.stream().allMatch(BooleanSupplier::getAsBoolean) : null;
     }
 
     @Internal
@@ -116,7 +140,7 @@ public final class Stream implements TargetStream {
         Set<String> all = new HashSet<>(before.bypassed);
         all.addAll(groups);
         cutovers++;
-        view = new Stream(this, before.partitions.stream().map(wrap).toList(), all);
+        view = new Stream(this, before.partitions.stream().map(wrap).toList(), all, 0);
         return before.partitions;
     }
 
@@ -164,7 +188,7 @@ public final class Stream implements TargetStream {
      */
     public void append(
             Message message, Routes.Match live, int from, @Nullable AppendListener listener) {
-        long target = 0;
+        long target = -leaving;
         for (Group group : live.groups()) {
             BacklogSink sink = group.sink();
             // An import begins before the definition has its subscription, so ask the sink.

@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import io.rotamq.core.stream.change.RunningChanges;
 
 /**
  * The part of one SUBSCRIBE packet that concerns durable subscriptions: admits consumers, and
@@ -144,6 +145,10 @@ public final class StreamSubscribe {
     }
 
     private Admission admitConsumer(SubscriptionFilter group, int qos) {
+        Optional<SubscriptionDefinition> changed = streams.catalog().reserving(group);
+        if (changed.isPresent()) {
+            return admitToChanged(group, changed.get().changed(), qos);
+        }
         SubscriptionType asked = askedType();
         Optional<StreamDefinition> stream = likeliestStream(group);
         SubscriptionDefinition existing =
@@ -184,6 +189,20 @@ public final class StreamSubscribe {
                             ReasonCode.QUOTA_EXCEEDED,
                             "the subscription is exclusive and has its consumer")
                     : new Admission.Durable(exclusive);
+        } catch (StreamException e) {
+            return new Admission.Refused(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, e.getMessage());
+        }
+    }
+
+    /** With the coming filter a worker waits; with a former one it would run the jobs again. */
+    private Admission admitToChanged(SubscriptionFilter name, SubscriptionDefinition next, int qos) {
+        if (!name.equals(next.group())) {
+            return new Admission.Refused(ReasonCode.TOPIC_FILTER_INVALID, RunningChanges.redirection(next));
+        }
+        try {
+            checkQos(next.type(), qos);
+            checkVersion(next);
+            return new Admission.Durable(next.type() == SubscriptionType.EXCLUSIVE);
         } catch (StreamException e) {
             return new Admission.Refused(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, e.getMessage());
         }

@@ -37,6 +37,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import io.rotamq.core.stream.change.ChangePlan;
+import io.rotamq.core.stream.change.RunningChanges;
 
 /**
  * The streams of a node and every operation on them. Any thread: changes are ordered by this
@@ -49,6 +51,7 @@ public final class Streams {
     private final StreamHost host;
     private final long seed;
     private final BacklogImports imports;
+ private final RunningChanges changes;
     private final DelayedStore delayed = new DelayedStore(this);
     private final ParkingPolicy parking = new ParkingPolicy(level -> backend().allNodesHave(level));
 
@@ -74,6 +77,7 @@ public final class Streams {
         this.host = host;
         this.seed = seed;
         this.imports = new BacklogImports(host, (change, then) -> change(change::apply, then));
+        this.changes = new RunningChanges(host, this::takeStep);
     }
 
     /** What a store holds of streams. */
@@ -142,9 +146,12 @@ public final class Streams {
         backend()
                 .change(
                         current ->
-                                imports.mark(
-                                        change.apply(current).withStartsAt(now, current), current),
-                        then);
+                                ChangePlan.carry(imports.mark(change.apply(current).withStartsAt(now, current), current), current), then);
+    }
+
+    /** The steps of a group's change are the edits that {@link #change} would undo or refuse. */
+    private synchronized void takeStep(RunningChanges.Step step, Callback<Catalog> then) throws StreamException {
+        backend().change(step::apply, then);
     }
 
     /** Moves a subscription in one partition, or in all; the result is its position in each. */
@@ -298,6 +305,11 @@ public final class Streams {
     }
 
     @Internal
+    public RunningChanges changes() {
+        return changes;
+    }
+
+    @Internal
     public DelayedStore delayed() {
         return delayed;
     }
@@ -333,9 +345,9 @@ public final class Streams {
             Stream stream = captures.apply(definition);
             stream.declare(definition);
             byId.put(definition.id(), stream);
-            for (TopicFilter filter : definition.topics()) {
-                topics.update(
-                        filter, others -> others == null ? stream.alone() : stream.addTo(others));
+            Stream entry = definition.leaving().map(stream::skippedBy).orElse(stream);
+            for (TopicFilter filter : definition.isRetiring() ? List.<TopicFilter>of() : definition.topics()) {
+                topics.update(filter, others -> others == null ? entry.alone() : entry.addTo(others));
             }
         }
         running = byId;

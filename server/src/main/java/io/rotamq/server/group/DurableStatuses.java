@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import io.rotamq.core.stream.model.StreamDefinition;
 
 /** The state of the durable groups for one request, read when it is first needed. One thread. */
 final class DurableStatuses {
@@ -55,6 +56,13 @@ final class DurableStatuses {
             return group.stream().partitions();
         }
         return local ? 0 : stream.unavailablePartitions().size();
+    }
+
+    /** 0 if the stream did not answer. */
+    long messages(StreamDefinition stream) {
+        read(stream.name());
+        StreamStatus status = streams.get(stream.name());
+        return status == null ? 0 : status.messages();
     }
 
     /** Those of the group's stream. */

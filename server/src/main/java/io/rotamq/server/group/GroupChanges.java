@@ -45,22 +45,43 @@ record GroupChanges(GroupDirectory groups) {
     /** Changes one group, which need not exist yet; returns the warnings. */
     List<String> set(GroupName name, Map<String, String> named) throws ApiException {
         Map<String, String> options = normalized(named);
-        if (options.isEmpty() || options.containsKey("share") || options.containsKey("filter")) {
+        if (options.isEmpty() || options.containsKey("share")) {
             throw ApiException.badRequest(
                     "name the group in the query, and the options to set in the body");
         }
         GroupDirectory.Durable durable = groups.durable().get(name);
+        if (durable == null && (options.containsKey("filter") || options.containsKey("partitions"))) {
+            throw ApiException.badRequest("only a durable group can be given a filter or partitions. A plain one is what its workers subscribe to; see rotamq groups make-durable");
+        }
         if (durable == null) {
             return setRule(withPatterns(name, options), true).warnings();
         }
         Map<String, String> admission = new LinkedHashMap<>(options);
         admission.keySet().retainAll(ADMISSION);
         SharingRule rule = admission.isEmpty() ? null : ruleFor(name, admission);
-        List<String> warnings = setDurable(name, durable, options);
-        if (rule != null) {
-            save(rule, true);
+        try {
+            Redefinition redefinition = new Redefinition(groups, durable, options);
+            List<String> warnings = new ArrayList<>(setDurable(name, durable, options));
+            if (rule != null) {
+                save(rule, true);
+            }
+            if (redefinition.isChange()) {
+                copyAdmission(name, redefinition.name());
+            }
+            warnings.addAll(redefinition.begin());
+            return warnings;
+        } catch (StreamException e) {
+            throw Refusals.of(e);
         }
-        return warnings;
+    }
+
+    /** These options are in a rule, which names the filter. */
+    private void copyAdmission(GroupName from, GroupName to) throws ApiException {
+        Map<String, String> options = new LinkedHashMap<>(groups.sharing().rules().runtime(new Glob(from.share()), new Glob(from.filter())).map(SharingRule::texts).orElse(Map.of()));
+        options.keySet().retainAll(ADMISSION);
+        if (!options.isEmpty() && !from.equals(to)) {
+            save(ruleFor(to, options), true);
+        }
     }
 
     /** A rule that holds nothing but the pause goes with it, since rules are limited. */

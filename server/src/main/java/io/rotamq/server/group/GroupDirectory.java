@@ -33,12 +33,15 @@ public final class GroupDirectory {
     private final Node node;
     private final Sharing sharing;
     private final StreamService streams;
-    private volatile Index index = new Index(new Catalog(List.of()), Map.of());
+    private volatile Index index = new Index(new Catalog(List.of()), Map.of(), Map.of());
 
     /** A durable group's definition. */
     record Durable(StreamDefinition stream, SubscriptionDefinition subscription) {}
 
-    private record Index(Catalog catalog, Map<GroupName, Durable> groups) {}
+    /**
+     * @param current by a group's former and coming names, the one that it has
+     */
+    private record Index(Catalog catalog, Map<GroupName, Durable> groups, Map<GroupName, GroupName> current) {}
 
     public GroupDirectory(Node node, Sharing sharing, StreamService streams) {
         this.node = node;
@@ -59,10 +62,19 @@ public final class GroupDirectory {
     }
 
     Map<GroupName, Durable> durable() {
+        return index().groups();
+    }
+
+    /** The group's present name, if this is its name with a former or the coming filter. */
+    GroupName current(GroupName name) {
+        return index().current().getOrDefault(name, name);
+    }
+
+    private Index index() {
         Catalog catalog = node.streams().catalog();
         Index known = index;
         if (known.catalog().equals(catalog)) {
-            return known.groups();
+            return known;
         }
         Map<GroupName, Durable> groups = new HashMap<>();
         for (StreamDefinition stream : catalog.streams()) {
@@ -72,8 +84,11 @@ public final class GroupDirectory {
                                     groups.put(
                                             GroupName.of(each.group()), new Durable(stream, each)));
         }
-        index = new Index(catalog, groups);
-        return groups;
+        Map<GroupName, GroupName> current = new HashMap<>();
+        groups.forEach((name, group) -> group.subscription().otherNames().forEach(other -> current.put(GroupName.of(other), name)));
+        Index next = new Index(catalog, groups, current);
+        index = next;
+        return next;
     }
 
     /** Null unless the group has a session on some node. */
@@ -111,8 +126,7 @@ public final class GroupDirectory {
     /** The groups that have a session or are durable. */
     Set<GroupName> active() {
         Set<GroupName> names = new HashSet<>(durable().keySet());
-        node.forEachGroup(group -> names.add(GroupName.of(group)));
-        return names;
+        node.forEachGroup(group -> names.add(current(GroupName.of(group)))); return names;
     }
 
     /** Also those of which only dead letters are left. */
@@ -135,7 +149,7 @@ public final class GroupDirectory {
      */
     GroupName resolve(ApiRequest request) throws ApiException {
         String share = GroupName.share(request);
-        GroupName exact = request.query("filter").isPresent() ? GroupName.of(request) : null;
+        GroupName exact = request.query("filter").isPresent() ? current(GroupName.of(request)) : null;
         if (exact != null && (find(exact) != null || durable().containsKey(exact))) {
             return exact;
         }

@@ -10,6 +10,7 @@ import io.rotamq.core.port.GroupSettings.Settle;
 import io.rotamq.core.stream.conversion.ImportProgress;
 import io.rotamq.core.stream.model.JobStatus;
 import io.rotamq.core.stream.model.SubscriptionCounter;
+import io.rotamq.server.stream.conversion.Namesakes;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.formats.text.Durations;
 import io.rotamq.mqtt.topic.TopicName;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import io.rotamq.core.stream.model.StreamDefinition;
 
 /** What needs attention in a group, each with its fix. */
 final class GroupProblems {
@@ -43,6 +45,22 @@ final class GroupProblems {
 
     List<Problem> list() {
         return found;
+    }
+
+    GroupProblems changing(int connected) {
+        ChangeProgress change = group.change();
+        if (change != null) {
+            found.add(change.problem(group, connected));
+        }
+        return this;
+    }
+
+    GroupProblems namesakes(GroupDirectory groups) {
+        StreamDefinition stream = group.stream();
+        if (stream != null && groups.streams().isInFile(stream.name(), group.name().subscription())) {
+            found.addAll(Namesakes.leftBehind(group.name().subscription(), stream, other -> groups.streams().isInFile(stream.name(), other)));
+        }
+        return this;
     }
 
     GroupProblems failing() {

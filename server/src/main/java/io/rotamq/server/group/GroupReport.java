@@ -156,7 +156,7 @@ final class GroupReport {
         StreamDefinition stream = group.stream();
         view.put("strategy", group.strategy())
                 .put("stream", stream == null ? null : stream.name())
-                .put("durable", stream != null)
+                .put("durable", stream != null).put("partitions", stream == null ? null : Integer.valueOf(stream.partitions()))
                 .put("paused", group.paused())
                 .put("in-flight", load.inFlight());
         view.withObjectProperty("waiting").put("messages", load.backlog());
@@ -183,14 +183,15 @@ final class GroupReport {
                 .put("useful-workers", group.usefulWorkers());
         view.put("retries", RetryText.of(group.inForce(), stream != null));
         failing(view, group.status());
+        int connected = view.path("connected").asInt(0);
+        change(view, group, connected);
         long waiting = deadLetters(view.putObject("dead-letters"), group);
         GroupDirectory.Durable durable = groups.durable().get(group.name());
         List<Problem> problems =
                 new GroupProblems(group)
                         .partitions(durable == null ? 0 : statuses.unavailable(durable))
                         .ofStream(durable == null ? List.of() : statuses.problems(durable))
-                        .failing()
-                        .progress(view.path("connected").asInt(0))
+                        .changing(connected).namesakes(groups).failing().progress(connected)
                         .moving(groups.streams().importProgress(group.name().subscription()))
                         .disk(merger.diskUsed(group.name()))
                         .expiringDeadLetters(
@@ -198,6 +199,15 @@ final class GroupReport {
                         .deadLetters(waiting, view.path("refused").asLong(0), groups)
                         .list();
         return view.set("problems", ApiJson.MAPPER.valueToTree(problems));
+    }
+
+    private static void change(ObjectNode view, GroupState group, int connected) {
+        ChangeProgress change = group.change();
+        if (change == null) {
+            view.putNull("change");
+        } else {
+            change.describe(view.putObject("change"), group, connected);
+        }
     }
 
     private static void failing(ObjectNode view, @Nullable SubscriptionStatus status) {

@@ -147,7 +147,7 @@ public final class GroupRoutes implements ApiModule {
     private ObjectNode set(GroupName name, ApiRequest request, Map<String, String> options)
             throws ApiException {
         List<String> warnings = changes.set(name, options);
-        return show(name, request).putPOJO("warnings", warnings);
+        return show(groups.current(name), request).putPOJO("warnings", warnings);
     }
 
     private ObjectNode pause(GroupName name, ApiRequest request, boolean paused)

@@ -27,13 +27,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param settings what the rules give it
  * @param status null for a plain group
+ * @param change null unless it is getting a new key, filter or number of partitions
  */
 record GroupState(
         GroupName name,
         GroupSettings settings,
         @Nullable StreamDefinition stream,
         @Nullable SubscriptionStatus status,
-        GroupFigures load) {
+        GroupFigures load, @Nullable ChangeProgress change) {
 
     /** Stands for the rule in the views of a durable group. */
     static final String DURABLE_RULE = "durable subscription";
@@ -45,15 +46,16 @@ record GroupState(
             GroupName name, GroupFigures plain, GroupDirectory groups, DurableStatuses statuses) {
         GroupDirectory.Durable durable = groups.durable().get(name);
         if (durable == null) {
-            return new GroupState(name, groups.settings(name), null, null, plain);
+            return new GroupState(name, groups.settings(name), null, null, plain, null);
         }
         SubscriptionStatus status = statuses.of(durable);
+        ChangeProgress change = ChangeProgress.of(durable, groups, statuses);
+        GroupFigures load = GroupFigures.of(status, plain);
         return new GroupState(
                 name,
                 groups.settings(name),
                 durable.stream(),
-                status,
-                GroupFigures.of(status, plain));
+                status, change == null ? load : load.plus(new GroupFigures(change.laterJobs(), 0, 0, 0, load.slowestMember(), -1, 0)), change);
     }
 
     String strategy() {

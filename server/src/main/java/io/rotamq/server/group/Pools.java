@@ -17,6 +17,7 @@ import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.stream.StreamService;
 import io.rotamq.server.stream.conversion.GroupConversion;
+import io.rotamq.server.stream.conversion.Namesakes;
 import io.rotamq.server.stream.conversion.SubscriptionPatch;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -107,7 +108,8 @@ public record Pools(Streams streams, StreamService service) {
                                         group, streams.host().routes().settingsOf(group), request))
                         : subscribe(group, request);
         List<String> warnings = new ArrayList<>(made.warnings());
-        warnings.addAll(warnings(made.stream(), group));
+        warnings.addAll(Namesakes.ofCreated(group, streams.catalog()));
+warnings.addAll(warnings(made.stream(), group));
         if (made.streamCreated()) {
             warnings.addAll(overlaps(made.stream()));
         }
@@ -194,8 +196,10 @@ public record Pools(Streams streams, StreamService service) {
     /** Options that the request does not name may have been changed since. */
     private Creation existing(SubscriptionFilter group, Map<String, String> stated)
             throws StreamException {
-        StreamDefinition stream = serving(group);
-        SubscriptionDefinition old = stream.subscription(group).orElseThrow();
+        StreamDefinition present = serving(group);
+        SubscriptionDefinition old = present.subscription(group).orElseThrow();
+        SubscriptionDefinition.Change change = old.change();
+        StreamDefinition stream = change == null ? present : streams.catalog().get(change.stream());
         List<String> different = new ArrayList<>();
         for (Map.Entry<String, String> option : stated.entrySet()) {
             Map<String, String> one = Map.ofEntries(option);
@@ -209,8 +213,7 @@ public record Pools(Streams streams, StreamService service) {
                                                         StreamOptions.describe(stream), one))
                                         .equals(StreamOptions.describe(stream));
                         default ->
-                                StreamOptions.describe(SubscriptionPatch.apply(old, stream, one))
-                                        .equals(StreamOptions.describe(old));
+                                StreamOptions.describe(SubscriptionPatch.apply(old.changed(), stream, one)).equals(StreamOptions.describe(old.changed()));
                     };
             if (!same) {
                 different.add(option.getKey());
@@ -218,10 +221,30 @@ public record Pools(Streams streams, StreamService service) {
         }
         if (!different.isEmpty()) {
             throw StreamException.conflict(
-                    "%s exists already, with another %s; see rotamq groups show, and change it with rotamq groups set or delete it first"
-                            .formatted(group, String.join(" and ", different)));
+                    "%s exists already, with another %s; %s".formatted(group, String.join(" and ", different), advice(group, stream, different, stated)));
         }
         return new Creation(stream, old, false, false, List.of());
+    }
+
+    /** The commands that give the group the options that differ. */
+    private static String advice(SubscriptionFilter group, StreamDefinition stream, List<String> different, Map<String, String> stated) {
+        if (different.contains("stream")) {
+            return "it reads stream %s, and a group cannot be moved to a stream that exists".formatted(stream.name());
+        }
+        StringBuilder ofGroup = new StringBuilder();
+        StringBuilder ofStream = new StringBuilder();
+        for (String key : different) {
+            Optional<String> flag = StreamOption.ALL.stream().filter(each -> each.key().equals(key) && !each.isFixed()).flatMap(each -> each.flags().stream()).findFirst();
+            (flag.isPresent() ? ofStream : ofGroup).append(" --%s %s".formatted(flag.orElse(key), WorkerCommand.word(String.valueOf(stated.get(key)).strip())));
+        }
+        List<String> commands = new ArrayList<>();
+        if (!ofStream.isEmpty()) {
+            commands.add("rotamq streams update " + stream.name() + ofStream);
+        }
+        if (!ofGroup.isEmpty()) {
+            commands.add("rotamq groups set " + GroupName.of(group).argument() + ofGroup);
+        }
+        return "change it with " + String.join(", and then ", commands);
     }
 
     /**
@@ -235,7 +258,7 @@ public record Pools(Streams streams, StreamService service) {
             throws StreamException {
         String name = serving(group).name();
         service.refuseIfInFile(name, group);
-        long lag = service.status(name, group).lag();
+        long lag = service.status(name, group).lag() + laterJobs(group);
         boolean uncounted =
                 !service.importProgress(group).isDone()
                         || !service.status(name).unavailablePartitions().isEmpty();
@@ -257,6 +280,12 @@ public record Pools(Streams streams, StreamService service) {
         Catalog after = BlockingCall.of(then -> streams.change(change, then));
         LOG.info("Deleted {} with {} unfinished jobs", group, lag);
         return after.find(name).isEmpty() ? Optional.of(name) : Optional.empty();
+    }
+
+    /** Those of a changing group, which go with it. */
+    private long laterJobs(SubscriptionFilter group) throws StreamException {
+        SubscriptionDefinition.Change change = serving(group).subscription(group).orElseThrow().change();
+        return change == null ? 0 : service.status(change.stream()).messages();
     }
 
     private StreamDefinition serving(SubscriptionFilter group) throws StreamException {

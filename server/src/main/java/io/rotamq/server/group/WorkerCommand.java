@@ -53,7 +53,7 @@ public record WorkerCommand(Configuration configuration, Supplier<SecuritySettin
         return " --broker " + word(addresses) + " --ca-file " + word(ca.certificate().toString());
     }
 
-    private static String word(String text) {
+    static String word(String text) {
         return text.matches("[\\w.,:/-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 }

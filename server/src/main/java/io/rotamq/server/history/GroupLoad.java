@@ -74,6 +74,7 @@ public final class GroupLoad {
         LongAdder sum = new LongAdder();
         node.forEachGroup(group -> sum.add(group.pending()));
         subscriptions().forEach(each -> sum.add(each.lag()));
+ laterJobs().values().forEach(sum::add);
         return sum.sum();
     }
 
@@ -90,7 +91,21 @@ public final class GroupLoad {
         for (SubscriptionStatus each : subscriptions()) {
             groups.merge(Name.of(each.definition()), of(each), Figures::withStream);
         }
+        laterJobs().forEach((name, jobs) -> groups.computeIfPresent(name, (_, own) -> new Figures(own.backlog() + jobs, own.delivered(), own.failed(), own.jobMillis())));
         return groups;
+    }
+
+    /** Of the groups that are changing, as of the latest {@link #subscriptions}. */
+    private Map<Name, Long> laterJobs() {
+        Map<String, SubscriptionDefinition> reserved = node.streams().catalog().reservedStreams();
+        Map<Name, Long> jobs = new HashMap<>();
+        for (StreamStatus stream : streams) {
+            SubscriptionDefinition group = reserved.get(stream.definition().name());
+            if (group != null) {
+                jobs.put(Name.of(group), stream.messages());
+            }
+        }
+        return jobs;
     }
 
     private static Figures of(Group group) {

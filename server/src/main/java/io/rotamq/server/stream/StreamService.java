@@ -69,6 +69,11 @@ public final class StreamService {
         return streams.catalog().serving(group);
     }
 
+    /** The changing group whose later jobs a stream collects. */
+    Optional<SubscriptionFilter> reservedFor(String name) {
+        return Optional.ofNullable(streams.catalog().reservedStreams().get(name)).map(SubscriptionDefinition::group);
+    }
+
     /** Whether the configuration file declares the stream, so that it cannot be changed here. */
     public boolean isInFile(String name) {
         return file.find(name).isPresent();
@@ -95,7 +100,7 @@ public final class StreamService {
             throws StreamException {
         Catalog before = streams.catalog();
         GroupConversion.Outcome plan = conversion.plan(before);
-        checkMembers(plan.subscription());
+        checkMembers(group, plan.subscription().type());
         if (conversion.isDryRun()) {
             before.with(plan.stream()).resolve(before, () -> 0);
             return plan;
@@ -298,7 +303,7 @@ public final class StreamService {
                     SubscriptionDefinition old = subscription(current, name, group);
                     SubscriptionDefinition next = SubscriptionPatch.apply(old, stream, request);
                     if (next.type() != old.type()) {
-                        checkMembers(next);
+                        checkMembers(group, next.type());
                     }
                     return current.with(stream.with(next));
                 });
@@ -343,10 +348,10 @@ public final class StreamService {
     }
 
     /** Such a member would work without order now, and be refused when it next subscribes. */
-    private void checkMembers(SubscriptionDefinition next) throws StreamException {
-        Group group = streams.host().routes().group(next.share(), next.filter());
+    @Internal
+ public void checkMembers(SubscriptionFilter name, SubscriptionType type) throws StreamException { Group group = streams.host().routes().group(name);
         Roster roster =
-                group == null || next.type() != SubscriptionType.KEY_SHARED
+                group == null || type != SubscriptionType.KEY_SHARED
                         ? Roster.EMPTY
                         : group.roster();
         for (int i = 0; i < roster.size(); i++) {

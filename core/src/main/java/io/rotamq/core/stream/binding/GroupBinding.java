@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 
 /**
  * Presents the local members of a share group as the consumers of a durable subscription. The group
@@ -127,17 +128,15 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
     /** A plain group would take the PUBACK of an explicit member for the end of its job. */
     @Override
     public void unbound() {
-        for (Member member : connectedMembers(host, filter)) {
-            if (rules.explicit() || member.grant().explicitSettlement()) {
+        expel(host, filter, member -> rules.explicit() || member.grant().explicitSettlement(), "the group is no longer durable, so it has no explicit settlement");
+    }
+
+    /** Ends the membership and the connection of some of this node's members. Any thread. */
+    public static void expel(GroupHost host, SubscriptionFilter group, Predicate<Member> which, String reason) {
+        for (Member member : connectedMembers(host, group)) {
+            if (which.test(member)) {
                 Session session = (Session) member.recipient();
-                host.loop(session.shard())
-                        .execute(
-                                () ->
-                                        session.sourceDeliveries()
-                                                .expel(
-                                                        filter,
-                                                        "the group is no longer durable, so it has"
-                                                                + " no explicit settlement"));
+                host.loop(session.shard()).execute(() -> session.sourceDeliveries().expel(group, reason));
             }
         }
     }

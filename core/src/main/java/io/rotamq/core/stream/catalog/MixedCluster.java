@@ -9,6 +9,7 @@ import io.rotamq.mqtt.Internal;
 import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
 
 /**
  * Refuses the streams that a node of an earlier release would misread, while there is one.
@@ -35,6 +36,9 @@ public record MixedCluster(IntFunction<List<String>> nodesBelow) {
             throws StreamException {
         if (old == null && next.key() instanceof RoutingKey.Json) {
             require(RoutingKey.Json.FEATURE_LEVEL, next, "a key of the form json:FIELD needs");
+        }
+        if (next.leaving().isPresent() && (old == null || old.leaving().isEmpty())) {
+            require(SubscriptionDefinition.Change.FEATURE_LEVEL, next, "changing a group's key, filter or partitions needs");
         }
         if (next.gate().isOn() && (old == null || !old.gate().equals(next.gate()))) {
             GateOptions.Sequence sequence = next.gate().sequence();

@@ -21,6 +21,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import java.util.function.BooleanSupplier;
 
 /**
  * Sends this node's records for one partition to its leader. A few batches are in flight, each
@@ -129,6 +130,12 @@ final class AppendForwarder implements PartitionWriter {
         return batches.isEmpty();
     }
 
+    @Override
+    public BooleanSupplier barrier() {
+        long last = batches.isEmpty() ? 0 : batches.getLast().sequence;
+        return () -> batches.isEmpty() || batches.element().sequence > last;
+    }
+
     /** Sends the batches that the current leader lacks, as far as the window allows. */
     void send() {
         StreamPeer leader = peers.leader(partition);
@@ -220,7 +227,7 @@ final class AppendForwarder implements PartitionWriter {
         failAll("the stream is closed");
     }
 
-    private void failAll(String problem) {
+    void failAll(String problem) {
         refuse(problem);
         while (!batches.isEmpty()) {
             PendingBatch batch = finish();

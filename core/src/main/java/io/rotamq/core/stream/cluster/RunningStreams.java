@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import io.rotamq.core.stream.change.RunningChanges;
 
 /** Starts, updates and stops this node's streams to match a catalog. Owned by the first shard. */
 final class RunningStreams {
@@ -53,7 +54,7 @@ final class RunningStreams {
     void apply(CatalogVersion version, Callback<List<List<Long>>> then) {
         Catalog before = streams.catalog();
         Catalog after = version.catalog();
-        before.streams().forEach(old -> after.missing(old).forEach(this::unbind));
+        before.streams().forEach(old -> after.missing(old).forEach(each -> unbind(each, after)));
         Map<Long, CatalogRecord> previous = applied;
         applied = new HashMap<>();
         version.records().forEach(each -> applied.put(each.stream().id(), each));
@@ -79,12 +80,14 @@ final class RunningStreams {
                             .map(this::create)
                             .toList();
             Map<Long, Cutover> cutovers = beginCutovers(changed, before);
+            Runnable changes = streams.changes().prepare(before, after, each -> get(each).local());
             streams.install(after, each -> get(each).capture);
             Callback.all(
                     changed,
                     (each, done) -> update(each, before, cutovers.get(each.stream().id()), done),
                     then);
-            created.forEach(introduce);
+            changes.run();
+ created.forEach(introduce);
         }
     }
 
@@ -155,9 +158,9 @@ final class RunningStreams {
         }
     }
 
-    private void unbind(SubscriptionDefinition removed) {
+    private void unbind(SubscriptionDefinition removed, Catalog after) {
         subscriptions.remove(removed.id());
         streams.imports().remove(removed);
-        streams.host().routes().sources().unbind(removed.group().toString());
+        if (!RunningChanges.continues(after, removed.group())) { streams.host().routes().sources().unbind(removed.group().toString()); }
     }
 }

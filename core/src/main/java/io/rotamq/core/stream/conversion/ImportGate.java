@@ -11,11 +11,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes publishes bypass a group, and holds them back until the rest of its backlog is in the
- * stream. If that takes long, it refuses them, since releasing them would reorder keys. Created on
+ * Makes publishes bypass a group, and holds them back until its earlier messages are safe
+ * from being overtaken. If that takes long, it refuses them, since releasing them would reorder keys. Created on
  * any thread; then owned by the stream's shard.
  */
-final class ImportGate {
+public final class ImportGate {
     private static final long MAX_HELD_BYTES = 16 << 20;
     private static final long MAX_HOLD_MILLIS = 10_000;
 
@@ -30,14 +30,14 @@ final class ImportGate {
 
     private record Append(PartitionWriter to, byte[] record, @Nullable AppendListener then) {}
 
-    ImportGate(TargetStream stream, String group, EventLoop loop) {
+    public ImportGate(TargetStream stream, String group, EventLoop loop) {
         this.stream = stream;
         this.loop = loop;
         this.subject = LogSubject.of("group", group);
         stream.beginCutover(Set.of(group), Writer::new);
     }
 
-    void tick() {
+    public void tick() {
         if (!held.isEmpty()
                 && (refusing
                         || heldBytes > MAX_HELD_BYTES
@@ -58,7 +58,7 @@ final class ImportGate {
         }
     }
 
-    void open() {
+    public void open() {
         tick();
         open = true;
         refusing = false;

@@ -126,6 +126,19 @@ public final class DeadLetterIndex {
         return found;
     }
 
+    /** Gives the letters of each former name to the present one. */
+    void rename(Map<String, String> currentNames) {
+        for (String former : List.copyOf(groups.keySet())) {
+            String current = currentNames.get(former);
+            OffsetSet offsets = current == null ? null : groups.remove(former);
+            if (current != null && offsets != null) {
+                for (long at = offsets.ceiling(0, -1); at >= 0; at = offsets.ceiling(at + 1, -1)) {
+                    add(current, at);
+                }
+            }
+        }
+    }
+
     public Map<String, Long> counts() {
         Map<String, Long> counts = new TreeMap<>();
         groups.forEach((group, offsets) -> counts.put(group, offsets.size()));

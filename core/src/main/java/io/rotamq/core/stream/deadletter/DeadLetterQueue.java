@@ -56,6 +56,9 @@ public final class DeadLetterQueue {
         /** By group, the name of the cursor in which earlier releases recorded its redrives. */
         Map<String, String> earlierCursors();
 
+        /** By the name that a group had before its filter was changed, its present one. */
+        Map<String, String> currentNames();
+
         /** Whether another stream keeps the letters on this topic, which this one captures too. */
         boolean areKeptElsewhere(String stream, TopicName topic);
 
@@ -185,6 +188,7 @@ public final class DeadLetterQueue {
     }
 
     private void act(DeadLetterRequest request, long end, Callback<DeadLetterReply> then) {
+ index.rename(groups.currentNames());
         if (index.scanned() - saved >= MAX_UNSAVED) {
             saved = index.scanned();
             partition
@@ -240,7 +244,7 @@ public final class DeadLetterQueue {
 
     /** Finds nothing until the index is complete, or it would take old letters for the latest. */
     private void search(DeadLetterRequest request, long end, Callback<DeadLetterReply> then) {
-        DeadLetterScan scan = new DeadLetterScan(stream, partition, index, request, loop);
+        DeadLetterScan scan = new DeadLetterScan(stream, partition, index, request, loop, groups.currentNames());
         Callback<Long> found =
                 then.after(
                         next ->

@@ -29,7 +29,8 @@ final class DeadLetterScan {
     private final DeadLetterIndex index;
     private final DeadLetterRequest request;
     private final EventLoop loop;
-    private final long deadline;
+    private final Map<String, String> currentNames;
+private final long deadline;
     private final List<StreamRecord> listed = new ArrayList<>();
     private final List<Long> offsets = new ArrayList<>();
     private final Map<String, DeadLetterCause> causes = new LinkedHashMap<>();
@@ -43,7 +44,8 @@ final class DeadLetterScan {
             Partition partition,
             DeadLetterIndex index,
             DeadLetterRequest request,
-            EventLoop loop) {
+            EventLoop loop, Map<String, String> currentNames) {
+ this.currentNames = currentNames;
         this.stream = stream;
         this.partition = partition;
         this.index = index;
@@ -193,7 +195,7 @@ final class DeadLetterScan {
                         : index.contains(request.group(), record.offset());
         StoredDeadLetter letter = candidate ? StoredDeadLetter.of(record) : null;
         return letter != null
-                        && letter.group().equals(request.group())
+                        && currentNames.getOrDefault(letter.group(), letter.group()).equals(request.group())
                         && request.filter()
                                 .matches(
                                         letter,

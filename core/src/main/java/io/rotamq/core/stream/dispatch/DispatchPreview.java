@@ -52,7 +52,7 @@ public record DispatchPreview(
                 definition,
                 next == null ? null : entry.apply(next),
                 held || dispatcher.blocks(key),
-                dispatcher.reader.cursor.lag(dispatcher.reader.partition.end()),
+                dispatcher.reader.cursor.lag(dispatcher.reader.end()),
                 consumers.all().stream().map(entry).toList());
     }
 }

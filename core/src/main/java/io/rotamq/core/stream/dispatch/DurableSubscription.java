@@ -236,6 +236,11 @@ public final class DurableSubscription {
     private void dispatch() {
         refreshConsumers();
         awaitsBacklog = group.hasBacklog();
+        if (context.definition().change() != null && (context.definition().paused() || context.consumers.all().isEmpty())) {
+            // Passes the records that are no jobs, so that a change does not wait for those.
+            context.readClocks();
+            dispatchers.forEach(each -> each.reader.peek(context.wake));
+        }
         if (dispatchers.isEmpty() || context.definition().paused() || awaitsBacklog) {
             context.pace.roundEnded(true);
             return;

@@ -477,7 +477,7 @@ final class KeyDispatcher extends PartitionDispatcher {
     @Override
     long runnable() {
         long unread = reader.cursor.peek();
-        long end = Math.min(reader.partition.end(), unread + SAMPLED_RECORDS);
+        long end = Math.min(reader.end(), unread + SAMPLED_RECORDS);
         boolean fetching = unread < end && load(unread) == null;
         sampledKeys = fetching ? sampledKeys : JobStatistics.unreadKeys(this, end, keys.keySet());
         return Math.max(

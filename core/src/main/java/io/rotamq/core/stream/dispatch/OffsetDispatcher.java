@@ -256,14 +256,14 @@ final class OffsetDispatcher extends PartitionDispatcher {
                 ? -1
                 : Math.max(
                         0,
-                        reader.cursor.lag(reader.partition.end())
+                        reader.cursor.lag(reader.end())
                                 - inFlight()
                                 - Math.max(1, suspended()));
     }
 
     @Override
     long runnable() {
-        long unfinished = reader.cursor.lag(reader.partition.end()) - suspended();
+        long unfinished = reader.cursor.lag(reader.end()) - suspended();
         if (context.definition().type() == SubscriptionType.SHARED) {
             return Math.max(0, unfinished);
         }
@@ -272,6 +272,6 @@ final class OffsetDispatcher extends PartitionDispatcher {
 
     @Override
     boolean blocks(String key) {
-        return retrying() > 0 || reader.cursor.peek() < reader.partition.end() || !canSend(null);
+        return retrying() > 0 || reader.cursor.peek() < reader.end() || !canSend(null);
     }
 }

@@ -290,7 +290,7 @@ abstract class PartitionDispatcher {
         return new SubscriptionStatus.Progress(
                 reader.partition.index(),
                 reader.cursor.position(),
-                reader.cursor.lag(reader.partition.end()),
+                reader.cursor.lag(reader.end()),
                 inFlight,
                 reader.oldestAge(),
                 active == null ? null : active.consumer.clientId(),

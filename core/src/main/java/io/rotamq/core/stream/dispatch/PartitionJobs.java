@@ -143,7 +143,7 @@ public final class PartitionJobs {
     /** Unread records count, whether or not they are for this subscription. */
     private long nextUnfinished(long from) {
         long next = reader.cursor.nextUnacknowledged(from, Math.max(from, reader.cursor.next()));
-        return next < partition.end() ? next : -1;
+        return next < reader.end() ? next : -1;
     }
 
     private boolean isJob(StreamRecord record) {
@@ -164,7 +164,7 @@ public final class PartitionJobs {
     /** The job at the place that an id names; empty if the subscription never had one there. */
     public void find(JobId place, Callback<Optional<JobSnapshot>> then) {
         long offset = place.offset();
-        if (offset >= partition.end()
+        if (offset >= reader.end()
                 || (place.stream() != ANY_STREAM_ID && place.stream() != streamId(offset))) {
             then.done(Optional.empty());
             return;

@@ -66,7 +66,7 @@ final class PartitionReader {
         SubscriptionDefinition definition = context.definition();
         for (int skipped = 0; skipped < MAX_SKIPPED; skipped++) {
             long offset = cursor.peek();
-            StreamRecord record = offset < partition.end() ? load(offset, fetched) : null;
+            StreamRecord record = offset < end() ? load(offset, fetched) : null;
             if (record == null) {
                 return null;
             }
@@ -79,6 +79,13 @@ final class PartitionReader {
         }
         context.wake.run();
         return null;
+    }
+
+    /** Where the subscription's jobs end. Those after a change are in another stream. */
+    long end() {
+        long end = partition.end();
+        SubscriptionDefinition definition = context.definition();
+        return definition.change() == null ? end : Math.max(cursor.next(), definition.endIn(partition.index(), end));
     }
 
     /** The record, or null while it is being fetched. */
@@ -298,7 +305,7 @@ final class PartitionReader {
      */
     long oldestAge() {
         long position = cursor.position();
-        if (position >= partition.end()) {
+        if (position >= end()) {
             datedTime = Long.MAX_VALUE;
             return 0;
         }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import java.util.function.BooleanSupplier;
 
 /**
  * One log of a stream. Collects the messages of a loop turn into one append, and shows readers only
@@ -56,6 +57,11 @@ public final class Partition implements PartitionWriter {
 
     /** Batches that {@link #flush} gave to the filter, and that it has not answered. */
     private int filtering;
+
+    /** The batches that {@link #flush} has taken, and those of them that have their result. */
+    private long taken;
+
+    private long answered;
 
     /** An append failed, so {@link #nextPosition} is wrong until the pending ones have ended. */
     private boolean positionUnknown;
@@ -194,6 +200,13 @@ public final class Partition implements PartitionWriter {
         return batch.isEmpty() && pendingAppends == 0 && (filter == null || filter.isIdle());
     }
 
+    @Internal
+    @Override
+    public BooleanSupplier barrier() {
+        long last = taken + (batch.isEmpty() ? 0 : 1);
+        return () -> answered >= last;
+    }
+
     /** Gives later appends to a filter, or to none again; the previous one must be idle. */
     @Internal
     public void filter(@Nullable AppendFilter next) {
@@ -218,8 +231,13 @@ public final class Partition implements PartitionWriter {
         batch = new ArrayList<>();
         waiting = new AppendListeners();
         batchBytes = 0;
-        Consumer<StreamException> failed =
-                problem -> {
+        taken++;
+        Consumer<BitSet> stored = refused -> {
+            answered++;
+            listeners.stored(refused);
+        };
+        Consumer<StreamException> failed = problem -> {
+            answered++;
                     listener.failed(listeners.unawaited(), problem);
                     listeners.failed();
                 };
@@ -229,16 +247,13 @@ public final class Partition implements PartitionWriter {
             log.append(
                     records,
                     beginAppend(
-                            records, Callback.of(_ -> listeners.stored(new BitSet(0)), failed)));
+                            records, Callback.of(_ -> stored.accept(new BitSet(0)), failed)));
         } else {
             filtering++;
             filter.append(
                     new Log.Append(records, Map.of(), List.of()),
                     Callback.of(
-                            refused -> {
-                                listeners.stored(refused);
-                                filtered();
-                            },
+                            stored.andThen(_ -> filtered()),
                             failed.andThen(_ -> filtered())));
         }
     }

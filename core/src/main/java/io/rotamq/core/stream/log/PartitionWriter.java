@@ -1,6 +1,7 @@
 package io.rotamq.core.stream.log;
 
 import org.jspecify.annotations.Nullable;
+import java.util.function.BooleanSupplier;
 
 /** Takes the records of one partition. Used on the stream's shard. */
 public interface PartitionWriter {
@@ -9,6 +10,11 @@ public interface PartitionWriter {
 
     /** Whether every append so far is committed or has failed. */
     boolean isIdle();
+
+    /** Becomes true once that holds for the appends until now, whatever follows them. */
+    default BooleanSupplier barrier() {
+        return this::isIdle;
+    }
 
     /** Whether an append would fail at once; any shard. */
     default boolean isRefusing() {

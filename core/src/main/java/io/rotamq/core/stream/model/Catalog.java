@@ -64,7 +64,7 @@ public final class Catalog {
     /** The streams that store a message on this topic. */
     @Internal
     public List<StreamDefinition> allCapturing(TopicName topic) {
-        return streams.values().stream().filter(stream -> stream.captures(topic)).toList();
+        return streams.values().stream().filter(stream -> stream.captures(topic) && !stream.isRetiring()).toList();
     }
 
     /** The first of {@link #allCovering}. */
@@ -75,7 +75,35 @@ public final class Catalog {
     /** The streams that a group with this filter can read. */
     @Internal
     public List<StreamDefinition> allCovering(TopicFilter filter) {
-        return streams.values().stream().filter(stream -> stream.covers(filter)).toList();
+        Set<String> reserved = reservedStreams().keySet();
+        return streams.values().stream()
+                .filter(stream -> stream.covers(filter))
+                .filter(stream -> !stream.isRetiring() && !reserved.contains(stream.name()))
+                .toList();
+    }
+
+    /** By name, the streams that collect the later jobs of a changing group, with that group. */
+    @Internal
+    public Map<String, SubscriptionDefinition> reservedStreams() {
+        Map<String, SubscriptionDefinition> reserved = new TreeMap<>();
+        for (StreamDefinition stream : streams.values()) {
+            for (SubscriptionDefinition each : stream.subscriptions()) {
+                SubscriptionDefinition.Change change = each.change();
+                if (change != null) {
+                    reserved.put(change.stream(), each);
+                }
+            }
+        }
+        return reserved;
+    }
+
+    /** The group that has had this share name and filter, or is about to get them. */
+    @Internal
+    public Optional<SubscriptionDefinition> reserving(SubscriptionFilter name) {
+        return streams.values().stream()
+                .flatMap(stream -> stream.subscriptions().stream())
+                .filter(each -> each.share().equals(name.shareName()) && each.otherNames().contains(name))
+                .findFirst();
     }
 
     /** Whether a stream's dead letters on this topic are copies of those that another one keeps. */
@@ -154,7 +182,7 @@ public final class Catalog {
             SubscriptionDefinition next = stream.subscription(old.group()).orElse(old);
             // An age was fixed to a time when the subscription was created.
             Position start = next.start() instanceof Position.Ago ? old.start() : next.start();
-            merged = merged.with(next.withStart(start).withPaused(old.paused()));
+            merged = merged.with(next.withStart(start).withPaused(old.paused()).withChange(old.formerFilters(), old.change()));
         }
         return with(merged);
     }

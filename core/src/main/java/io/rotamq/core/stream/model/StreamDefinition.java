@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import java.util.Comparator;
+import java.util.Objects;
 
 /**
  * A declared stream.
@@ -196,6 +198,23 @@ public record StreamDefinition(
     public StreamDefinition without(SubscriptionFilter group) {
         return with(
                 id, subscriptions.stream().filter(each -> !each.group().equals(group)).toList());
+    }
+
+    /**
+     * The subscription that skips new records, because its later jobs go to another stream. A
+     * record can name only one, which is the one that does not know its ends yet, if there is one.
+     */
+    @Internal
+    public Optional<SubscriptionDefinition> leaving() {
+        return subscriptions.stream()
+                .filter(each -> each.change() != null)
+                .min(Comparator.comparing(each -> Objects.requireNonNull(each.change()).isSealed()));
+    }
+
+    /** Whether it only holds the earlier jobs of its group, which has changed. */
+    @Internal
+    public boolean isRetiring() {
+        return subscriptions.stream().map(SubscriptionDefinition::change).anyMatch(change -> change != null && change.retires());
     }
 
     /** The subscription that is importing a backlog; there is at most one. */

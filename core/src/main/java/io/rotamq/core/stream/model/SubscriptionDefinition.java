@@ -6,6 +6,11 @@ import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.util.Set;
 
 /**
  * A share group that is served from a stream.
@@ -14,6 +19,8 @@ import io.rotamq.mqtt.topic.TopicFilter;
  * @param start where it begins when it is created
  * @param options those {@linkplain GroupOption#OF_SUBSCRIPTIONS of subscriptions}; the others have
  *     their defaults
+ * @param formerFilters those that it had before; its share name stays reserved with them
+ * @param change null unless it is getting a new key, filter or number of partitions
  */
 public record SubscriptionDefinition(
         long id,
@@ -22,8 +29,37 @@ public record SubscriptionDefinition(
         SubscriptionType type,
         Position start,
         GroupOptions options,
-        boolean paused,
-        Backlog backlog) {
+        boolean paused, Backlog backlog, List<TopicFilter> formerFilters, @Nullable Change change) {
+
+    public SubscriptionDefinition {
+        formerFilters = List.copyOf(formerFilters);
+    }
+
+    /**
+     * The definition that a group goes on with once it has finished its earlier jobs.
+     *
+     * @param stream stores its later jobs, and has the new key and partitions
+     * @param retires whether the group's present stream captures nothing more, and goes with it
+     * @param ends by partition, the offset after the earlier jobs; empty until all are stored
+     */
+    @Internal
+    public record Change(String stream, TopicFilter filter, SubscriptionType type, boolean retires, List<Long> ends) {
+        /** What every node of a cluster needs. */
+        public static final int FEATURE_LEVEL = 4;
+
+        public Change {
+            ends = List.copyOf(ends);
+        }
+
+        public boolean isSealed() {
+            return !ends.isEmpty();
+        }
+
+        public Change sealedAt(List<Long> offsets) {
+            return new Change(stream, filter, type, retires, offsets);
+        }
+    }
+
     /** What became of the backlog of the plain group that it continues. Stored by name. */
     @Internal
     public enum Backlog {
@@ -42,6 +78,10 @@ public record SubscriptionDefinition(
             GroupOptions options,
             boolean paused) {
         this(id, share, filter, type, start, options, paused, Backlog.NONE);
+    }
+
+    public SubscriptionDefinition(long id, String share, TopicFilter filter, SubscriptionType type, Position start, GroupOptions options, boolean paused, Backlog backlog) {
+        this(id, share, filter, type, start, options, paused, backlog, List.of(), null);
     }
 
     /**
@@ -84,24 +124,56 @@ public record SubscriptionDefinition(
     }
 
     public SubscriptionDefinition withPaused(boolean value) {
-        return new SubscriptionDefinition(id, share, filter, type, start, options, value, backlog);
+        return new SubscriptionDefinition(id, share, filter, type, start, options, value, backlog, formerFilters, change);
     }
 
     public SubscriptionDefinition withOptions(GroupOptions value) {
-        return new SubscriptionDefinition(id, share, filter, type, start, value, paused, backlog);
+        return new SubscriptionDefinition(id, share, filter, type, start, value, paused, backlog, formerFilters, change);
     }
 
     @Internal
     public SubscriptionDefinition withBacklog(Backlog value) {
-        return new SubscriptionDefinition(id, share, filter, type, start, options, paused, value);
+        return new SubscriptionDefinition(id, share, filter, type, start, options, paused, value, formerFilters, change); }
+
+    @Internal
+    public SubscriptionDefinition withChange(List<TopicFilter> former, @Nullable Change next) {
+        return new SubscriptionDefinition(id, share, filter, type, start, options, paused, backlog, former, next);
+    }
+
+    /** What it will be after its change; itself if it has none. */
+    @Internal
+    public SubscriptionDefinition changed() {
+        if (change == null) {
+            return this;
+        }
+        List<TopicFilter> former = new ArrayList<>(formerFilters);
+        former.add(filter);
+        former.removeIf(change.filter()::equals);
+        return new SubscriptionDefinition(0, share, change.filter(), change.type(), Position.EARLIEST, options, paused, Backlog.NONE, former, null);
+    }
+
+    /** Its share name with its former filters, and with the coming one. */
+    @Internal
+    public List<SubscriptionFilter> otherNames() {
+        Set<TopicFilter> others = new LinkedHashSet<>(formerFilters);
+        if (change != null && !change.filter().equals(filter)) {
+            others.add(change.filter());
+        }
+        return others.stream().map(each -> new SubscriptionFilter(share, each)).toList();
+    }
+
+    /** Where its jobs end in a partition that ends at this offset. */
+    @Internal
+    public long endIn(int partition, long end) {
+        return change == null || !change.isSealed() ? end : Math.min(end, change.ends().get(partition));
     }
 
     SubscriptionDefinition withStart(Position value) {
-        return new SubscriptionDefinition(id, share, filter, type, value, options, paused, backlog);
+        return new SubscriptionDefinition(id, share, filter, type, value, options, paused, backlog, formerFilters, change);
     }
 
     SubscriptionDefinition withId(long value) {
         return new SubscriptionDefinition(
-                value, share, filter, type, start, options, paused, backlog);
+                value, share, filter, type, start, options, paused, backlog, formerFilters, change);
     }
 }

@@ -24,7 +24,7 @@ public final class SubscriptionPatch {
                 StreamOptions.subscription(StreamOptions.describe(old), normalize(request, stream));
         if (!next.group().equals(old.group()) || !next.start().equals(old.start())) {
             throw StreamException.invalid(
-                    "share, filter and start cannot be changed; seek moves a subscription");
+                    "share, filter and start cannot be changed here; rotamq groups set NAME --filter gives a group another filter, and seek moves it");
         }
         return next.withPaused(old.paused());
     }
@@ -40,7 +40,7 @@ public final class SubscriptionPatch {
                         .key()
                         .equals(stream.key())) {
             throw StreamException.conflict(
-                    "key: belongs to stream %s and cannot be changed, since stored messages would lose their order per key"
+                    "key: belongs to stream %s, which keeps it; move a group to another key with rotamq groups set NAME --key KEY"
                             .formatted(stream.name()));
         }
         for (String name : options.keySet()) {

@@ -1,0 +1,39 @@
+package io.rotamq.core.stream;
+import java.util.function.BooleanSupplier;
+import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.mqtt.Internal;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import io.rotamq.core.stream.change.SourceStream;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.StreamStatus;
+
+/** A stream's writers and this node's partitions of it, for a group that leaves it. */
+@Internal
+public record OwnedSource(Stream capture, OwnedPartitions owned) implements SourceStream {
+
+    @Override
+    public EventLoop loop() {
+        return capture.loop();
+    }
+
+    @Override
+    public @Nullable BooleanSupplier barrier() {
+        return capture.barrier();
+    }
+
+    @Override
+    public void status(Callback<StreamStatus> then) {
+        owned.status(then);
+    }
+
+    @Override
+    public void saveCursors(int partition, Callback<List<Long>> then) {
+        try {
+            owned.saveCursors(owned.partitions(List.of(partition)).getFirst(), then);
+        } catch (StreamException e) {
+            then.failed(e);
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package io.rotamq.core.stream.change;
+import io.rotamq.core.stream.binding.GroupBinding;
+import io.rotamq.core.stream.binding.GroupHost;
+import io.rotamq.core.source.GroupSource;
+import org.jspecify.annotations.Nullable;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+
+/**
+ * Stands for a stream under a group's former or coming filter, so that the members there get no
+ * live messages, which would run its jobs twice. Any thread.
+ *
+ * @param refusal why its members must leave; null if they may wait
+ */
+record ReservedFilter(GroupHost host, SubscriptionFilter name, @Nullable String refusal) implements GroupSource {
+
+    @Override
+    public void membersChanged() {
+        if (refusal != null) {
+            GroupBinding.expel(host, name, _ -> true, refusal);
+        }
+    }
+
+    @Override
+    public void creditAvailable() {}
+
+    @Override
+    public void unbound() {
+        GroupBinding.expel(host, name, _ -> true, "the group has been deleted");
+    }
+}

@@ -1,0 +1,210 @@
+package io.rotamq.core.stream.change;
+
+import io.rotamq.core.stream.model.SubscriptionDefinition.Change;
+import java.util.ArrayList;
+import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.Catalog;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import io.rotamq.core.stream.binding.GroupBinding;
+import io.rotamq.core.stream.binding.GroupHost;
+import io.rotamq.core.source.GroupSources;
+import java.util.HashMap;
+import java.util.HashSet;
+import io.rotamq.core.stream.conversion.ImportGate;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.Set;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.core.stream.conversion.TargetStream;
+
+/**
+ * Begins the changes of groups, and makes this node follow those in the catalog. Any thread; {@link
+ * #prepare} is called under the monitor that orders the catalogs.
+ */
+public final class RunningChanges {
+    private final GroupHost host;
+    private final CatalogWriter catalog;
+    private final Map<Long, GroupChange> running = new ConcurrentHashMap<>();
+    private Map<SubscriptionFilter, ReservedFilter> reserved = Map.of();
+    private volatile Map<String, String> currentNames = Map.of();
+
+    /** Where a change records its steps. */
+    @FunctionalInterface
+    public interface CatalogWriter {
+        /** The callback follows the commit. */
+        void change(Step step, Callback<Catalog> then) throws StreamException;
+    }
+
+    /** Derives the next catalog. */
+    @FunctionalInterface
+    public interface Step {
+        Catalog apply(Catalog current) throws StreamException;
+    }
+
+    /**
+     * A stream on this node.
+     *
+     * @param nodes null on a standalone broker
+     */
+    public record Local(TargetStream capture, SourceStream source, @Nullable ChangeNodes nodes) {}
+
+    public RunningChanges(GroupHost host, CatalogWriter catalog) {
+        this.host = host;
+        this.catalog = catalog;
+    }
+
+    /**
+     * Gives a group a new definition, unless it has that or is about to. The callback follows once
+     * publishes are its jobs under that definition, on every node.
+     *
+     * @param declared whether the configuration file declares the group's stream
+     */
+    public void begin(SubscriptionFilter group, NewDefinition wanted, boolean declared, Callback<Catalog> then) throws StreamException {
+        catalog.change(current -> plan(current, group, wanted, declared), then);
+    }
+
+    /** The catalog that {@link #begin} would make, without identifiers; refuses the same. */
+    public Catalog plan(Catalog current, SubscriptionFilter group, NewDefinition wanted, boolean declared) throws StreamException {
+        SubscriptionFilter name = new SubscriptionFilter(group.shareName(), wanted.filter());
+        if (host.routes().group(name) != null && !host.routes().sources().feeds(name.toString())) {
+            throw StreamException.conflict("filter: %1$s is a plain group now, whose workers run these jobs too. Stop them, remove what is left with rotamq groups delete '%1$s', and start them again after this change".formatted(name));
+        }
+        return ChangePlan.begin(current, group, wanted, declared);
+    }
+
+    /** What a worker with a former filter is told. */
+    public static String redirection(SubscriptionDefinition group) {
+        return "the group's filter has changed: subscribe to '%s', or use rotamq work --group".formatted(group.changed().group());
+    }
+
+    /** Whether the share name and filter stay bound, although their subscription has ended. */
+    public static boolean continues(Catalog after, SubscriptionFilter group) {
+        return after.serving(group).isPresent() || after.reserving(group).isPresent();
+    }
+
+    /** By a group's former {@code $share/name/filter}, its present one. */
+    public Map<String, String> currentNames() {
+        return currentNames;
+    }
+
+    /** The nodes that a change is waiting for. */
+    public List<String> awaited(SubscriptionDefinition group) {
+        GroupChange change = running.get(group.id());
+        return change == null ? List.of() : change.awaited();
+    }
+
+    /** This node's report for another. Called and answered on the shard of the group's stream. */
+    public void report(long subscription, boolean save, Callback<ChangeReport> then) {
+        GroupChange change = running.get(subscription);
+        if (change == null) {
+            then.failed(StreamException.notFound("this node knows of no such change"));
+        } else {
+            change.report(save, then);
+        }
+    }
+
+    /**
+     * Call it before the next catalog is installed, and run the result after that.
+     *
+     * @param streams finds those of the next catalog
+     */
+    public Runnable prepare(Catalog before, Catalog after, Function<StreamDefinition, Local> streams) {
+        List<Runnable> then = new ArrayList<>();
+        Set<Long> changing = new HashSet<>();
+        for (StreamDefinition stream : after.streams()) {
+            for (SubscriptionDefinition group : stream.subscriptions()) {
+                if (group.change() != null) {
+                    changing.add(group.id());
+                    then.add(follow(stream, group, before.find(stream.name()).isPresent(), after, streams));
+                }
+            }
+        }
+        for (long ended : List.copyOf(running.keySet())) {
+            if (!changing.contains(ended)) {
+                Objects.requireNonNull(running.remove(ended)).close();
+            }
+        }
+        before.streams().forEach(old -> after.missing(old).forEach(each -> then.add(left(old, each, after, streams))));
+        then.add(reserve(after));
+        return () -> then.forEach(Runnable::run);
+    }
+
+    /**
+     * @param published false if this node is starting, and so has no earlier jobs on their way
+     */
+    private Runnable follow(StreamDefinition stream, SubscriptionDefinition group, boolean published, Catalog after, Function<StreamDefinition, Local> streams) {
+        Change change = Objects.requireNonNull(group.change());
+        GroupChange known = running.get(group.id());
+        if (known != null) {
+            return change.isSealed() ? known::seal : () -> {};
+        }
+        Local local = streams.apply(stream);
+        GroupChange added = new GroupChange(host, catalog, local.source(), local.nodes(), group.id(), stream.partitions());
+        running.put(group.id(), added);
+        if (change.isSealed()) {
+            added.seal();
+            return () -> {
+                if (published) {
+                    abandonRecords(local);
+                }
+                added.start(null, null);
+            };
+        }
+        TargetStream target = streams.apply(after.find(change.stream()).orElseThrow()).capture();
+        GroupChange.Hold hold = local.nodes() == null ? null : new GroupChange.Hold(new ImportGate(target, group.group().toString(), target.loop()), target.loop());
+        return () -> added.start(hold, published ? local.nodes() : null);
+    }
+
+    /** A subscription has ended; if that completes a change, the group has another by now. */
+    private Runnable left(StreamDefinition old, SubscriptionDefinition group, Catalog after, Function<StreamDefinition, Local> streams) {
+        SubscriptionFilter name = group.group();
+        if (!continues(after, name)) {
+            return () -> {};
+        }
+        boolean retyped = after.serving(name).flatMap(stream -> stream.subscription(name)).filter(next -> next.type() != group.type()).isPresent();
+        return () -> {
+            if (group.change() == null) {
+                after.find(old.name()).map(streams).ifPresent(RunningChanges::abandonRecords);
+            }
+            // A runner chooses how to order jobs and keep checkpoints when it subscribes.
+            if (retyped) {
+                GroupBinding.expel(host, name, member -> member.grant().explicitSettlement(), "the group's type has changed; subscribe again");
+            }
+        };
+    }
+
+    /** The others have gone on without this node, and the group would not read its records. */
+    private static void abandonRecords(Local local) {
+        ChangeNodes nodes = local.nodes();
+        if (nodes != null) {
+            local.source().loop().execute(nodes::abandonRecords);
+        }
+    }
+
+    private Runnable reserve(Catalog after) {
+        Map<SubscriptionFilter, ReservedFilter> next = new HashMap<>();
+        Map<String, String> names = new HashMap<>();
+        for (StreamDefinition stream : after.streams()) {
+            for (SubscriptionDefinition group : stream.subscriptions()) {
+                for (SubscriptionFilter name : group.otherNames()) {
+                    boolean coming = name.equals(group.changed().group());
+                    next.put(name, new ReservedFilter(host, name, coming ? null : redirection(group)));
+                }
+                group.formerFilters().forEach(each -> names.put(new SubscriptionFilter(group.share(), each).toString(), group.group().toString()));
+            }
+        }
+        GroupSources sources = host.routes().sources();
+        List<ReservedFilter> added = next.values().stream().filter(each -> !each.equals(reserved.get(each.name()))).toList();
+        added.forEach(each -> sources.bind(each.name().toString(), each));
+        reserved.keySet().stream().filter(name -> !next.containsKey(name) && after.serving(name).isEmpty()).forEach(name -> sources.unbind(name.toString()));
+        reserved = next;
+        currentNames = names;
+        return () -> added.forEach(ReservedFilter::membersChanged);
+    }
+}

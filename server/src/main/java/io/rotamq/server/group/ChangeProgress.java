@@ -1,0 +1,95 @@
+package io.rotamq.server.group;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
+import java.util.Objects;
+import io.rotamq.config.lint.Problem;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.config.settings.StreamOptions;
+import io.rotamq.core.stream.Streams;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
+
+/**
+ * How far a group is with a new key, filter or number of partitions.
+ *
+ * @param stream collects its later jobs
+ * @param nodes those that have not confirmed the change
+ */
+record ChangeProgress(SubscriptionDefinition.Change change, StreamDefinition stream, long earlierJobs, long laterJobs, List<String> nodes) {
+
+    /** Null unless the group is changing. */
+    static @Nullable ChangeProgress of(GroupDirectory.Durable group, GroupDirectory groups, DurableStatuses statuses) {
+        Streams streams = groups.node().streams();
+        SubscriptionDefinition.Change change = group.subscription().change();
+        if (change == null) {
+            return null;
+        }
+        return streams.catalog().find(change.stream())
+                .map(next -> new ChangeProgress(change, next, statuses.of(group).lag(), statuses.messages(next), streams.changes().awaited(group.subscription())))
+                .orElse(null);
+    }
+
+    private enum Obstacle {
+        NODES,
+        RESUME,
+        WORKERS,
+        FAILING_JOBS,
+        JOBS
+    }
+
+    private Obstacle obstacle(GroupState group, int connected) {
+        if (earlierJobs == 0 || !change.isSealed()) {
+            return Obstacle.NODES;
+        }
+        if (group.paused()) {
+            return Obstacle.RESUME;
+        }
+        if (connected == 0) {
+            return Obstacle.WORKERS;
+        }
+        return group.failing().count() > 0 ? Obstacle.FAILING_JOBS : Obstacle.JOBS;
+    }
+
+    void describe(ObjectNode view, GroupState group, int connected) {
+        view.put("filter", change.filter().toString())
+                .put("key", StreamOptions.describe(stream.key()))
+                .put("partitions", stream.partitions())
+                .put("type", change.type().label())
+                .put("stream", stream.name())
+                .put("earlier-jobs", earlierJobs)
+                .put("later-jobs", laterJobs)
+                .put("waits-for", GroupViews.label(obstacle(group, connected)));
+    }
+
+    Problem problem(GroupState group, int connected) {
+        String argument = group.name().argument();
+        return new Problem(
+                "changing",
+                "The group is changing to %s. It first finishes %s from before the change; %s".formatted(differences(group), earlierJobs == 1 ? "1 job" : earlierJobs + " jobs", laterJobs == 1 ? "1 later job waits" : laterJobs + " later jobs wait"),
+                switch (obstacle(group, connected)) {
+                    case NODES -> nodes.isEmpty()
+                            ? "It goes on by itself once every partition has a leader, and its earlier jobs are stored"
+                            : "It waits for an answer from " + String.join(", ", nodes) + "; see rotamq cluster status";
+                    case RESUME -> "It waits until you run rotamq groups resume " + argument;
+                    case WORKERS -> "It waits for a worker that was started with --group, or subscribes to " + argument;
+                    case FAILING_JOBS -> "It also waits for the jobs that are failing. List, retry or skip them with rotamq groups jobs " + argument + " --state failing";
+                    case JOBS -> "It goes on by itself when the workers have finished those";
+                });
+    }
+
+    private String differences(GroupState group) {
+        StreamDefinition old = Objects.requireNonNull(group.stream());
+        List<String> parts = new ArrayList<>();
+        if (!change.filter().toString().equals(group.name().filter())) {
+            parts.add("the filter " + change.filter());
+        }
+        if (!stream.key().equals(old.key())) {
+            parts.add("the key " + StreamOptions.describe(stream.key()));
+        }
+        if (stream.partitions() != old.partitions()) {
+            parts.add(stream.partitions() + (stream.partitions() == 1 ? " partition" : " partitions"));
+        }
+        return String.join(" and ", parts);
+    }
+}
