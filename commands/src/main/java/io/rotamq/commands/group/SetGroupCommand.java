@@ -32,7 +32,7 @@ import java.util.Set;
                     + " that match --share and --filter.",
             "A change applies to the next message, on all nodes, and is stored. Options that it"
                     + " does not name keep their values.",
-            "A durable group can also get another --key, --filter or --partitions while it is in use. It first finishes the jobs that it has, so that none is lost, repeated or overtaken."
+            "A named durable group can also get another --key, --filter or --partitions while it is in use. It first finishes the jobs that it has, so that none is lost, repeated or overtaken."
         })
 final class SetGroupCommand extends JsonApiCommand {
  private static final Duration POLL = Duration.ofSeconds(1);
@@ -61,13 +61,13 @@ final class SetGroupCommand extends JsonApiCommand {
             throw new AdminClient.Failed(
                     "nothing to set (see " + command + " --help)", ExitStatus.USAGE);
         }
-        Map<String, String> rule = patterns.of(group);
-        if (group.isSet()) {
+        if (group.isSet() && patterns.share == null) {
             JsonNode answer = broker.patch(group.path(""), stated);
  print(waits ? awaitChange(broker, answer) : answer);
             return;
         }
-        rule.putAll(stated);
+        Map<String, String> rule = patterns.of(group);
+rule.putAll(stated);
         print(broker.patch(GroupsCommand.RULES, rule));
     }
 
@@ -134,19 +134,19 @@ final class SetGroupCommand extends JsonApiCommand {
                 paramLabel = "PATTERN",
                 description =
                         "The topic filters it applies to, as they are written in SUBSCRIBE. Without"
-                                + " --share and --filter: the default of all plain groups. With the name of a durable group: its new filter.")
+                                + " --share and --filter: the default of all plain groups.")
         private @Nullable String filter;
 
         /** Empty if the arguments name a group. */
         Map<String, String> of(GroupArguments group) throws AdminClient.Failed {
-            if (group.isSet() && share != null) {
+            if (group.isSet() && (share != null || filter != null)) {
                 throw new AdminClient.Failed(
                         "name one group, or give --share and --filter, but not both",
                         ExitStatus.USAGE);
             }
             Map<String, String> texts = new LinkedHashMap<>();
             put(texts, "share", share);
-            put(texts, "filter", group.isSet() ? null : filter);
+            put(texts, "filter", filter);
             return texts;
         }
     }

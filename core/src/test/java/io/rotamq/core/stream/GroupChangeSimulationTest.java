@@ -1,0 +1,284 @@
+package io.rotamq.core.stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.core.stream.StreamClient.Seen;
+import java.util.ArrayList;
+import io.rotamq.core.stream.model.Callback;
+import java.util.stream.Collectors;
+import org.junit.jupiter.params.provider.CsvSource;
+import io.rotamq.core.port.GroupOptions;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.stream.IntStream;
+import java.util.List;
+import java.util.Map;
+import io.rotamq.core.stream.change.NewDefinition;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.Random;
+import io.rotamq.core.port.RoutingKey;
+import java.util.Set;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.StreamStatus;
+import io.rotamq.core.stream.model.SubscriptionType;
+
+/**
+ * Seeded runs in which a group gets one key, filter and number of partitions after another, while
+ * devices publish through any node and shards, disks, links and clients take steps in any order.
+ * Repeat one with {@code -Dstream.seed=N}.
+ */
+class GroupChangeSimulationTest {
+    private static final int SEEDS = Integer.getInteger("stream.seeds", Boolean.getBoolean("rotamq.full") ? 200 : 6);
+
+    /** Each of these gives every device its own key, and matches all of its topics. */
+    private static final List<RoutingKey> KEYS = List.of(new RoutingKey.TopicLevel(2), RoutingKey.BY_TOPIC);
+
+    private static final List<String> FILTERS = List.of("orders/#", "orders/+", "orders/+/#");
+
+    @ParameterizedTest(name = "cluster {0}, faults {1}")
+    @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+    void runsEachJobOnceAndInTheOrderOfItsDevice(boolean cluster, boolean faults) {
+        Integer only = Integer.getInteger("stream.seed");
+        for (int seed : only == null ? IntStream.range(0, SEEDS).toArray() : new int[] {only}) {
+            try {
+                new Run(cluster, faults, seed).play();
+            } catch (AssertionError | RuntimeException e) {
+                throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
+            }
+        }
+    }
+
+    /** A delivery or its acknowledgement, in the order in which clients saw them. */
+    private record Event(Seen job, boolean acknowledged) {}
+
+    private static final class Run {
+        private final Random random;
+        private final StreamWorld world;
+        private final boolean faults;
+
+        /** Whether another group reads the first stream too. */
+        private final boolean shared;
+
+        private final int answering;
+        private final List<StreamClient> publishers = new ArrayList<>();
+        private final List<StreamClient> workers = new ArrayList<>();
+        private final Map<String, StreamClient> connections = new HashMap<>();
+        private final Set<StreamClient> subscribed = new HashSet<>();
+        private final List<Event> events = new ArrayList<>();
+
+        /** The node whose first shard, which applies the catalog, does not run. */
+        private String lagging = "";
+
+        Run(boolean cluster, boolean faults, int seed) {
+            this.faults = faults;
+            shared = seed % 2 == 1;
+            random = new Random(seed * 0x9E3779B97F4A7C15L);
+            world = cluster ? new StreamCluster(random) : new StreamWorld(3, 1 << 20);
+            // From workers that keep up to a growing backlog.
+            answering = 25 + random.nextInt(60);
+        }
+
+        void play() {
+            GroupOptions options = StreamWorld.policy(0, 0);
+            StreamDefinition first = ChangingGroup.ownStream(1 + random.nextInt(3), options);
+            world.declare(shared ? first.with(StreamWorld.subscription("audit", SubscriptionType.SHARED, options)) : first);
+            for (int round = 0; round < 4; round++) {
+                act(500 + random.nextInt(1_500));
+                change();
+                lagging = pick(StreamCluster.NAMES);
+                act(random.nextInt(600));
+                lagging = "";
+                act(2_500);
+                if (round % 2 == 1) {
+                    drain();
+                }
+            }
+            verify();
+        }
+
+        private void change() {
+            NewDefinition wanted = new NewDefinition(StreamWorld.filter(pick(FILTERS)), pick(KEYS), 1 + random.nextInt(4), SubscriptionType.KEY_SHARED);
+            try {
+                world.node.streams().changes().begin(ChangingGroup.group(world.node).group(), wanted, false, Callback.of(_ -> {}, _ -> {}));
+            } catch (StreamException e) {
+                assertThat(e).hasMessageContaining("has yet to finish");
+            }
+        }
+
+        private void act(int steps) {
+            for (int i = 0; i < steps; i++) {
+                int lot = random.nextInt(1_000);
+                if (lot < 25) {
+                    publish();
+                } else if (lot < 40) {
+                    world.tick(random.nextInt(60));
+                } else if (lot < 50) {
+                    join();
+                } else if (lot < 52 && faults) {
+                    fail();
+                } else if (lot < 52 + answering) {
+                    open(workers).stream().filter(each -> !each.unanswered.isEmpty() && random.nextBoolean()).findFirst().ifPresent(each -> answer(each, pick(each.unanswered)));
+                } else {
+                    world.step(random, lagging);
+                }
+            }
+        }
+
+        private void fail() {
+            if (!(world instanceof StreamCluster cluster)) {
+                if (random.nextInt(3) == 0) {
+                    // A real store commits the catalog before the records that follow it.
+                    world.store.run();
+                    world.crash();
+                }
+                return;
+            }
+            String node = pick(StreamCluster.NAMES);
+            switch (random.nextInt(10)) {
+                case 0, 1 -> cluster.network.breakStream(node, pick(StreamCluster.NAMES));
+                case 2, 3 -> {
+                    if (cluster.slots.hasStarted(node)) {
+                        cluster.slots.elect(random.nextInt(3), node);
+                    }
+                }
+                case 4 -> {
+                    cluster.kill(node);
+                    cluster.start(node);
+                }
+                case 5 -> cluster.isolate(node);
+                case 6 -> open(workers).stream().findFirst().ifPresent(StreamClient::cut);
+                default -> {
+                    cluster.heal();
+                    cluster.slots.tellDeposed();
+                }
+            }
+        }
+
+        /** A device moves to another connection once its messages are answered. */
+        private void publish() {
+            if (open(publishers).size() < 3) {
+                publishers.add(connect("p" + publishers.size(), 1));
+                return;
+            }
+            String device = "d" + random.nextInt(6);
+            StreamClient publisher = connections.get(device);
+            if (publisher == null || publisher.closed || publisher.unconfirmed.values().stream().noneMatch(each -> each.startsWith(device))) {
+                publisher = pick(open(publishers));
+            }
+            if (publisher.connected && publisher.unconfirmed.size() < 20) {
+                connections.put(device, publisher);
+                publisher.publish("orders/" + device, world.next(device), 1, -1);
+            }
+        }
+
+        /** As a runner does, a worker asks its node for the group's filter at each connect. */
+        private void join() {
+            for (StreamClient each : open(workers)) {
+                if (each.connected && subscribed.add(each)) {
+                    each.subscribe(ChangingGroup.group(each.node).group().toString(), 1);
+                }
+            }
+            if (open(workers).size() < 3) {
+                StreamClient worker = connect("w" + workers.size(), 1 + random.nextInt(8));
+                worker.observer = seen -> events.add(new Event(seen, false));
+                workers.add(worker);
+            }
+        }
+
+        private StreamClient connect(String id, int window) {
+            return world instanceof StreamCluster cluster ? cluster.open(id, window, 0) : world.connect(id, window, 0);
+        }
+
+        private void answer(StreamClient worker, Seen job) {
+            boolean positive = !faults || random.nextInt(15) > 0;
+            if (positive) {
+                events.add(new Event(job, true));
+            }
+            worker.answer(job, positive);
+        }
+
+        private void drain() {
+            if (world instanceof StreamCluster cluster) {
+                cluster.heal();
+                cluster.slots.tellDeposed();
+            }
+            for (int quiet = 0, turn = 0; quiet < 20; turn++) {
+                assertThat(turn).as("turns until the change and the backlog have ended").isLessThan(2_000);
+                join();
+                open(workers).forEach(each -> List.copyOf(each.unanswered).forEach(job -> answer(each, job)));
+                world.pass(50);
+                quiet = isDone() ? quiet + 1 : 0;
+            }
+        }
+
+        private boolean isDone() {
+            if (ChangingGroup.group(world.node).change() != null || open(publishers).stream().anyMatch(each -> !each.unconfirmed.isEmpty())) {
+                return false;
+            }
+            StreamDefinition stream = ChangingGroup.stream(world.node);
+            StreamStatus status = world.call(then -> world.node.streams().status(stream.name(), then));
+            return status.subscriptions().stream().filter(each -> each.definition().share().equals("billing"))
+                    .allMatch(each -> each.lag() == 0 && each.partitions().size() == stream.partitions());
+        }
+
+        private void verify() {
+            Set<String> confirmed = publishers.stream().flatMap(each -> each.confirmed.stream()).collect(Collectors.toSet());
+            List<String> acknowledged = events.stream().filter(Event::acknowledged).map(each -> each.job().payload()).toList();
+            assertThat(acknowledged).isNotEmpty().containsAll(confirmed);
+            assertThat(events.stream().map(each -> each.job().property("stream")).distinct()).as("the streams that had jobs").hasSizeGreaterThan(faults ? 0 : 1);
+            verifyOrder(confirmed);
+            if (!faults) {
+                assertThat(publishers).allMatch(each -> each.refused.isEmpty());
+                assertThat(events.stream().filter(each -> !each.acknowledged()).map(each -> each.job().payload())).containsExactlyInAnyOrderElementsOf(confirmed);
+            }
+            if (shared) {
+                StreamClient auditor = world.connect("auditor", 32, 0);
+                auditor.subscribe("$share/audit/orders/#", 1);
+                auditor.work();
+                world.pass(3_000);
+                assertThat(auditor.payloads()).doesNotHaveDuplicates().containsAll(confirmed);
+            }
+            assertThat(world.node.streams().catalog().streams()).as("with that of the dead letters").hasSizeLessThanOrEqualTo(shared ? 3 : 2);
+        }
+
+        /**
+         * A fault may repeat a job, but only from its one place, by which a checkpoint knows it,
+         * and never once a job of a later stream has begun.
+         */
+        private void verifyOrder(Set<String> confirmed) {
+            Map<String, String> places = new HashMap<>();
+            Map<String, Integer> latest = new HashMap<>();
+            Set<String> finished = new HashSet<>();
+            List<String> streams = new ArrayList<>();
+            for (Event event : events) {
+                Seen job = event.job();
+                if (event.acknowledged()) {
+                    finished.add(job.payload());
+                    continue;
+                }
+                String stream = job.property("stream");
+                if (!streams.contains(stream)) {
+                    streams.add(stream);
+                }
+                assertThat(stream).as("the stream of %s", job.payload()).isEqualTo(streams.getLast());
+                String place = stream + "/" + job.partition() + "/" + job.offset();
+                String earlier = places.put(job.payload(), place);
+                if (earlier != null) {
+                    assertThat(place).as("the place of %s", job.payload()).isEqualTo(earlier);
+                } else if (confirmed.contains(job.payload())) {
+                    Integer before = latest.put(job.key(), job.sequence());
+                    assertThat(before == null || (before < job.sequence() && finished.contains(job.key() + ":" + before))).as("%s follows the end of number %s", job.payload(), before).isTrue();
+                }
+            }
+        }
+
+        private static List<StreamClient> open(List<StreamClient> all) {
+            return all.stream().filter(each -> !each.closed).toList();
+        }
+
+        private <T> T pick(List<T> items) {
+            return items.get(random.nextInt(items.size()));
+        }
+    }
+}

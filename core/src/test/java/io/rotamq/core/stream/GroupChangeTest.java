@@ -1,0 +1,257 @@
+package io.rotamq.core.stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.rotamq.core.stream.StreamClient.Answer;
+import java.util.ArrayList;
+import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.deadletter.DeadLetterReply;
+import io.rotamq.core.stream.deadletter.DeadLetterRequest;
+import io.rotamq.core.port.GroupOptions;
+import java.util.List;
+import java.util.Map;
+import io.rotamq.core.stream.change.NewDefinition;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.rotamq.core.stream.model.Position;
+import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.core.stream.model.SubscriptionType;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A durable group gets another key, filter or number of partitions. */
+class GroupChangeTest {
+    private static final GroupOptions OPTIONS = StreamWorld.policy(0, 1);
+    private static final String NARROW = "$share/billing/orders/a";
+
+    private StreamWorld world = new StreamWorld();
+
+    private void declare(boolean cluster) {
+        world = cluster ? new StreamCluster() : world;
+        world.declare(ChangingGroup.ownStream(2, OPTIONS));
+    }
+
+    private void change(String filter, RoutingKey key, int partitions) {
+        NewDefinition wanted = new NewDefinition(StreamWorld.filter(filter), key, partitions, SubscriptionType.KEY_SHARED);
+        world.<Catalog>call(then -> world.node.streams().changes().begin(group().group(), wanted, false, then));
+        world.pass(1_000);
+    }
+
+    private SubscriptionDefinition group() {
+        return ChangingGroup.group(world.node);
+    }
+
+    private StreamClient subscriber(String id, String filter) {
+        StreamClient client = world.connect(id, 32, 0);
+        client.subscribe(filter, 1);
+        world.await(() -> !client.subacks.isEmpty());
+        return client;
+    }
+
+    private List<String> streams() {
+        return world.node.streams().catalog().streams().stream().map(StreamDefinition::name).toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void finishesTheEarlierJobsFirstAlsoAfterARestart(boolean cluster) {
+        declare(cluster);
+        world.publish(2, "a", "b");
+        change("orders/#", RoutingKey.BY_TOPIC, 3);
+        world.publish(2, "a", "b");
+        world.crash();
+
+        StreamClient worker = world.consumer("w", 32).work(seen -> seen.payload().equals("b:1") ? Answer.NONE : Answer.ACK);
+        world.pass(2_000);
+        assertThat(worker.payloads()).containsExactlyInAnyOrder("a:0", "a:1", "b:0", "b:1");
+
+        worker.work();
+        world.pass(2_000);
+        assertThat(worker.payloads().subList(4, worker.seen.size())).containsExactlyInAnyOrder("a:2", "a:3", "b:2", "b:3");
+        assertThat(worker.seen.getLast().property("key")).startsWith("orders/");
+        assertThat(worker.closed).isFalse();
+        assertThat(streams()).containsExactly("billing-2", "orders-dead");
+        assertThat(group().options()).isEqualTo(OPTIONS);
+        assertThat(ChangingGroup.stream(world.node).retention().untilAcknowledged()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void tellsAWorkerWithTheFormerFilterTheNewOneAndGivesItNothing(boolean cluster) {
+        declare(cluster);
+        world.publish(1, "a", "b");
+        StreamClient offline = world.connect("offline", 1, 3_600);
+        offline.subscribe(StreamWorld.GROUP, 1);
+        world.pass(500);
+        offline.kill();
+        change("orders/a", RoutingKey.BY_TOPIC, 1);
+        StreamClient early = subscriber("early", NARROW).work();
+        world.publish(1, "a", "b");
+        assertThat(early.seen).isEmpty();
+
+        StreamClient old = world.worker("old");
+        world.pass(2_000);
+        assertThat(old.payloads()).containsExactlyInAnyOrder("a:0", "b:0");
+        assertThat(old.closed).isTrue();
+        assertThat(early.payloads()).containsExactly("a:1");
+
+        world.crash();
+        world.publish(1, "a");
+        StreamClient again = subscriber("old", StreamWorld.GROUP);
+        assertThat(again.granted()).isEqualTo(ReasonCode.TOPIC_FILTER_INVALID);
+        assertThat(again.subacks.getLast().details().reasonString()).contains(NARROW);
+        StreamClient resumed = world.connect("offline", 1, 3_600);
+        world.pass(1_000);
+        assertThat(resumed.seen).isEmpty();
+        assertThat(resumed.closed).isTrue();
+    }
+
+    @Test
+    void changesBackToAFormerFilter() {
+        declare(false);
+        change("orders/a", RoutingKey.BY_TOPIC, 1);
+        change("orders/#", RoutingKey.BY_TOPIC, 1);
+        StreamClient worker = world.worker("w");
+        world.publish(1, "a", "b");
+
+        assertThat(worker.payloads()).containsExactly("a:0", "b:0");
+        assertThat(group().formerFilters()).containsExactly(StreamWorld.filter("orders/a"));
+        assertThat(streams()).containsExactly("billing-3", "orders-dead");
+    }
+
+    @Test
+    void leavesTheOtherGroupsOfItsStreamAloneAndNeedsNoWorkerWithoutJobs() {
+        world.declare(ChangingGroup.ownStream(2, OPTIONS)
+                .with(new SubscriptionDefinition(0, "audit", StreamWorld.filter("orders/b"), SubscriptionType.SHARED, Position.EARLIEST, OPTIONS, false)));
+        world.publish(3, "a");
+        NewDefinition wanted = new NewDefinition(StreamWorld.filter("orders/b"), RoutingKey.BY_TOPIC, 1, SubscriptionType.SHARED);
+        world.<Catalog>call(then -> world.node.streams().changes().begin(new SubscriptionFilter("audit", wanted.filter()), wanted, false, then));
+        world.publish(1, "b");
+        world.pass(1_000);
+
+        assertThat(world.node.streams().catalog().find("audit-2").orElseThrow().subscriptions()).hasSize(1);
+        assertThat(subscriber("auditor", "$share/audit/orders/b").work().payloads()).containsExactly("b:0");
+        assertThat(world.worker("w").payloads()).containsExactlyInAnyOrder("a:0", "a:1", "a:2", "b:0");
+    }
+
+    @Test
+    void keepsItsDeadLettersAndRedrivesThoseThatTheFilterMatches() {
+        declare(false);
+        world.consumer("w", 32).work(_ -> Answer.REJECT);
+        world.publish(1, "a", "b");
+        world.pass(500);
+        change("orders/a", RoutingKey.BY_TOPIC, 1);
+        StreamClient worker = subscriber("new", NARROW).work();
+
+        assertThat(letters(DeadLetterRequest.COUNT).counts()).isEqualTo(Map.of(NARROW, 2L));
+        assertThatThrownBy(() -> letters(new DeadLetterRequest(DeadLetterRequest.Action.REDRIVE, NARROW, List.of(), 0, 10)))
+                .hasMessageContaining("orders/b, which the group's filter orders/a no longer matches");
+        world.pass(500);
+        assertThat(worker.payloads()).containsExactly("a:0");
+        assertThat(worker.seen.getFirst().property("key")).isEqualTo("orders/a");
+        assertThat(letters(DeadLetterRequest.COUNT).counts()).isEqualTo(Map.of(NARROW, 1L));
+    }
+
+    @Test
+    void runsAJobThatIsRedrivenDuringTheChangeAfterIt() {
+        declare(false);
+        StreamClient worker = world.consumer("w", 32).work(seen -> seen.key().equals("a") ? Answer.REJECT : Answer.NONE);
+        world.publish(1, "a", "b");
+        change("orders/#", RoutingKey.BY_TOPIC, 1);
+        letters(new DeadLetterRequest(DeadLetterRequest.Action.REDRIVE, StreamWorld.GROUP, List.of(), 0, 10));
+        worker.work();
+        world.pass(1_000);
+
+        assertThat(worker.payloads()).hasSize(3).endsWith("a:0");
+    }
+
+    private DeadLetterReply letters(DeadLetterRequest request) {
+        List<StreamException> refused = new ArrayList<>();
+        Optional<DeadLetterReply> reply = world.call(then -> world.node.streams().deadLetters("orders-dead", 0, request,
+                Callback.of(done -> then.done(Optional.of(done)), problem -> {
+                    refused.add(problem);
+                    then.done(Optional.empty());
+                })));
+        return reply.orElseThrow(() -> new IllegalStateException(refused.getFirst()));
+    }
+
+    @Test
+    void refusesWhatWouldDisturbAChangeAndKeepsOptionsThatAreSetMeanwhile() {
+        declare(false);
+        world.publish(1, "a");
+        change("orders/a", RoutingKey.BY_TOPIC, 1);
+        change("orders/a", RoutingKey.BY_TOPIC, 1);
+        SubscriptionDefinition other = StreamWorld.subscription("other", SubscriptionType.SHARED, OPTIONS);
+
+        assertThatThrownBy(() -> change("orders/a", RoutingKey.BY_TOPIC, 2)).hasMessageContaining("has yet to finish");
+        assertThatThrownBy(() -> world.change(all -> all.without("billing-2"))).hasMessageContaining("collects the later jobs");
+        assertThatThrownBy(() -> world.change(all -> all.with(all.get("orders").with(other)))).hasMessageContaining("is leaving stream orders");
+
+        GroupOptions next = StreamWorld.policy(0, 7);
+        world.change(all -> all.with(all.get("orders").with(StreamWorld.subscription("billing", SubscriptionType.KEY_SHARED, next))));
+        world.worker("w");
+        world.pass(1_000);
+        assertThat(group().group()).hasToString(NARROW);
+        assertThat(group().options()).isEqualTo(next);
+        assertThatThrownBy(() -> world.declare(ChangingGroup.ownStream(1, OPTIONS))).hasMessageContaining("whose filter was changed");
+    }
+
+    @Test
+    void refusesAFilterThatWouldCaptureItsOwnDeadLetters() {
+        declare(false);
+
+        assertThatThrownBy(() -> change("#", RoutingKey.BY_TOPIC, 1)).hasMessageContaining("dead-letter loop");
+        assertThat(streams()).containsExactly("orders", "orders-dead");
+    }
+
+    @Test
+    void deletesTheNewStreamWithTheGroup() {
+        declare(false);
+        world.publish(1, "a");
+        change("orders/a", RoutingKey.BY_TOPIC, 1);
+        world.change(all -> all.without("orders"));
+
+        assertThat(streams()).containsExactly("orders-dead");
+        StreamClient plain = subscriber("plain", NARROW).work();
+        world.publish(1, "a");
+        assertThat(plain.payloads()).containsExactly("a:1");
+    }
+
+    @Test
+    void refusesAnEarlierJobThatANodeCouldNotStoreBeforeTheOthersWentOn() {
+        StreamCluster cluster = new StreamCluster();
+        world = cluster;
+        world.declare(ChangingGroup.ownStream(1, OPTIONS).with(StreamWorld.subscription("audit", SubscriptionType.SHARED, OPTIONS)));
+        cluster.electEverywhere("n1");
+        cluster.slots.tellDeposed();
+        StreamClient worker = cluster.at("n1").worker("w");
+        StreamClient device = cluster.at("n3").connect("device", 1, 0);
+        world.pass(500);
+        cluster.isolate("n3");
+        world.pass(3_000);
+        device.publish("orders/a", "a:0", 1, -1);
+        world.pass(100);
+
+        NewDefinition wanted = new NewDefinition(StreamWorld.filter("orders/#"), RoutingKey.BY_TOPIC, 1, SubscriptionType.KEY_SHARED);
+        cluster.at("n1").call(then -> {
+            world.node.streams().changes().begin(group().group(), wanted, false, Callback.of(_ -> {}, _ -> {}));
+            then.done(true);
+        });
+        world.pass(1_000);
+        assertThat(world.node.streams().changes().awaited(group())).containsExactly("n3");
+        assertThat(device.refused).containsExactly("a:0");
+
+        cluster.heal();
+        world.await(() -> group().change() == null);
+        device.publish("orders/a", "a:0", 1, -1);
+        world.pass(2_000);
+        assertThat(worker.payloads()).containsExactly("a:0");
+    }
+}
