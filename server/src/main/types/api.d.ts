@@ -132,6 +132,8 @@ declare namespace Api {
     scale: { "oldest-job-seconds": number; "job-seconds": number | null; "useful-workers": number };
     failing?: { jobs: number; "oldest-seconds": number } | null;
     retries?: string;
+    partitions?: number | null;
+    change?: object | null;
     problems: Problem[];
     strategy: string;
     stream?: string | null;

@@ -240,6 +240,20 @@ components:
         waiting: {$ref: "#/components/schemas/GroupBacklog"}
         dropped: {$ref: "#/components/schemas/Counts"}
         durable: {type: boolean}
+        partitions: {type: [integer, "null"], description: Those of a durable group's stream}
+        change:
+          type: [object, "null"]
+          description: The definition that the group goes on with once it has finished its earlier jobs. Its other fields have the old one until then
+          required: [filter, key, partitions, type, stream, earlier-jobs, later-jobs, waits-for]
+          properties:
+            filter: {type: string}
+            key: {type: string}
+            partitions: {type: integer}
+            type: {type: string}
+            stream: {type: string, description: Collects the later jobs}
+            earlier-jobs: {type: integer}
+            later-jobs: {type: integer}
+            waits-for: {type: string, enum: [nodes, resume, workers, failing_jobs, jobs]}
         paused: {type: boolean}
         in-flight: {type: integer}
         retries: {type: string, description: "How long a failing job is retried, in words"}
@@ -286,15 +300,17 @@ components:
           type: string
           enum: [no_workers, stuck_job, lagging, paused, disk_quota, dead_letters, dead_letters_unreachable, rejections_discarded,
                  partitions_unavailable, leader_busy, unmatched_rule, dead_letters_expiring, moving_backlog, keys_stopped, stream_limit,
-                 messages_rejected, ids_missing, failing_jobs]
+                 messages_rejected, ids_missing, changing, same_name, failing_jobs]
         text: {type: string}
         fix: {type: string}
     GroupSettings:
       allOf: [{$ref: "#/components/schemas/GroupOptions"}, {$ref: "#/components/schemas/DurableOptions"}]
       type: object
-      description: A durable group has no backlog, initial-pick or offline-members, and its key is the stream's.
+      description: A durable group has no backlog, initial-pick or offline-members, and its key is the stream's. Another key, filter or number of partitions moves it to a new stream.
       properties:
         type: {type: string, description: "In a request, another name for strategy"}
+        filter: {type: string, description: "In a request, the new filter of a durable group"}
+        partitions: {type: integer, description: "In a request, the new number of partitions of a durable group"}
     GroupSeek:
       type: object
       required: [to]

@@ -7,6 +7,7 @@ import { groupId, groupName } from "../lib/topics.js";
 import { navigate } from "../lib/url.js";
 import { actionButton, change } from "./dialogs.js";
 import { POSITION_HINT, field, input } from "./forms.js";
+import { redefineButton } from "./group-change.js";
 import { DURABLE_TYPES, groupOptions, subscriptionOptions } from "./group-options.js";
 import { changedOptions, defaultValues, flatten, optionFields } from "./options.js";
 import { streamOptions } from "./stream-options.js";
@@ -14,7 +15,7 @@ import { name } from "./widgets.js";
 
 /** @param {Api.Group} group @param {Page} page */
 export function groupActions(group, page) {
-  const actions = group.durable ? [seekButton, deleteButton] : [makeDurableButton, purgeButton];
+  const actions = group.durable ? [redefineButton, seekButton, deleteButton] : [makeDurableButton, purgeButton];
   return [editButton, pauseButton, ...actions].map((button) => button(group, page));
 }
 
@@ -23,7 +24,7 @@ function editButton(group, page) {
   const options = groupOptions(group.strategies);
   const before = flatten(group.settings);
   for (const key of group.automatic) before[key] = "auto";
-  if (group.durable) delete before.key; // the stream's, and fixed
+  if (group.durable) delete before.key; // it has a dialog of its own
   return actionButton({
     label: "Edit options",
     confirm: "Save",

@@ -11,6 +11,7 @@ import { badge, link, name, notice, withCode } from "./widgets.js";
 const KINDS = {
   partitions_unavailable: ["Unavailable", "bad"],
   moving_backlog: ["Moving", "warn"],
+  changing: ["Changing", "warn"],
   dropping: ["Dropping", "bad"],
   no_workers: ["No workers", "bad"],
   failing_jobs: ["Failing jobs", "bad"],
@@ -30,6 +31,7 @@ const KINDS = {
   messages_rejected: ["Messages rejected", "warn"],
   ids_missing: ["No ids", "warn"],
   unmatched_rule: ["Unused sharing rule", "warn"],
+  same_name: ["Same name", "warn"],
 };
 
 /**

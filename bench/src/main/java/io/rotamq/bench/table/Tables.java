@@ -13,6 +13,7 @@ import io.rotamq.bench.table.database.DatabaseTable;
 import io.rotamq.bench.table.jobs.FailingJobTables;
 import io.rotamq.bench.table.reconnect.ReconnectTable;
 import io.rotamq.bench.table.stream.BacklogTable;
+import io.rotamq.bench.table.stream.ChangeTable;
 import io.rotamq.bench.table.stream.DelayedTable;
 import io.rotamq.bench.table.stream.DurableTable;
 import io.rotamq.bench.table.stream.FailoverTable;
@@ -81,7 +82,8 @@ final class Tables implements Iterable<String> {
         add("delayed", new DelayedTable(), USUAL);
         add("kafka-output", new KafkaOutputTable(), USUAL);
         add("make-durable", new MakeDurableTable(), USUAL);
-        add("database", new DatabaseTable(), USUAL);
+        add("change", new ChangeTable(), USUAL);
+add("database", new DatabaseTable(), USUAL);
         add("slow-member", new SlowMemberTable(), USUAL);
         add("settlement", new SettlementTable(), USUAL);
         add("runner-cost", new RunnerCostTable(), Plan.of(20, 2));

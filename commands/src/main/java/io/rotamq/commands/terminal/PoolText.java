@@ -131,8 +131,7 @@ public final class PoolText {
                 scope,
                 key.equals("client-id")
                         ? "The same id from another client identifier is a new job. To deduplicate"
-                                + " across publishers, delete the group and create it with a --key,"
-                                + " such as --key topic."
+                                + " across publishers, give the group a key with rotamq groups set, such as --key topic."
                         : "The same id with another key is a new job. The key is chosen with --key"
                                 + " when the stream is created.");
     }

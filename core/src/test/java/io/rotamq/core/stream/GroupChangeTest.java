@@ -25,6 +25,7 @@ import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.core.stream.model.SubscriptionType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.provider.ValueSource;
+import io.rotamq.core.port.GroupOption;
 
 /** A durable group gets another key, filter or number of partitions. */
 class GroupChangeTest {
@@ -86,11 +87,11 @@ class GroupChangeTest {
     @ValueSource(booleans = {false, true})
     void tellsAWorkerWithTheFormerFilterTheNewOneAndGivesItNothing(boolean cluster) {
         declare(cluster);
-        world.publish(1, "a", "b");
         StreamClient offline = world.connect("offline", 1, 3_600);
         offline.subscribe(StreamWorld.GROUP, 1);
         world.pass(500);
         offline.kill();
+ world.publish(1, "a", "b");
         change("orders/a", RoutingKey.BY_TOPIC, 1);
         StreamClient early = subscriber("early", NARROW).work();
         world.publish(1, "a", "b");
@@ -111,6 +112,21 @@ class GroupChangeTest {
         world.pass(1_000);
         assertThat(resumed.seen).isEmpty();
         assertThat(resumed.closed).isTrue();
+    }
+
+    @Test
+    void keepsItsFinishedJobsInTheOldStreamUntilTheyAreThatOld() {
+        world.declare(ChangingGroup.ownStream(1, OPTIONS.with(GroupOption.KEEP, 60_000L)));
+        world.worker("w");
+        world.publish(2, "a");
+        change("orders/#", RoutingKey.BY_TOPIC, 1);
+        world.publish(1, "a");
+        world.pass(3_000);
+
+        assertThat(world.read("orders", 0)).extracting(StreamWorld::payload).containsExactly("a:0", "a:1");
+        assertThat(world.read("billing-2", 0)).extracting(StreamWorld::payload).containsExactly("a:2");
+        world.pass(62_000);
+        assertThat(world.read("orders", 0)).isEmpty();
     }
 
     @Test

@@ -21,6 +21,7 @@ import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.server.stream.conversion.SubscriptionPatch;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.topic.TopicFilter;
+import io.rotamq.core.port.GroupOption;
 
 /**
  * The part of a request that gives a durable group another key, filter or number of partitions.
@@ -44,6 +45,9 @@ final class Redefinition {
     private final SubscriptionDefinition group;
     private final NewDefinition present;
     private final NewDefinition wanted;
+
+ /** Whether the old stream goes on capturing. */
+ private boolean stays;
 
     /** Takes its options out of the request, and refuses what {@link #begin} would. */
     Redefinition(GroupDirectory groups, GroupDirectory.Durable durable, Map<String, String> options) throws ApiException, StreamException {
@@ -106,7 +110,8 @@ final class Redefinition {
         if (wanted.type() != group.type()) {
             service.checkMembers(group.group(), wanted.type());
         }
-        streams.changes().plan(streams.catalog(), group.group(), wanted, service.isInFile(stream.name()));
+        Catalog planned = streams.changes().plan(streams.catalog(), group.group(), wanted, service.isInFile(stream.name()));
+ stays = !planned.get(stream.name()).isRetiring();
     }
 
     /** Returns the warnings. */
@@ -114,13 +119,13 @@ final class Redefinition {
         if (!isChange()) {
             return List.of();
         }
-        Catalog begun = BlockingCall.of(then -> streams.changes().begin(group.group(), wanted, service.isInFile(stream.name()), then));
+        BlockingCall.<Catalog>of(then -> streams.changes().begin(group.group(), wanted, service.isInFile(stream.name()), then));
         LOG.info("Changing {} to the filter {}, the key {} and {} partitions", group.group(), wanted.filter(), StreamOptions.describe(wanted.key()), wanted.partitions());
         long began = System.nanoTime();
         while (isWorthWaiting(Duration.ofNanos(System.nanoTime() - began))) {
             LockSupport.parkNanos(POLL.toNanos());
         }
-        return warnings(begun.find(stream.name()).filter(each -> !each.isRetiring()).isPresent());
+        return warnings();
     }
 
     private boolean isWorthWaiting(Duration waited) {
@@ -129,13 +134,16 @@ final class Redefinition {
                 .isPresent();
     }
 
-    private List<String> warnings(boolean stays) {
+    private List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         if (!wanted.filter().equals(group.filter())) {
             warnings.add("Workers that were started with --group follow by themselves. Any other must subscribe to %s once the earlier jobs are finished".formatted(name().argument()));
         }
         if (stream.gate().deduplicate() != null) {
             warnings.add("The new stream deduplicates too, but does not know the ids from before this change");
+        }
+        if (group.get(GroupOption.KEEP) > 0) {
+            warnings.add("A replay will not reach back beyond this change. The jobs from before it stay in stream " + stream.name());
         }
         if (stays && stream.subscriptions().size() == 1 && !service.isInFile(stream.name())) {
             warnings.add("Stream %1$s goes on storing messages, although no group will read it. If nothing else needs it, delete it after the change: rotamq streams delete %1$s".formatted(stream.name()));

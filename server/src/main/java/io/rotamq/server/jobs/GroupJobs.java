@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
 /** Asks the leaders of a durable group's partitions about its jobs. Blocks. */
 record GroupJobs(Streams streams, StreamDefinition stream, SubscriptionDefinition subscription) {
@@ -130,6 +131,31 @@ record GroupJobs(Streams streams, StreamDefinition stream, SubscriptionDefinitio
             from = reply.next();
         }
         return new Search(found, true);
+    }
+
+    /**
+     * Looks in every partition for a job of a stream that the group has left, which is here only if
+     * it has been redriven. A stream's id is the time of its creation.
+     */
+    Optional<JobSnapshot> fromEarlierStream(JobId id, Duration patience) throws StreamException {
+        if (id.stream() == PartitionJobs.ANY_STREAM_ID || id.stream() >= stream.id()) {
+            return Optional.empty();
+        }
+        long deadline = System.nanoTime() + patience.toNanos();
+        JobFilter filter = new JobFilter(null, null, List.of(id));
+        for (int partition : stream.indexes()) {
+            for (long from = 0; from >= 0; ) {
+                if (System.nanoTime() - deadline > 0) {
+                    throw StreamException.unavailable("job %s is not from the group's present stream, and the backlog is too long to search it; choose it by its key".formatted(id));
+                }
+                JobReply reply = list(partition, filter, from, 1);
+                if (!reply.jobs().isEmpty()) {
+                    return Optional.of(reply.jobs().getFirst());
+                }
+                from = reply.next();
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns the offsets that were retried or skipped. */

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
 /**
  * What has become of a job.
@@ -31,9 +32,7 @@ record JobFate(JobSnapshot job, @Nullable Found letter) {
         JobId id = jobs.parse("id", text);
         JobSnapshot first = jobs.at(id, Action.SHOW);
         if (first == null) {
-            throw StreamException.notFound(
-                    "%s has never had a job %s"
-                            .formatted(jobs.subscription().group(), text.strip()));
+            return ofEarlierStream(jobs, letters, id, text);
         }
         if (first.state() != State.FINISHED) {
             return new JobFate(first, null);
@@ -59,6 +58,18 @@ record JobFate(JobSnapshot job, @Nullable Found letter) {
         }
         // It may have been given up again during the search.
         return new JobFate(first, letter == null ? null : latestLetter(jobs, letters, first));
+    }
+
+    /** Only its dead letter, or its redriven copy, can tell of a job from before a change. */
+    private static JobFate ofEarlierStream(GroupJobs jobs, DeadLetterService letters, JobId id, String text) throws StreamException {
+        JobSnapshot gone = JobSnapshot.finished(id, id.partition(), id.offset(), null);
+        Found letter = letters.search(jobs.subscription().group()).latestOf(id.toString(), id.toString());
+        if (letter == null) {
+            throw StreamException.notFound("%s has never had a job %s in stream %s".formatted(jobs.subscription().group(), text.strip(), jobs.stream().name()));
+        }
+        Optional<JobSnapshot> redriven = letter.decision() == Decision.REDRIVEN ? jobs.fromEarlierStream(id, SEARCH) : Optional.empty();
+        JobSnapshot again = redriven.isEmpty() ? null : jobs.at(GroupJobs.placeOf(redriven.get()), Action.SHOW);
+        return new JobFate(again == null ? gone : again, letter);
     }
 
     private static @Nullable Found latestLetter(

@@ -13,6 +13,8 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.core.stream.model.GateOptions;
+import io.rotamq.mqtt.topic.TopicFilter;
 
 /**
  * The three steps of a change, each as the next catalog: it begins, is sealed and is completed.
@@ -126,10 +128,21 @@ public final class ChangePlan {
                 StreamDefinition next = catalog.get(changeOf(group).stream());
                 Catalog moved = catalog.with(stream.without(group.group()))
                         .with(new StreamDefinition(next.id(), next.name(), next.topics(), next.partitions(), next.key(), stream.retention(), false, List.of(group.changed()), stream.gate(), next.slots()));
-                return changeOf(group).retires() ? without(moved, stream.name()) : moved;
+                return changeOf(group).retires() ? retire(moved, stream) : moved;
             }
         }
         return catalog;
+    }
+
+    /** Jobs that the group has kept can still be searched, until they reach its {@code keep}. */
+    private static Catalog retire(Catalog catalog, StreamDefinition old) {
+        if (old.keep() == 0) {
+            return without(catalog, old.name());
+        }
+        Retention limits = old.retention();
+        long age = limits.maxAge() == 0 ? old.keep() : Math.min(limits.maxAge(), old.keep());
+        TopicFilter unused = Objects.requireNonNull(TopicFilter.parse("$kept/" + old.name()));
+        return catalog.with(new StreamDefinition(old.id(), old.name(), List.of(unused), old.partitions(), old.key(), new Retention(age, limits.maxBytes(), limits.maxMessages(), false), false, List.of(), GateOptions.NONE, old.slots()));
     }
 
     /** Unlike {@link Catalog#without}: a retiring stream has captured nothing that others need. */

@@ -47,7 +47,7 @@ public record JobSnapshot(
      */
     public record Run(String worker, long age) {}
 
-    static JobSnapshot finished(
+    public static JobSnapshot finished(
             JobId id, int partition, long offset, @Nullable StreamRecord record) {
         return new JobSnapshot(
                 id, partition, offset, State.FINISHED, record, 0, null, null, -1, false);
