@@ -83,7 +83,7 @@ final class Tables implements Iterable<String> {
         add("kafka-output", new KafkaOutputTable(), USUAL);
         add("make-durable", new MakeDurableTable(), USUAL);
         add("change", new ChangeTable(), USUAL);
-add("database", new DatabaseTable(), USUAL);
+        add("database", new DatabaseTable(), USUAL);
         add("slow-member", new SlowMemberTable(), USUAL);
         add("settlement", new SettlementTable(), USUAL);
         add("runner-cost", new RunnerCostTable(), Plan.of(20, 2));

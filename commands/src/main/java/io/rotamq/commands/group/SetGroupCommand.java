@@ -6,8 +6,13 @@ import io.rotamq.commands.remote.OptionFlags;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.commands.terminal.GroupTables;
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -16,12 +21,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
-import java.time.Duration;
-import java.util.HashSet;
-import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import tools.jackson.databind.node.ObjectNode;
-import java.util.Set;
 
 /** Sets options of one group, or a rule for several. */
 @Command(
@@ -32,19 +32,28 @@ import java.util.Set;
                     + " that match --share and --filter.",
             "A change applies to the next message, on all nodes, and is stored. Options that it"
                     + " does not name keep their values.",
-            "A named durable group can also get another --key, --filter or --partitions while it is in use. It first finishes the jobs that it has, so that none is lost, repeated or overtaken."
+            "A named durable group can also get another --key, --filter or --partitions while it is"
+                + " in use. It first finishes the jobs that it has, so that none is lost, repeated"
+                + " or overtaken."
         })
 final class SetGroupCommand extends JsonApiCommand {
- private static final Duration POLL = Duration.ofSeconds(1);
+    private static final Duration POLL = Duration.ofSeconds(1);
 
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private GroupArguments group = new GroupArguments();
     @Mixin private Patterns patterns = new Patterns();
 
-    @Option(names = "--partitions", paramLabel = "N", description = "The new number of partitions of a durable group.")
+    @Option(
+            names = "--partitions",
+            paramLabel = "N",
+            description = "The new number of partitions of a durable group.")
     private @Nullable String partitions;
 
-    @Option(names = "--wait", description = "With a new key, filter or partitions: wait until the group has finished its earlier jobs. Interrupting it does no harm.")
+    @Option(
+            names = "--wait",
+            description =
+                    "With a new key, filter or partitions: wait until the group has finished its"
+                        + " earlier jobs. Interrupting it does no harm.")
     private boolean waits;
 
     SetGroupCommand(CommandContext context) {
@@ -63,16 +72,21 @@ final class SetGroupCommand extends JsonApiCommand {
         }
         if (group.isSet() && patterns.share == null) {
             JsonNode answer = broker.patch(group.path(""), stated);
- print(waits ? awaitChange(broker, answer) : answer);
+            print(waits ? awaitChange(broker, answer) : answer);
             return;
         }
         Map<String, String> rule = patterns.of(group);
-rule.putAll(stated);
+        rule.putAll(stated);
         print(broker.patch(GroupsCommand.RULES, rule));
     }
 
     private JsonNode awaitChange(AdminClient broker, JsonNode first) throws AdminClient.Failed {
-        Map<String, String> name = Map.of("share", first.path("share").asString(""), "filter", first.path("filter").asString(""));
+        Map<String, String> name =
+                Map.of(
+                        "share",
+                        first.path("share").asString(""),
+                        "filter",
+                        first.path("filter").asString(""));
         JsonNode last = first;
         List<String> shown = List.of();
         while (last.hasNonNull("change")) {
@@ -90,7 +104,10 @@ rule.putAll(stated);
     private static List<String> progress(JsonNode group) {
         return group.path("problems").values().stream()
                 .filter(problem -> problem.path("kind").asString("").equals("changing"))
-                .flatMap(problem -> Stream.of("text", "fix").map(field -> problem.path(field).asString("") + "."))
+                .flatMap(
+                        problem ->
+                                Stream.of("text", "fix")
+                                        .map(field -> problem.path(field).asString("") + "."))
                 .toList();
     }
 
@@ -105,7 +122,8 @@ rule.putAll(stated);
             GroupTables.options(answer, keys, context.out());
             if (partitions != null && !answer.hasNonNull("change")) {
                 int count = answer.path("partitions").asInt(1);
-                printLine("Its stream has " + count + (count == 1 ? " partition." : " partitions."));
+                printLine(
+                        "Its stream has " + count + (count == 1 ? " partition." : " partitions."));
             }
             progress(answer).forEach(this::printLine);
         } else {

@@ -37,10 +37,19 @@ final class GroupDescription {
     }
 
     /** A worker may subscribe with a group's new filter before that has its first job. */
-    private static Optional<List<UserProperty>> coming(SubscriptionFilter name, Catalog catalog, int sessionWindow) {
-        return catalog.reserving(name).flatMap(group -> Optional.ofNullable(group.change())
-                .flatMap(change -> catalog.find(change.stream()))
-                .map(stream -> durable(group.changed(), stream.key(), sessionWindow)));
+    private static Optional<List<UserProperty>> coming(
+            SubscriptionFilter name, Catalog catalog, int sessionWindow) {
+        return catalog.reserving(name)
+                .flatMap(
+                        group ->
+                                Optional.ofNullable(group.change())
+                                        .flatMap(change -> catalog.find(change.stream()))
+                                        .map(
+                                                stream ->
+                                                        durable(
+                                                                group.changed(),
+                                                                stream.key(),
+                                                                sessionWindow)));
     }
 
     private static List<UserProperty> durable(

@@ -70,8 +70,10 @@ final class GroupLookup {
             return;
         }
         Found found = allowed.getFirst();
-        // The backlog of a changing group is in two streams, so its own does not say if it is empty.
- if (peer.session().subscription(found.group.group()) == null || found.group.change() != null) {
+        // The backlog of a changing group is in two streams, so its own does not say if it is
+        // empty.
+        if (peer.session().subscription(found.group.group()) == null
+                || found.group.change() != null) {
             then.accept(success(found, -1));
             return;
         }
@@ -94,7 +96,10 @@ final class GroupLookup {
         List<Found> found = new ArrayList<>();
         for (StreamDefinition stream : streams.catalog().streams()) {
             for (SubscriptionDefinition each : stream.subscriptions()) {
-                if (each.share().equals(name) || each.group().toString().equals(name) || each.otherNames().stream().anyMatch(other -> other.toString().equals(name))) {
+                if (each.share().equals(name)
+                        || each.group().toString().equals(name)
+                        || each.otherNames().stream()
+                                .anyMatch(other -> other.toString().equals(name))) {
                     found.add(new Found(stream, each));
                 }
             }
@@ -106,7 +111,8 @@ final class GroupLookup {
     private static long backlog(StreamStatus status, Found found) {
         for (SubscriptionStatus each : status.subscriptions()) {
             if (each.definition().id() == found.group.id()
-                    && each.definition().change() == null && each.partitions().size() == status.definition().partitions()
+                    && each.definition().change() == null
+                    && each.partitions().size() == status.definition().partitions()
                     && status.unavailablePartitions().isEmpty()) {
                 return each.lag() + status.gate().getOrDefault(GateFigure.PARKED_MESSAGES, 0L);
             }

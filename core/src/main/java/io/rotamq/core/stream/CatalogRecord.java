@@ -130,7 +130,12 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
         if (subscription.backlog() != SubscriptionDefinition.Backlog.NONE) {
             text(text(out.u64(subscription.id()), BACKLOG), subscription.backlog().name());
         }
-        ChangeFields.of(subscription).forEach(field -> text(text(out.u64(subscription.id()), field.getKey()), field.getValue()));
+        ChangeFields.of(subscription)
+                .forEach(
+                        field ->
+                                text(
+                                        text(out.u64(subscription.id()), field.getKey()),
+                                        field.getValue()));
         for (GroupOption<?> option : EXTENSIONS) {
             if (!subscription.options().isDefault(option)) {
                 Object value = subscription.get(option);

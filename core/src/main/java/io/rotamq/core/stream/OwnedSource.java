@@ -1,13 +1,14 @@
 package io.rotamq.core.stream;
-import java.util.function.BooleanSupplier;
-import io.rotamq.core.stream.model.Callback;
+
 import io.rotamq.core.loop.EventLoop;
-import io.rotamq.mqtt.Internal;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import io.rotamq.core.stream.change.SourceStream;
+import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
+import io.rotamq.mqtt.Internal;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** A stream's writers and this node's partitions of it, for a group that leaves it. */
 @Internal

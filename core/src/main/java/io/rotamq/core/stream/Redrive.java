@@ -123,7 +123,9 @@ public final class Redrive implements DeadLetterQueue.Groups {
             then.done(true); // a bridge sends its letters itself, and then has them marked
             return;
         }
-        SubscriptionFilter group = SubscriptionFilter.parse(currentNames().getOrDefault(letter.group(), letter.group()));
+        SubscriptionFilter group =
+                SubscriptionFilter.parse(
+                        currentNames().getOrDefault(letter.group(), letter.group()));
         if (group == null) {
             then.failed(
                     StreamException.conflict("dead letter " + id + " names no group; discard it"));
@@ -131,7 +133,7 @@ public final class Redrive implements DeadLetterQueue.Groups {
         }
         Publish original = letter.redriven(id);
         Catalog catalog = streams.catalog();
- StreamDefinition stream = catalog.serving(group).orElse(null);
+        StreamDefinition stream = catalog.serving(group).orElse(null);
         if (stream == null) {
             streams.host()
                     .deadLetters(shard)
@@ -147,21 +149,35 @@ public final class Redrive implements DeadLetterQueue.Groups {
         // During a change it is a later job. The new stream has no other group to keep it from.
         SubscriptionDefinition reader = subscription.changed();
         if (reader.filter().matches(original.topic())) {
-            append(letter, id, change == null ? stream : catalog.find(change.stream()).orElseThrow(), reader.id(), then);
+            append(
+                    letter,
+                    id,
+                    change == null ? stream : catalog.find(change.stream()).orElseThrow(),
+                    reader.id(),
+                    then);
         } else {
-            then.failed(StreamException.conflict("dead letter %s has the topic %s, which the group's filter %s no longer matches; it is kept until you discard it".formatted(id, original.topic(), reader.filter())));
+            then.failed(
+                    StreamException.conflict(
+                            "dead letter %s has the topic %s, which the group's filter %s no longer matches; it is kept until you discard it"
+                                    .formatted(id, original.topic(), reader.filter())));
         }
     }
 
-    private void append(StoredDeadLetter letter, String id, StreamDefinition stream, long target, Callback<Boolean> then) {
+    private void append(
+            StoredDeadLetter letter,
+            String id,
+            StreamDefinition stream,
+            long target,
+            Callback<Boolean> then) {
         Publish original = letter.redriven(id);
-        String key = stream.name().equals(letter.added().get(DeadLetters.ORIGINAL_STREAM))
+        String key =
+                stream.name().equals(letter.added().get(DeadLetters.ORIGINAL_STREAM))
                         ? letter.added().getOrDefault(Catalog.ORIGINAL_KEY, "")
                         : new RoutingKeys(stream.key())
                                 .keyOf(
                                         new Message(
                                                 original, new Publisher(letter.publisher()), 0, 0));
-        
+
         Stream capture = streams.capture(stream);
         if (capture == null) {
             then.failed(StreamException.notFound("stream " + stream.name() + " has been deleted"));

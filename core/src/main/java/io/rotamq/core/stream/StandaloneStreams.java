@@ -5,6 +5,7 @@ import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Logs;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.stream.binding.GroupBinding;
+import io.rotamq.core.stream.change.RunningChanges;
 import io.rotamq.core.stream.conversion.BacklogImport;
 import io.rotamq.core.stream.conversion.Cutover;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
@@ -30,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import io.rotamq.core.stream.change.RunningChanges;
 
 /**
  * The streams of a standalone broker: definitions and all partitions are in its own store. Guarded
@@ -104,7 +104,8 @@ final class StandaloneStreams implements StreamBackend {
         // Groups get live messages again before capturing ends, and the reverse.
         for (StreamDefinition old : before.streams()) {
             Running stream = stream(old);
-            after.missing(old).forEach(each -> steps.add(done -> unsubscribe(stream, each, after, done)));
+            after.missing(old)
+                    .forEach(each -> steps.add(done -> unsubscribe(stream, each, after, done)));
         }
         Map<Long, Cutover> cutovers = beginCutovers(changed, before);
         steps.add(
@@ -192,9 +193,14 @@ final class StandaloneStreams implements StreamBackend {
     }
 
     private void unsubscribe(
-            Running stream, SubscriptionDefinition removed, Catalog after, Callback<List<Long>> then) {
+            Running stream,
+            SubscriptionDefinition removed,
+            Catalog after,
+            Callback<List<Long>> then) {
         streams.imports().remove(removed);
-        if (!RunningChanges.continues(after, removed.group())) { host.routes().sources().unbind(removed.group().toString()); }
+        if (!RunningChanges.continues(after, removed.group())) {
+            host.routes().sources().unbind(removed.group().toString());
+        }
         stream.owned().unsubscribe(removed, then);
     }
 
@@ -294,7 +300,8 @@ final class StandaloneStreams implements StreamBackend {
 
     private RunningChanges.Local local(StreamDefinition definition) {
         Running stream = stream(definition);
-        return new RunningChanges.Local(stream.capture(), new OwnedSource(stream.capture(), stream.owned()), null);
+        return new RunningChanges.Local(
+                stream.capture(), new OwnedSource(stream.capture(), stream.owned()), null);
     }
 
     private Running create(StreamDefinition definition) {

@@ -12,6 +12,7 @@ import io.rotamq.core.stream.log.AppendListener;
 import io.rotamq.core.stream.log.PartitionWriter;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import java.util.Arrays;
@@ -19,10 +20,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import java.util.function.BooleanSupplier;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 
 /**
  * The publishers' side of a stream: chooses a message's partition and carries it to the stream's
@@ -72,10 +72,11 @@ public final class Stream implements TargetStream {
         this.partitions = List.copyOf(partitions);
         this.base = null;
         this.bypassed = Set.of();
- this.leaving = 0;
+        this.leaving = 0;
     }
 
-    private Stream(Stream base, List<PartitionWriter> partitions, Set<String> bypassed, long leaving) {
+    private Stream(
+            Stream base, List<PartitionWriter> partitions, Set<String> bypassed, long leaving) {
         this.definition = base.definition;
         this.host = base.host;
         this.postedBytes = base.postedBytes;
@@ -85,7 +86,7 @@ public final class Stream implements TargetStream {
         this.partitions = partitions;
         this.base = base;
         this.bypassed = bypassed;
- this.leaving = leaving;
+        this.leaving = leaving;
     }
 
     void declare(StreamDefinition next) {
@@ -115,7 +116,9 @@ public final class Stream implements TargetStream {
         if (during == null) {
             return this;
         }
-        return base == null ? during : new Stream(base, during.partitions, during.bypassed, leaving);
+        return base == null
+                ? during
+                : new Stream(base, during.partitions, during.bypassed, leaving);
     }
 
     /**

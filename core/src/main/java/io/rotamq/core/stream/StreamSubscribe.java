@@ -9,6 +9,7 @@ import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings.Settle;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.stream.binding.GroupBinding;
+import io.rotamq.core.stream.change.RunningChanges;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
@@ -29,7 +30,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import io.rotamq.core.stream.change.RunningChanges;
 
 /**
  * The part of one SUBSCRIBE packet that concerns durable subscriptions: admits consumers, and
@@ -195,9 +195,11 @@ public final class StreamSubscribe {
     }
 
     /** With the coming filter a worker waits; with a former one it would run the jobs again. */
-    private Admission admitToChanged(SubscriptionFilter name, SubscriptionDefinition next, int qos) {
+    private Admission admitToChanged(
+            SubscriptionFilter name, SubscriptionDefinition next, int qos) {
         if (!name.equals(next.group())) {
-            return new Admission.Refused(ReasonCode.TOPIC_FILTER_INVALID, RunningChanges.redirection(next));
+            return new Admission.Refused(
+                    ReasonCode.TOPIC_FILTER_INVALID, RunningChanges.redirection(next));
         }
         try {
             checkQos(next.type(), qos);

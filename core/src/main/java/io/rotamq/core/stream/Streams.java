@@ -3,6 +3,8 @@ package io.rotamq.core.stream;
 import io.rotamq.core.index.TopicTrie;
 import io.rotamq.core.port.Logs;
 import io.rotamq.core.port.Store;
+import io.rotamq.core.stream.change.ChangePlan;
+import io.rotamq.core.stream.change.RunningChanges;
 import io.rotamq.core.stream.conversion.BacklogImports;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
@@ -37,8 +39,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import io.rotamq.core.stream.change.ChangePlan;
-import io.rotamq.core.stream.change.RunningChanges;
 
 /**
  * The streams of a node and every operation on them. Any thread: changes are ordered by this
@@ -51,7 +51,7 @@ public final class Streams {
     private final StreamHost host;
     private final long seed;
     private final BacklogImports imports;
- private final RunningChanges changes;
+    private final RunningChanges changes;
     private final DelayedStore delayed = new DelayedStore(this);
     private final ParkingPolicy parking = new ParkingPolicy(level -> backend().allNodesHave(level));
 
@@ -146,11 +146,17 @@ public final class Streams {
         backend()
                 .change(
                         current ->
-                                ChangePlan.carry(imports.mark(change.apply(current).withStartsAt(now, current), current), current), then);
+                                ChangePlan.carry(
+                                        imports.mark(
+                                                change.apply(current).withStartsAt(now, current),
+                                                current),
+                                        current),
+                        then);
     }
 
     /** The steps of a group's change are the edits that {@link #change} would undo or refuse. */
-    private synchronized void takeStep(RunningChanges.Step step, Callback<Catalog> then) throws StreamException {
+    private synchronized void takeStep(RunningChanges.Step step, Callback<Catalog> then)
+            throws StreamException {
         backend().change(step::apply, then);
     }
 
@@ -346,8 +352,10 @@ public final class Streams {
             stream.declare(definition);
             byId.put(definition.id(), stream);
             Stream entry = definition.leaving().map(stream::skippedBy).orElse(stream);
-            for (TopicFilter filter : definition.isRetiring() ? List.<TopicFilter>of() : definition.topics()) {
-                topics.update(filter, others -> others == null ? entry.alone() : entry.addTo(others));
+            for (TopicFilter filter :
+                    definition.isRetiring() ? List.<TopicFilter>of() : definition.topics()) {
+                topics.update(
+                        filter, others -> others == null ? entry.alone() : entry.addTo(others));
             }
         }
         running = byId;

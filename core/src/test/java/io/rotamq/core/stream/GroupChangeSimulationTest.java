@@ -2,26 +2,26 @@ package io.rotamq.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.stream.StreamClient.Seen;
-import java.util.ArrayList;
-import io.rotamq.core.stream.model.Callback;
-import java.util.stream.Collectors;
-import org.junit.jupiter.params.provider.CsvSource;
 import io.rotamq.core.port.GroupOptions;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.Map;
-import io.rotamq.core.stream.change.NewDefinition;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Random;
 import io.rotamq.core.port.RoutingKey;
-import java.util.Set;
+import io.rotamq.core.stream.StreamClient.Seen;
+import io.rotamq.core.stream.change.NewDefinition;
+import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionType;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Seeded runs in which a group gets one key, filter and number of partitions after another, while
@@ -29,10 +29,12 @@ import io.rotamq.core.stream.model.SubscriptionType;
  * Repeat one with {@code -Dstream.seed=N}.
  */
 class GroupChangeSimulationTest {
-    private static final int SEEDS = Integer.getInteger("stream.seeds", Boolean.getBoolean("rotamq.full") ? 200 : 6);
+    private static final int SEEDS =
+            Integer.getInteger("stream.seeds", Boolean.getBoolean("rotamq.full") ? 200 : 6);
 
     /** Each of these gives every device its own key, and matches all of its topics. */
-    private static final List<RoutingKey> KEYS = List.of(new RoutingKey.TopicLevel(2), RoutingKey.BY_TOPIC);
+    private static final List<RoutingKey> KEYS =
+            List.of(new RoutingKey.TopicLevel(2), RoutingKey.BY_TOPIC);
 
     private static final List<String> FILTERS = List.of("orders/#", "orders/+", "orders/+/#");
 
@@ -82,7 +84,12 @@ class GroupChangeSimulationTest {
         void play() {
             GroupOptions options = StreamWorld.policy(0, 0);
             StreamDefinition first = ChangingGroup.ownStream(1 + random.nextInt(3), options);
-            world.declare(shared ? first.with(StreamWorld.subscription("audit", SubscriptionType.SHARED, options)) : first);
+            world.declare(
+                    shared
+                            ? first.with(
+                                    StreamWorld.subscription(
+                                            "audit", SubscriptionType.SHARED, options))
+                            : first);
             for (int round = 0; round < 4; round++) {
                 act(500 + random.nextInt(1_500));
                 change();
@@ -98,9 +105,21 @@ class GroupChangeSimulationTest {
         }
 
         private void change() {
-            NewDefinition wanted = new NewDefinition(StreamWorld.filter(pick(FILTERS)), pick(KEYS), 1 + random.nextInt(4), SubscriptionType.KEY_SHARED);
+            NewDefinition wanted =
+                    new NewDefinition(
+                            StreamWorld.filter(pick(FILTERS)),
+                            pick(KEYS),
+                            1 + random.nextInt(4),
+                            SubscriptionType.KEY_SHARED);
             try {
-                world.node.streams().changes().begin(ChangingGroup.group(world.node).group(), wanted, false, Callback.of(_ -> {}, _ -> {}));
+                world.node
+                        .streams()
+                        .changes()
+                        .begin(
+                                ChangingGroup.group(world.node).group(),
+                                wanted,
+                                false,
+                                Callback.of(_ -> {}, _ -> {}));
             } catch (StreamException e) {
                 assertThat(e).hasMessageContaining("has yet to finish");
             }
@@ -118,7 +137,10 @@ class GroupChangeSimulationTest {
                 } else if (lot < 52 && faults) {
                     fail();
                 } else if (lot < 52 + answering) {
-                    open(workers).stream().filter(each -> !each.unanswered.isEmpty() && random.nextBoolean()).findFirst().ifPresent(each -> answer(each, pick(each.unanswered)));
+                    open(workers).stream()
+                            .filter(each -> !each.unanswered.isEmpty() && random.nextBoolean())
+                            .findFirst()
+                            .ifPresent(each -> answer(each, pick(each.unanswered)));
                 } else {
                     world.step(random, lagging);
                 }
@@ -163,7 +185,10 @@ class GroupChangeSimulationTest {
             }
             String device = "d" + random.nextInt(6);
             StreamClient publisher = connections.get(device);
-            if (publisher == null || publisher.closed || publisher.unconfirmed.values().stream().noneMatch(each -> each.startsWith(device))) {
+            if (publisher == null
+                    || publisher.closed
+                    || publisher.unconfirmed.values().stream()
+                            .noneMatch(each -> each.startsWith(device))) {
                 publisher = pick(open(publishers));
             }
             if (publisher.connected && publisher.unconfirmed.size() < 20) {
@@ -187,7 +212,9 @@ class GroupChangeSimulationTest {
         }
 
         private StreamClient connect(String id, int window) {
-            return world instanceof StreamCluster cluster ? cluster.open(id, window, 0) : world.connect(id, window, 0);
+            return world instanceof StreamCluster cluster
+                    ? cluster.open(id, window, 0)
+                    : world.connect(id, window, 0);
         }
 
         private void answer(StreamClient worker, Seen job) {
@@ -204,33 +231,58 @@ class GroupChangeSimulationTest {
                 cluster.slots.tellDeposed();
             }
             for (int quiet = 0, turn = 0; quiet < 20; turn++) {
-                assertThat(turn).as("turns until the change and the backlog have ended").isLessThan(2_000);
+                assertThat(turn)
+                        .as("turns until the change and the backlog have ended")
+                        .isLessThan(2_000);
                 join();
-                open(workers).forEach(each -> List.copyOf(each.unanswered).forEach(job -> answer(each, job)));
+                open(workers)
+                        .forEach(
+                                each ->
+                                        List.copyOf(each.unanswered)
+                                                .forEach(job -> answer(each, job)));
                 world.pass(50);
                 quiet = isDone() ? quiet + 1 : 0;
             }
         }
 
         private boolean isDone() {
-            if (ChangingGroup.group(world.node).change() != null || open(publishers).stream().anyMatch(each -> !each.unconfirmed.isEmpty())) {
+            if (ChangingGroup.group(world.node).change() != null
+                    || open(publishers).stream().anyMatch(each -> !each.unconfirmed.isEmpty())) {
                 return false;
             }
             StreamDefinition stream = ChangingGroup.stream(world.node);
-            StreamStatus status = world.call(then -> world.node.streams().status(stream.name(), then));
-            return status.subscriptions().stream().filter(each -> each.definition().share().equals("billing"))
-                    .allMatch(each -> each.lag() == 0 && each.partitions().size() == stream.partitions());
+            StreamStatus status =
+                    world.call(then -> world.node.streams().status(stream.name(), then));
+            return status.subscriptions().stream()
+                    .filter(each -> each.definition().share().equals("billing"))
+                    .allMatch(
+                            each ->
+                                    each.lag() == 0
+                                            && each.partitions().size() == stream.partitions());
         }
 
         private void verify() {
-            Set<String> confirmed = publishers.stream().flatMap(each -> each.confirmed.stream()).collect(Collectors.toSet());
-            List<String> acknowledged = events.stream().filter(Event::acknowledged).map(each -> each.job().payload()).toList();
+            Set<String> confirmed =
+                    publishers.stream()
+                            .flatMap(each -> each.confirmed.stream())
+                            .collect(Collectors.toSet());
+            List<String> acknowledged =
+                    events.stream()
+                            .filter(Event::acknowledged)
+                            .map(each -> each.job().payload())
+                            .toList();
             assertThat(acknowledged).isNotEmpty().containsAll(confirmed);
-            assertThat(events.stream().map(each -> each.job().property("stream")).distinct()).as("the streams that had jobs").hasSizeGreaterThan(faults ? 0 : 1);
+            assertThat(events.stream().map(each -> each.job().property("stream")).distinct())
+                    .as("the streams that had jobs")
+                    .hasSizeGreaterThan(faults ? 0 : 1);
             verifyOrder(confirmed);
             if (!faults) {
                 assertThat(publishers).allMatch(each -> each.refused.isEmpty());
-                assertThat(events.stream().filter(each -> !each.acknowledged()).map(each -> each.job().payload())).containsExactlyInAnyOrderElementsOf(confirmed);
+                assertThat(
+                                events.stream()
+                                        .filter(each -> !each.acknowledged())
+                                        .map(each -> each.job().payload()))
+                        .containsExactlyInAnyOrderElementsOf(confirmed);
             }
             if (shared) {
                 StreamClient auditor = world.connect("auditor", 32, 0);
@@ -239,7 +291,9 @@ class GroupChangeSimulationTest {
                 world.pass(3_000);
                 assertThat(auditor.payloads()).doesNotHaveDuplicates().containsAll(confirmed);
             }
-            assertThat(world.node.streams().catalog().streams()).as("with that of the dead letters").hasSizeLessThanOrEqualTo(shared ? 3 : 2);
+            assertThat(world.node.streams().catalog().streams())
+                    .as("with that of the dead letters")
+                    .hasSizeLessThanOrEqualTo(shared ? 3 : 2);
         }
 
         /**
@@ -261,14 +315,21 @@ class GroupChangeSimulationTest {
                 if (!streams.contains(stream)) {
                     streams.add(stream);
                 }
-                assertThat(stream).as("the stream of %s", job.payload()).isEqualTo(streams.getLast());
+                assertThat(stream)
+                        .as("the stream of %s", job.payload())
+                        .isEqualTo(streams.getLast());
                 String place = stream + "/" + job.partition() + "/" + job.offset();
                 String earlier = places.put(job.payload(), place);
                 if (earlier != null) {
                     assertThat(place).as("the place of %s", job.payload()).isEqualTo(earlier);
                 } else if (confirmed.contains(job.payload())) {
                     Integer before = latest.put(job.key(), job.sequence());
-                    assertThat(before == null || (before < job.sequence() && finished.contains(job.key() + ":" + before))).as("%s follows the end of number %s", job.payload(), before).isTrue();
+                    assertThat(
+                                    before == null
+                                            || (before < job.sequence()
+                                                    && finished.contains(job.key() + ":" + before)))
+                            .as("%s follows the end of number %s", job.payload(), before)
+                            .isTrue();
                 }
             }
         }

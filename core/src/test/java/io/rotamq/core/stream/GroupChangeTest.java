@@ -3,29 +3,29 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOptions;
+import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.StreamClient.Answer;
-import java.util.ArrayList;
-import io.rotamq.core.stream.model.Callback;
-import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.change.NewDefinition;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
-import io.rotamq.core.port.GroupOptions;
-import java.util.List;
-import java.util.Map;
-import io.rotamq.core.stream.change.NewDefinition;
-import java.util.Optional;
-import org.junit.jupiter.params.ParameterizedTest;
+import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.Position;
-import io.rotamq.mqtt.ReasonCode;
-import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import io.rotamq.core.port.GroupOption;
 
 /** A durable group gets another key, filter or number of partitions. */
 class GroupChangeTest {
@@ -40,8 +40,11 @@ class GroupChangeTest {
     }
 
     private void change(String filter, RoutingKey key, int partitions) {
-        NewDefinition wanted = new NewDefinition(StreamWorld.filter(filter), key, partitions, SubscriptionType.KEY_SHARED);
-        world.<Catalog>call(then -> world.node.streams().changes().begin(group().group(), wanted, false, then));
+        NewDefinition wanted =
+                new NewDefinition(
+                        StreamWorld.filter(filter), key, partitions, SubscriptionType.KEY_SHARED);
+        world.<Catalog>call(
+                then -> world.node.streams().changes().begin(group().group(), wanted, false, then));
         world.pass(1_000);
     }
 
@@ -57,7 +60,9 @@ class GroupChangeTest {
     }
 
     private List<String> streams() {
-        return world.node.streams().catalog().streams().stream().map(StreamDefinition::name).toList();
+        return world.node.streams().catalog().streams().stream()
+                .map(StreamDefinition::name)
+                .toList();
     }
 
     @ParameterizedTest
@@ -69,13 +74,16 @@ class GroupChangeTest {
         world.publish(2, "a", "b");
         world.crash();
 
-        StreamClient worker = world.consumer("w", 32).work(seen -> seen.payload().equals("b:1") ? Answer.NONE : Answer.ACK);
+        StreamClient worker =
+                world.consumer("w", 32)
+                        .work(seen -> seen.payload().equals("b:1") ? Answer.NONE : Answer.ACK);
         world.pass(2_000);
         assertThat(worker.payloads()).containsExactlyInAnyOrder("a:0", "a:1", "b:0", "b:1");
 
         worker.work();
         world.pass(2_000);
-        assertThat(worker.payloads().subList(4, worker.seen.size())).containsExactlyInAnyOrder("a:2", "a:3", "b:2", "b:3");
+        assertThat(worker.payloads().subList(4, worker.seen.size()))
+                .containsExactlyInAnyOrder("a:2", "a:3", "b:2", "b:3");
         assertThat(worker.seen.getLast().property("key")).startsWith("orders/");
         assertThat(worker.closed).isFalse();
         assertThat(streams()).containsExactly("billing-2", "orders-dead");
@@ -91,7 +99,7 @@ class GroupChangeTest {
         offline.subscribe(StreamWorld.GROUP, 1);
         world.pass(500);
         offline.kill();
- world.publish(1, "a", "b");
+        world.publish(1, "a", "b");
         change("orders/a", RoutingKey.BY_TOPIC, 1);
         StreamClient early = subscriber("early", NARROW).work();
         world.publish(1, "a", "b");
@@ -123,8 +131,12 @@ class GroupChangeTest {
         world.publish(1, "a");
         world.pass(3_000);
 
-        assertThat(world.read("orders", 0)).extracting(StreamWorld::payload).containsExactly("a:0", "a:1");
-        assertThat(world.read("billing-2", 0)).extracting(StreamWorld::payload).containsExactly("a:2");
+        assertThat(world.read("orders", 0))
+                .extracting(StreamWorld::payload)
+                .containsExactly("a:0", "a:1");
+        assertThat(world.read("billing-2", 0))
+                .extracting(StreamWorld::payload)
+                .containsExactly("a:2");
         world.pass(62_000);
         assertThat(world.read("orders", 0)).isEmpty();
     }
@@ -144,17 +156,43 @@ class GroupChangeTest {
 
     @Test
     void leavesTheOtherGroupsOfItsStreamAloneAndNeedsNoWorkerWithoutJobs() {
-        world.declare(ChangingGroup.ownStream(2, OPTIONS)
-                .with(new SubscriptionDefinition(0, "audit", StreamWorld.filter("orders/b"), SubscriptionType.SHARED, Position.EARLIEST, OPTIONS, false)));
+        world.declare(
+                ChangingGroup.ownStream(2, OPTIONS)
+                        .with(
+                                new SubscriptionDefinition(
+                                        0,
+                                        "audit",
+                                        StreamWorld.filter("orders/b"),
+                                        SubscriptionType.SHARED,
+                                        Position.EARLIEST,
+                                        OPTIONS,
+                                        false)));
         world.publish(3, "a");
-        NewDefinition wanted = new NewDefinition(StreamWorld.filter("orders/b"), RoutingKey.BY_TOPIC, 1, SubscriptionType.SHARED);
-        world.<Catalog>call(then -> world.node.streams().changes().begin(new SubscriptionFilter("audit", wanted.filter()), wanted, false, then));
+        NewDefinition wanted =
+                new NewDefinition(
+                        StreamWorld.filter("orders/b"),
+                        RoutingKey.BY_TOPIC,
+                        1,
+                        SubscriptionType.SHARED);
+        world.<Catalog>call(
+                then ->
+                        world.node
+                                .streams()
+                                .changes()
+                                .begin(
+                                        new SubscriptionFilter("audit", wanted.filter()),
+                                        wanted,
+                                        false,
+                                        then));
         world.publish(1, "b");
         world.pass(1_000);
 
-        assertThat(world.node.streams().catalog().find("audit-2").orElseThrow().subscriptions()).hasSize(1);
-        assertThat(subscriber("auditor", "$share/audit/orders/b").work().payloads()).containsExactly("b:0");
-        assertThat(world.worker("w").payloads()).containsExactlyInAnyOrder("a:0", "a:1", "a:2", "b:0");
+        assertThat(world.node.streams().catalog().find("audit-2").orElseThrow().subscriptions())
+                .hasSize(1);
+        assertThat(subscriber("auditor", "$share/audit/orders/b").work().payloads())
+                .containsExactly("b:0");
+        assertThat(world.worker("w").payloads())
+                .containsExactlyInAnyOrder("a:0", "a:1", "a:2", "b:0");
     }
 
     @Test
@@ -167,8 +205,17 @@ class GroupChangeTest {
         StreamClient worker = subscriber("new", NARROW).work();
 
         assertThat(letters(DeadLetterRequest.COUNT).counts()).isEqualTo(Map.of(NARROW, 2L));
-        assertThatThrownBy(() -> letters(new DeadLetterRequest(DeadLetterRequest.Action.REDRIVE, NARROW, List.of(), 0, 10)))
-                .hasMessageContaining("orders/b, which the group's filter orders/a no longer matches");
+        assertThatThrownBy(
+                        () ->
+                                letters(
+                                        new DeadLetterRequest(
+                                                DeadLetterRequest.Action.REDRIVE,
+                                                NARROW,
+                                                List.of(),
+                                                0,
+                                                10)))
+                .hasMessageContaining(
+                        "orders/b, which the group's filter orders/a no longer matches");
         world.pass(500);
         assertThat(worker.payloads()).containsExactly("a:0");
         assertThat(worker.seen.getFirst().property("key")).isEqualTo("orders/a");
@@ -178,10 +225,14 @@ class GroupChangeTest {
     @Test
     void runsAJobThatIsRedrivenDuringTheChangeAfterIt() {
         declare(false);
-        StreamClient worker = world.consumer("w", 32).work(seen -> seen.key().equals("a") ? Answer.REJECT : Answer.NONE);
+        StreamClient worker =
+                world.consumer("w", 32)
+                        .work(seen -> seen.key().equals("a") ? Answer.REJECT : Answer.NONE);
         world.publish(1, "a", "b");
         change("orders/#", RoutingKey.BY_TOPIC, 1);
-        letters(new DeadLetterRequest(DeadLetterRequest.Action.REDRIVE, StreamWorld.GROUP, List.of(), 0, 10));
+        letters(
+                new DeadLetterRequest(
+                        DeadLetterRequest.Action.REDRIVE, StreamWorld.GROUP, List.of(), 0, 10));
         worker.work();
         world.pass(1_000);
 
@@ -190,11 +241,21 @@ class GroupChangeTest {
 
     private DeadLetterReply letters(DeadLetterRequest request) {
         List<StreamException> refused = new ArrayList<>();
-        Optional<DeadLetterReply> reply = world.call(then -> world.node.streams().deadLetters("orders-dead", 0, request,
-                Callback.of(done -> then.done(Optional.of(done)), problem -> {
-                    refused.add(problem);
-                    then.done(Optional.empty());
-                })));
+        Optional<DeadLetterReply> reply =
+                world.call(
+                        then ->
+                                world.node
+                                        .streams()
+                                        .deadLetters(
+                                                "orders-dead",
+                                                0,
+                                                request,
+                                                Callback.of(
+                                                        done -> then.done(Optional.of(done)),
+                                                        problem -> {
+                                                            refused.add(problem);
+                                                            then.done(Optional.empty());
+                                                        })));
         return reply.orElseThrow(() -> new IllegalStateException(refused.getFirst()));
     }
 
@@ -204,26 +265,40 @@ class GroupChangeTest {
         world.publish(1, "a");
         change("orders/a", RoutingKey.BY_TOPIC, 1);
         change("orders/a", RoutingKey.BY_TOPIC, 1);
-        SubscriptionDefinition other = StreamWorld.subscription("other", SubscriptionType.SHARED, OPTIONS);
+        SubscriptionDefinition other =
+                StreamWorld.subscription("other", SubscriptionType.SHARED, OPTIONS);
 
-        assertThatThrownBy(() -> change("orders/a", RoutingKey.BY_TOPIC, 2)).hasMessageContaining("has yet to finish");
-        assertThatThrownBy(() -> world.change(all -> all.without("billing-2"))).hasMessageContaining("collects the later jobs");
-        assertThatThrownBy(() -> world.change(all -> all.with(all.get("orders").with(other)))).hasMessageContaining("is leaving stream orders");
+        assertThatThrownBy(() -> change("orders/a", RoutingKey.BY_TOPIC, 2))
+                .hasMessageContaining("has yet to finish");
+        assertThatThrownBy(() -> world.change(all -> all.without("billing-2")))
+                .hasMessageContaining("collects the later jobs");
+        assertThatThrownBy(() -> world.change(all -> all.with(all.get("orders").with(other))))
+                .hasMessageContaining("is leaving stream orders");
 
         GroupOptions next = StreamWorld.policy(0, 7);
-        world.change(all -> all.with(all.get("orders").with(StreamWorld.subscription("billing", SubscriptionType.KEY_SHARED, next))));
+        world.change(
+                all ->
+                        all.with(
+                                all.get("orders")
+                                        .with(
+                                                StreamWorld.subscription(
+                                                        "billing",
+                                                        SubscriptionType.KEY_SHARED,
+                                                        next))));
         world.worker("w");
         world.pass(1_000);
         assertThat(group().group()).hasToString(NARROW);
         assertThat(group().options()).isEqualTo(next);
-        assertThatThrownBy(() -> world.declare(ChangingGroup.ownStream(1, OPTIONS))).hasMessageContaining("whose filter was changed");
+        assertThatThrownBy(() -> world.declare(ChangingGroup.ownStream(1, OPTIONS)))
+                .hasMessageContaining("whose filter was changed");
     }
 
     @Test
     void refusesAFilterThatWouldCaptureItsOwnDeadLetters() {
         declare(false);
 
-        assertThatThrownBy(() -> change("#", RoutingKey.BY_TOPIC, 1)).hasMessageContaining("dead-letter loop");
+        assertThatThrownBy(() -> change("#", RoutingKey.BY_TOPIC, 1))
+                .hasMessageContaining("dead-letter loop");
         assertThat(streams()).containsExactly("orders", "orders-dead");
     }
 
@@ -244,7 +319,9 @@ class GroupChangeTest {
     void refusesAnEarlierJobThatANodeCouldNotStoreBeforeTheOthersWentOn() {
         StreamCluster cluster = new StreamCluster();
         world = cluster;
-        world.declare(ChangingGroup.ownStream(1, OPTIONS).with(StreamWorld.subscription("audit", SubscriptionType.SHARED, OPTIONS)));
+        world.declare(
+                ChangingGroup.ownStream(1, OPTIONS)
+                        .with(StreamWorld.subscription("audit", SubscriptionType.SHARED, OPTIONS)));
         cluster.electEverywhere("n1");
         cluster.slots.tellDeposed();
         StreamClient worker = cluster.at("n1").worker("w");
@@ -255,11 +332,25 @@ class GroupChangeTest {
         device.publish("orders/a", "a:0", 1, -1);
         world.pass(100);
 
-        NewDefinition wanted = new NewDefinition(StreamWorld.filter("orders/#"), RoutingKey.BY_TOPIC, 1, SubscriptionType.KEY_SHARED);
-        cluster.at("n1").call(then -> {
-            world.node.streams().changes().begin(group().group(), wanted, false, Callback.of(_ -> {}, _ -> {}));
-            then.done(true);
-        });
+        NewDefinition wanted =
+                new NewDefinition(
+                        StreamWorld.filter("orders/#"),
+                        RoutingKey.BY_TOPIC,
+                        1,
+                        SubscriptionType.KEY_SHARED);
+        cluster.at("n1")
+                .call(
+                        then -> {
+                            world.node
+                                    .streams()
+                                    .changes()
+                                    .begin(
+                                            group().group(),
+                                            wanted,
+                                            false,
+                                            Callback.of(_ -> {}, _ -> {}));
+                            then.done(true);
+                        });
         world.pass(1_000);
         assertThat(world.node.streams().changes().awaited(group())).containsExactly("n3");
         assertThat(device.refused).containsExactly("a:0");

@@ -1,14 +1,15 @@
 package io.rotamq.server.group;
-import java.util.ArrayList;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.node.ObjectNode;
-import java.util.Objects;
+
 import io.rotamq.config.lint.Problem;
-import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.core.stream.Streams;
+import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * How far a group is with a new key, filter or number of partitions.
@@ -16,17 +17,31 @@ import io.rotamq.core.stream.model.SubscriptionDefinition;
  * @param stream collects its later jobs
  * @param nodes those that have not confirmed the change
  */
-record ChangeProgress(SubscriptionDefinition.Change change, StreamDefinition stream, long earlierJobs, long laterJobs, List<String> nodes) {
+record ChangeProgress(
+        SubscriptionDefinition.Change change,
+        StreamDefinition stream,
+        long earlierJobs,
+        long laterJobs,
+        List<String> nodes) {
 
     /** Null unless the group is changing. */
-    static @Nullable ChangeProgress of(GroupDirectory.Durable group, GroupDirectory groups, DurableStatuses statuses) {
+    static @Nullable ChangeProgress of(
+            GroupDirectory.Durable group, GroupDirectory groups, DurableStatuses statuses) {
         Streams streams = groups.node().streams();
         SubscriptionDefinition.Change change = group.subscription().change();
         if (change == null) {
             return null;
         }
-        return streams.catalog().find(change.stream())
-                .map(next -> new ChangeProgress(change, next, statuses.of(group).lag(), statuses.messages(next), streams.changes().awaited(group.subscription())))
+        return streams.catalog()
+                .find(change.stream())
+                .map(
+                        next ->
+                                new ChangeProgress(
+                                        change,
+                                        next,
+                                        statuses.of(group).lag(),
+                                        statuses.messages(next),
+                                        streams.changes().awaited(group.subscription())))
                 .orElse(null);
     }
 
@@ -66,14 +81,30 @@ record ChangeProgress(SubscriptionDefinition.Change change, StreamDefinition str
         String argument = group.name().argument();
         return new Problem(
                 "changing",
-                "The group is changing to %s. It first finishes %s from before the change; %s".formatted(differences(group), earlierJobs == 1 ? "1 job" : earlierJobs + " jobs", laterJobs == 1 ? "1 later job waits" : laterJobs + " later jobs wait"),
+                "The group is changing to %s. It first finishes %s from before the change; %s"
+                        .formatted(
+                                differences(group),
+                                earlierJobs == 1 ? "1 job" : earlierJobs + " jobs",
+                                laterJobs == 1
+                                        ? "1 later job waits"
+                                        : laterJobs + " later jobs wait"),
                 switch (obstacle(group, connected)) {
-                    case NODES -> nodes.isEmpty()
-                            ? "It goes on by itself once every partition has a leader, and its earlier jobs are stored"
-                            : "It waits for an answer from " + String.join(", ", nodes) + "; see rotamq cluster status";
+                    case NODES ->
+                            nodes.isEmpty()
+                                    ? "It goes on by itself once every partition has a leader, and"
+                                          + " its earlier jobs are stored"
+                                    : "It waits for an answer from "
+                                            + String.join(", ", nodes)
+                                            + "; see rotamq cluster status";
                     case RESUME -> "It waits until you run rotamq groups resume " + argument;
-                    case WORKERS -> "It waits for a worker that was started with --group, or subscribes to " + argument;
-                    case FAILING_JOBS -> "It also waits for the jobs that are failing. List, retry or skip them with rotamq groups jobs " + argument + " --state failing";
+                    case WORKERS ->
+                            "It waits for a worker that was started with --group, or subscribes to "
+                                    + argument;
+                    case FAILING_JOBS ->
+                            "It also waits for the jobs that are failing. List, retry or skip them"
+                                + " with rotamq groups jobs "
+                                    + argument
+                                    + " --state failing";
                     case JOBS -> "It goes on by itself when the workers have finished those";
                 });
     }
@@ -88,7 +119,9 @@ record ChangeProgress(SubscriptionDefinition.Change change, StreamDefinition str
             parts.add("the key " + StreamOptions.describe(stream.key()));
         }
         if (stream.partitions() != old.partitions()) {
-            parts.add(stream.partitions() + (stream.partitions() == 1 ? " partition" : " partitions"));
+            parts.add(
+                    stream.partitions()
+                            + (stream.partitions() == 1 ? " partition" : " partitions"));
         }
         return String.join(" and ", parts);
     }

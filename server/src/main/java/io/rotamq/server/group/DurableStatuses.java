@@ -1,6 +1,7 @@
 package io.rotamq.server.group;
 
 import io.rotamq.config.lint.Problem;
+import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionStatus;
@@ -10,7 +11,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.rotamq.core.stream.model.StreamDefinition;
 
 /** The state of the durable groups for one request, read when it is first needed. One thread. */
 final class DurableStatuses {

@@ -50,8 +50,11 @@ record GroupChanges(GroupDirectory groups) {
                     "name the group in the query, and the options to set in the body");
         }
         GroupDirectory.Durable durable = groups.durable().get(name);
-        if (durable == null && (options.containsKey("filter") || options.containsKey("partitions"))) {
-            throw ApiException.badRequest("only a durable group can be given a filter or partitions. A plain one is what its workers subscribe to; see rotamq groups make-durable");
+        if (durable == null
+                && (options.containsKey("filter") || options.containsKey("partitions"))) {
+            throw ApiException.badRequest(
+                    "only a durable group can be given a filter or partitions. A plain one is what"
+                        + " its workers subscribe to; see rotamq groups make-durable");
         }
         if (durable == null) {
             return setRule(withPatterns(name, options), true).warnings();
@@ -77,7 +80,13 @@ record GroupChanges(GroupDirectory groups) {
 
     /** These options are in a rule, which names the filter. */
     private void copyAdmission(GroupName from, GroupName to) throws ApiException {
-        Map<String, String> options = new LinkedHashMap<>(groups.sharing().rules().runtime(new Glob(from.share()), new Glob(from.filter())).map(SharingRule::texts).orElse(Map.of()));
+        Map<String, String> options =
+                new LinkedHashMap<>(
+                        groups.sharing()
+                                .rules()
+                                .runtime(new Glob(from.share()), new Glob(from.filter()))
+                                .map(SharingRule::texts)
+                                .orElse(Map.of()));
         options.keySet().retainAll(ADMISSION);
         if (!options.isEmpty() && !from.equals(to)) {
             save(ruleFor(to, options), true);

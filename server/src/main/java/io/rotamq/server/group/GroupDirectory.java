@@ -41,7 +41,8 @@ public final class GroupDirectory {
     /**
      * @param current by a group's former and coming names, the one that it has
      */
-    private record Index(Catalog catalog, Map<GroupName, Durable> groups, Map<GroupName, GroupName> current) {}
+    private record Index(
+            Catalog catalog, Map<GroupName, Durable> groups, Map<GroupName, GroupName> current) {}
 
     public GroupDirectory(Node node, Sharing sharing, StreamService streams) {
         this.node = node;
@@ -85,7 +86,11 @@ public final class GroupDirectory {
                                             GroupName.of(each.group()), new Durable(stream, each)));
         }
         Map<GroupName, GroupName> current = new HashMap<>();
-        groups.forEach((name, group) -> group.subscription().otherNames().forEach(other -> current.put(GroupName.of(other), name)));
+        groups.forEach(
+                (name, group) ->
+                        group.subscription()
+                                .otherNames()
+                                .forEach(other -> current.put(GroupName.of(other), name)));
         Index next = new Index(catalog, groups, current);
         index = next;
         return next;
@@ -126,7 +131,8 @@ public final class GroupDirectory {
     /** The groups that have a session or are durable. */
     Set<GroupName> active() {
         Set<GroupName> names = new HashSet<>(durable().keySet());
-        node.forEachGroup(group -> names.add(current(GroupName.of(group)))); return names;
+        node.forEachGroup(group -> names.add(current(GroupName.of(group))));
+        return names;
     }
 
     /** Also those of which only dead letters are left. */
@@ -149,7 +155,8 @@ public final class GroupDirectory {
      */
     GroupName resolve(ApiRequest request) throws ApiException {
         String share = GroupName.share(request);
-        GroupName exact = request.query("filter").isPresent() ? current(GroupName.of(request)) : null;
+        GroupName exact =
+                request.query("filter").isPresent() ? current(GroupName.of(request)) : null;
         if (exact != null && (find(exact) != null || durable().containsKey(exact))) {
             return exact;
         }

@@ -132,8 +132,14 @@ public final class GroupMetrics implements MetricsSource {
         series.gauge("backpressure", "1 while publishers are slowed", backlog.behind() ? 1 : 0);
         series.gauge("paused", "1 while the group is paused", state.paused() ? 1 : 0);
         ChangeProgress change = state.change();
-        series.gauge("changing", "1 while it finishes the jobs from before a new key, filter or partitions", change == null ? 0 : 1);
-        series.gauge("later_jobs", "Jobs of the backlog that wait for those", change == null ? 0 : change.laterJobs());
+        series.gauge(
+                "changing",
+                "1 while it finishes the jobs from before a new key, filter or partitions",
+                change == null ? 0 : 1);
+        series.gauge(
+                "later_jobs",
+                "Jobs of the backlog that wait for those",
+                change == null ? 0 : change.laterJobs());
     }
 
     private static void disk(MetricsSink series, @Nullable Group group) {

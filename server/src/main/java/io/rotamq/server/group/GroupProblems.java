@@ -9,11 +9,12 @@ import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings.Settle;
 import io.rotamq.core.stream.conversion.ImportProgress;
 import io.rotamq.core.stream.model.JobStatus;
+import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.server.stream.conversion.Namesakes;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.formats.text.Durations;
 import io.rotamq.mqtt.topic.TopicName;
+import io.rotamq.server.stream.conversion.Namesakes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import io.rotamq.core.stream.model.StreamDefinition;
 
 /** What needs attention in a group, each with its fix. */
 final class GroupProblems {
@@ -57,8 +57,13 @@ final class GroupProblems {
 
     GroupProblems namesakes(GroupDirectory groups) {
         StreamDefinition stream = group.stream();
-        if (stream != null && groups.streams().isInFile(stream.name(), group.name().subscription())) {
-            found.addAll(Namesakes.leftBehind(group.name().subscription(), stream, other -> groups.streams().isInFile(stream.name(), other)));
+        if (stream != null
+                && groups.streams().isInFile(stream.name(), group.name().subscription())) {
+            found.addAll(
+                    Namesakes.leftBehind(
+                            group.name().subscription(),
+                            stream,
+                            other -> groups.streams().isInFile(stream.name(), other)));
         }
         return this;
     }

@@ -156,7 +156,8 @@ final class GroupReport {
         StreamDefinition stream = group.stream();
         view.put("strategy", group.strategy())
                 .put("stream", stream == null ? null : stream.name())
-                .put("durable", stream != null).put("partitions", stream == null ? null : Integer.valueOf(stream.partitions()))
+                .put("durable", stream != null)
+                .put("partitions", stream == null ? null : Integer.valueOf(stream.partitions()))
                 .put("paused", group.paused())
                 .put("in-flight", load.inFlight());
         view.withObjectProperty("waiting").put("messages", load.backlog());
@@ -191,7 +192,10 @@ final class GroupReport {
                 new GroupProblems(group)
                         .partitions(durable == null ? 0 : statuses.unavailable(durable))
                         .ofStream(durable == null ? List.of() : statuses.problems(durable))
-                        .changing(connected).namesakes(groups).failing().progress(connected)
+                        .changing(connected)
+                        .namesakes(groups)
+                        .failing()
+                        .progress(connected)
                         .moving(groups.streams().importProgress(group.name().subscription()))
                         .disk(merger.diskUsed(group.name()))
                         .expiringDeadLetters(

@@ -34,7 +34,8 @@ record GroupState(
         GroupSettings settings,
         @Nullable StreamDefinition stream,
         @Nullable SubscriptionStatus status,
-        GroupFigures load, @Nullable ChangeProgress change) {
+        GroupFigures load,
+        @Nullable ChangeProgress change) {
 
     /** Stands for the rule in the views of a durable group. */
     static final String DURABLE_RULE = "durable subscription";
@@ -55,7 +56,13 @@ record GroupState(
                 name,
                 groups.settings(name),
                 durable.stream(),
-                status, change == null ? load : load.plus(new GroupFigures(change.laterJobs(), 0, 0, 0, load.slowestMember(), -1, 0)), change);
+                status,
+                change == null
+                        ? load
+                        : load.plus(
+                                new GroupFigures(
+                                        change.laterJobs(), 0, 0, 0, load.slowestMember(), -1, 0)),
+                change);
     }
 
     String strategy() {

@@ -109,7 +109,7 @@ public record Pools(Streams streams, StreamService service) {
                         : subscribe(group, request);
         List<String> warnings = new ArrayList<>(made.warnings());
         warnings.addAll(Namesakes.ofCreated(group, streams.catalog()));
-warnings.addAll(warnings(made.stream(), group));
+        warnings.addAll(warnings(made.stream(), group));
         if (made.streamCreated()) {
             warnings.addAll(overlaps(made.stream()));
         }
@@ -213,7 +213,9 @@ warnings.addAll(warnings(made.stream(), group));
                                                         StreamOptions.describe(stream), one))
                                         .equals(StreamOptions.describe(stream));
                         default ->
-                                StreamOptions.describe(SubscriptionPatch.apply(old.changed(), stream, one)).equals(StreamOptions.describe(old.changed()));
+                                StreamOptions.describe(
+                                                SubscriptionPatch.apply(old.changed(), stream, one))
+                                        .equals(StreamOptions.describe(old.changed()));
                     };
             if (!same) {
                 different.add(option.getKey());
@@ -221,21 +223,40 @@ warnings.addAll(warnings(made.stream(), group));
         }
         if (!different.isEmpty()) {
             throw StreamException.conflict(
-                    "%s exists already, with another %s; %s".formatted(group, String.join(" and ", different), advice(group, stream, different, stated)));
+                    "%s exists already, with another %s; %s"
+                            .formatted(
+                                    group,
+                                    String.join(" and ", different),
+                                    advice(group, stream, different, stated)));
         }
         return new Creation(stream, old, false, false, List.of());
     }
 
     /** The commands that give the group the options that differ. */
-    private static String advice(SubscriptionFilter group, StreamDefinition stream, List<String> different, Map<String, String> stated) {
+    private static String advice(
+            SubscriptionFilter group,
+            StreamDefinition stream,
+            List<String> different,
+            Map<String, String> stated) {
         if (different.contains("stream")) {
-            return "it reads stream %s, and a group cannot be moved to a stream that exists".formatted(stream.name());
+            return "it reads stream %s, and a group cannot be moved to a stream that exists"
+                    .formatted(stream.name());
         }
         StringBuilder ofGroup = new StringBuilder();
         StringBuilder ofStream = new StringBuilder();
         for (String key : different) {
-            Optional<String> flag = StreamOption.ALL.stream().filter(each -> each.key().equals(key) && !each.isFixed()).flatMap(each -> each.flags().stream()).findFirst();
-            (flag.isPresent() ? ofStream : ofGroup).append(" --%s %s".formatted(flag.orElse(key), WorkerCommand.word(String.valueOf(stated.get(key)).strip())));
+            Optional<String> flag =
+                    StreamOption.ALL.stream()
+                            .filter(each -> each.key().equals(key) && !each.isFixed())
+                            .flatMap(each -> each.flags().stream())
+                            .findFirst();
+            (flag.isPresent() ? ofStream : ofGroup)
+                    .append(
+                            " --%s %s"
+                                    .formatted(
+                                            flag.orElse(key),
+                                            WorkerCommand.word(
+                                                    String.valueOf(stated.get(key)).strip())));
         }
         List<String> commands = new ArrayList<>();
         if (!ofStream.isEmpty()) {
@@ -284,7 +305,8 @@ warnings.addAll(warnings(made.stream(), group));
 
     /** Those of a changing group, which go with it. */
     private long laterJobs(SubscriptionFilter group) throws StreamException {
-        SubscriptionDefinition.Change change = serving(group).subscription(group).orElseThrow().change();
+        SubscriptionDefinition.Change change =
+                serving(group).subscription(group).orElseThrow().change();
         return change == null ? 0 : service.status(change.stream()).messages();
     }
 

@@ -1,27 +1,28 @@
 package io.rotamq.server.group;
+
 import io.rotamq.api.ApiException;
-import java.util.ArrayList;
 import io.rotamq.api.BlockingCall;
+import io.rotamq.api.Refusals;
+import io.rotamq.config.settings.StreamOptions;
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.stream.Streams;
+import io.rotamq.core.stream.change.NewDefinition;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.mqtt.topic.TopicFilter;
+import io.rotamq.server.stream.StreamService;
+import io.rotamq.server.stream.conversion.SubscriptionPatch;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.Map;
-import io.rotamq.core.stream.change.NewDefinition;
-import io.rotamq.api.Refusals;
-import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.config.settings.StreamOptions;
-import io.rotamq.server.stream.StreamService;
-import io.rotamq.core.stream.Streams;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.server.stream.conversion.SubscriptionPatch;
-import io.rotamq.core.stream.model.SubscriptionType;
-import io.rotamq.mqtt.topic.TopicFilter;
-import io.rotamq.core.port.GroupOption;
 
 /**
  * The part of a request that gives a durable group another key, filter or number of partitions.
@@ -46,11 +47,12 @@ final class Redefinition {
     private final NewDefinition present;
     private final NewDefinition wanted;
 
- /** Whether the old stream goes on capturing. */
- private boolean stays;
+    /** Whether the old stream goes on capturing. */
+    private boolean stays;
 
     /** Takes its options out of the request, and refuses what {@link #begin} would. */
-    Redefinition(GroupDirectory groups, GroupDirectory.Durable durable, Map<String, String> options) throws ApiException, StreamException {
+    Redefinition(GroupDirectory groups, GroupDirectory.Durable durable, Map<String, String> options)
+            throws ApiException, StreamException {
         streams = groups.node().streams();
         service = groups.streams();
         stream = durable.stream();
@@ -68,17 +70,34 @@ final class Redefinition {
         options.keySet().removeAll(KEYS);
         String text = stated.remove("filter");
         TopicFilter filter = text == null ? present.filter() : filter(text);
-        StreamDefinition next = StreamOptions.stream(
-                Map.of("name", stream.name(), "topics", List.of(stream.topics().getFirst().toString()), "key", StreamOptions.describe(present.key()), "partitions", present.partitions()), stated);
-        NewDefinition stored = new NewDefinition(filter, next.key(), next.partitions(), present.type());
+        StreamDefinition next =
+                StreamOptions.stream(
+                        Map.of(
+                                "name",
+                                stream.name(),
+                                "topics",
+                                List.of(stream.topics().getFirst().toString()),
+                                "key",
+                                StreamOptions.describe(present.key()),
+                                "partitions",
+                                present.partitions()),
+                        stated);
+        NewDefinition stored =
+                new NewDefinition(filter, next.key(), next.partitions(), present.type());
         if (group.change() == null && stored.storesLike(present)) {
             return stored;
         }
         // The earlier jobs keep their type, so that none of them is delivered again.
         String type = options.remove(STRATEGY);
-        boolean keyed = present.type() == SubscriptionType.SHARED && !next.key().equals(present.key());
-        return new NewDefinition(filter, next.key(), next.partitions(),
-                type != null ? SubscriptionPatch.apply(group, next, Map.of(STRATEGY, type)).type() : keyed ? SubscriptionType.KEY_SHARED : present.type());
+        boolean keyed =
+                present.type() == SubscriptionType.SHARED && !next.key().equals(present.key());
+        return new NewDefinition(
+                filter,
+                next.key(),
+                next.partitions(),
+                type != null
+                        ? SubscriptionPatch.apply(group, next, Map.of(STRATEGY, type)).type()
+                        : keyed ? SubscriptionType.KEY_SHARED : present.type());
     }
 
     /** Also in the form in which workers subscribe. */
@@ -86,7 +105,8 @@ final class Redefinition {
         String own = "$share/" + group.share() + "/";
         String filter = text.startsWith(own) ? text.substring(own.length()) : text;
         if (filter.startsWith("$share/")) {
-            throw ApiException.badRequest("filter: a group keeps its share name; give only the topics, such as jobs/#");
+            throw ApiException.badRequest(
+                    "filter: a group keeps its share name; give only the topics, such as jobs/#");
         }
         return Refusals.parseFilter(filter);
     }
@@ -102,16 +122,29 @@ final class Redefinition {
 
     private void check() throws StreamException {
         if (service.isInFile(stream.name(), group.group())) {
-            throw StreamException.conflict(group.group() + " is declared in the configuration file, where its key, filter and partitions cannot change. Remove the group from the file and restart the broker, which keeps the group and its jobs; then repeat this");
+            throw StreamException.conflict(
+                    group.group()
+                            + " is declared in the configuration file, where its key, filter and"
+                            + " partitions cannot change. Remove the group from the file and"
+                            + " restart the broker, which keeps the group and its jobs; then repeat"
+                            + " this");
         }
         if (!service.importProgress(group.group()).isDone()) {
-            throw StreamException.conflict("the backlog of %s is still moving into its stream; try again after that".formatted(group.group()));
+            throw StreamException.conflict(
+                    "the backlog of %s is still moving into its stream; try again after that"
+                            .formatted(group.group()));
         }
         if (wanted.type() != group.type()) {
             service.checkMembers(group.group(), wanted.type());
         }
-        Catalog planned = streams.changes().plan(streams.catalog(), group.group(), wanted, service.isInFile(stream.name()));
- stays = !planned.get(stream.name()).isRetiring();
+        Catalog planned =
+                streams.changes()
+                        .plan(
+                                streams.catalog(),
+                                group.group(),
+                                wanted,
+                                service.isInFile(stream.name()));
+        stays = !planned.get(stream.name()).isRetiring();
     }
 
     /** Returns the warnings. */
@@ -119,8 +152,20 @@ final class Redefinition {
         if (!isChange()) {
             return List.of();
         }
-        BlockingCall.<Catalog>of(then -> streams.changes().begin(group.group(), wanted, service.isInFile(stream.name()), then));
-        LOG.info("Changing {} to the filter {}, the key {} and {} partitions", group.group(), wanted.filter(), StreamOptions.describe(wanted.key()), wanted.partitions());
+        BlockingCall.<Catalog>of(
+                then ->
+                        streams.changes()
+                                .begin(
+                                        group.group(),
+                                        wanted,
+                                        service.isInFile(stream.name()),
+                                        then));
+        LOG.info(
+                "Changing {} to the filter {}, the key {} and {} partitions",
+                group.group(),
+                wanted.filter(),
+                StreamOptions.describe(wanted.key()),
+                wanted.partitions());
         long began = System.nanoTime();
         while (isWorthWaiting(Duration.ofNanos(System.nanoTime() - began))) {
             LockSupport.parkNanos(POLL.toNanos());
@@ -129,24 +174,39 @@ final class Redefinition {
     }
 
     private boolean isWorthWaiting(Duration waited) {
-        return streams.catalog().find(stream.name()).flatMap(each -> each.subscription(group.id())).map(SubscriptionDefinition::change)
-                .filter(change -> waited.compareTo(change.isSealed() ? COMPLETION_WAIT : SEAL_WAIT) < 0)
+        return streams.catalog()
+                .find(stream.name())
+                .flatMap(each -> each.subscription(group.id()))
+                .map(SubscriptionDefinition::change)
+                .filter(
+                        change ->
+                                waited.compareTo(change.isSealed() ? COMPLETION_WAIT : SEAL_WAIT)
+                                        < 0)
                 .isPresent();
     }
 
     private List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         if (!wanted.filter().equals(group.filter())) {
-            warnings.add("Workers that were started with --group follow by themselves. Any other must subscribe to %s once the earlier jobs are finished".formatted(name().argument()));
+            warnings.add(
+                    "Workers that were started with --group follow by themselves. Any other must subscribe to %s once the earlier jobs are finished"
+                            .formatted(name().argument()));
         }
         if (stream.gate().deduplicate() != null) {
-            warnings.add("The new stream deduplicates too, but does not know the ids from before this change");
+            warnings.add(
+                    "The new stream deduplicates too, but does not know the ids from before this"
+                        + " change");
         }
         if (group.get(GroupOption.KEEP) > 0) {
-            warnings.add("A replay will not reach back beyond this change. The jobs from before it stay in stream " + stream.name());
+            warnings.add(
+                    "A replay will not reach back beyond this change. The jobs from before it stay"
+                        + " in stream "
+                            + stream.name());
         }
         if (stays && stream.subscriptions().size() == 1 && !service.isInFile(stream.name())) {
-            warnings.add("Stream %1$s goes on storing messages, although no group will read it. If nothing else needs it, delete it after the change: rotamq streams delete %1$s".formatted(stream.name()));
+            warnings.add(
+                    "Stream %1$s goes on storing messages, although no group will read it. If nothing else needs it, delete it after the change: rotamq streams delete %1$s"
+                            .formatted(stream.name()));
         }
         return warnings;
     }

@@ -74,7 +74,7 @@ public final class GroupLoad {
         LongAdder sum = new LongAdder();
         node.forEachGroup(group -> sum.add(group.pending()));
         subscriptions().forEach(each -> sum.add(each.lag()));
- laterJobs().values().forEach(sum::add);
+        laterJobs().values().forEach(sum::add);
         return sum.sum();
     }
 
@@ -91,7 +91,17 @@ public final class GroupLoad {
         for (SubscriptionStatus each : subscriptions()) {
             groups.merge(Name.of(each.definition()), of(each), Figures::withStream);
         }
-        laterJobs().forEach((name, jobs) -> groups.computeIfPresent(name, (_, own) -> new Figures(own.backlog() + jobs, own.delivered(), own.failed(), own.jobMillis())));
+        laterJobs()
+                .forEach(
+                        (name, jobs) ->
+                                groups.computeIfPresent(
+                                        name,
+                                        (_, own) ->
+                                                new Figures(
+                                                        own.backlog() + jobs,
+                                                        own.delivered(),
+                                                        own.failed(),
+                                                        own.jobMillis())));
         return groups;
     }
 

@@ -22,10 +22,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import java.util.Optional;
 
 /** Asks the leaders of a durable group's partitions about its jobs. Blocks. */
 record GroupJobs(Streams streams, StreamDefinition stream, SubscriptionDefinition subscription) {
@@ -146,7 +146,9 @@ record GroupJobs(Streams streams, StreamDefinition stream, SubscriptionDefinitio
         for (int partition : stream.indexes()) {
             for (long from = 0; from >= 0; ) {
                 if (System.nanoTime() - deadline > 0) {
-                    throw StreamException.unavailable("job %s is not from the group's present stream, and the backlog is too long to search it; choose it by its key".formatted(id));
+                    throw StreamException.unavailable(
+                            "job %s is not from the group's present stream, and the backlog is too long to search it; choose it by its key"
+                                    .formatted(id));
                 }
                 JobReply reply = list(partition, filter, from, 1);
                 if (!reply.jobs().isEmpty()) {

@@ -130,7 +130,10 @@ final class JobDecision {
         for (Map.Entry<JobId, String> id : ids.entrySet()) {
             JobSnapshot job = jobs.at(id.getKey(), Action.FIND);
             if (job == null) {
-                jobs.fromEarlierStream(id.getKey(), SEARCH).ifPresentOrElse(redriven -> take(redriven, failing), () -> leftOut.add(new LeftOut(id.getValue(), "unknown")));
+                jobs.fromEarlierStream(id.getKey(), SEARCH)
+                        .ifPresentOrElse(
+                                redriven -> take(redriven, failing),
+                                () -> leftOut.add(new LeftOut(id.getValue(), "unknown")));
             } else if (job.state() == State.FINISHED) {
                 finished.computeIfAbsent(job.partition(), _ -> new ArrayList<>()).add(job.id());
             } else {

@@ -12,8 +12,8 @@ import io.rotamq.core.stream.model.StreamException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What has become of a job.
@@ -61,14 +61,26 @@ record JobFate(JobSnapshot job, @Nullable Found letter) {
     }
 
     /** Only its dead letter, or its redriven copy, can tell of a job from before a change. */
-    private static JobFate ofEarlierStream(GroupJobs jobs, DeadLetterService letters, JobId id, String text) throws StreamException {
+    private static JobFate ofEarlierStream(
+            GroupJobs jobs, DeadLetterService letters, JobId id, String text)
+            throws StreamException {
         JobSnapshot gone = JobSnapshot.finished(id, id.partition(), id.offset(), null);
-        Found letter = letters.search(jobs.subscription().group()).latestOf(id.toString(), id.toString());
+        Found letter =
+                letters.search(jobs.subscription().group()).latestOf(id.toString(), id.toString());
         if (letter == null) {
-            throw StreamException.notFound("%s has never had a job %s in stream %s".formatted(jobs.subscription().group(), text.strip(), jobs.stream().name()));
+            throw StreamException.notFound(
+                    "%s has never had a job %s in stream %s"
+                            .formatted(
+                                    jobs.subscription().group(),
+                                    text.strip(),
+                                    jobs.stream().name()));
         }
-        Optional<JobSnapshot> redriven = letter.decision() == Decision.REDRIVEN ? jobs.fromEarlierStream(id, SEARCH) : Optional.empty();
-        JobSnapshot again = redriven.isEmpty() ? null : jobs.at(GroupJobs.placeOf(redriven.get()), Action.SHOW);
+        Optional<JobSnapshot> redriven =
+                letter.decision() == Decision.REDRIVEN
+                        ? jobs.fromEarlierStream(id, SEARCH)
+                        : Optional.empty();
+        JobSnapshot again =
+                redriven.isEmpty() ? null : jobs.at(GroupJobs.placeOf(redriven.get()), Action.SHOW);
         return new JobFate(again == null ? gone : again, letter);
     }
 

@@ -132,7 +132,7 @@ public final class StreamRoutes implements ApiModule {
         Map<String, Object> view = StreamViews.of(stream);
         SlotViews.add(view, stream, streams.slotStatus(name));
         view.put("declared-in-file", streams.isInFile(name));
- streams.reservedFor(name).ifPresent(group -> view.put("reserved-for", group.toString()));
+        streams.reservedFor(name).ifPresent(group -> view.put("reserved-for", group.toString()));
         if (!stream.gate().isEmpty()) {
             view.put("gate", GateViews.figures(stream));
         }

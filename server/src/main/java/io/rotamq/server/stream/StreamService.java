@@ -71,7 +71,8 @@ public final class StreamService {
 
     /** The changing group whose later jobs a stream collects. */
     Optional<SubscriptionFilter> reservedFor(String name) {
-        return Optional.ofNullable(streams.catalog().reservedStreams().get(name)).map(SubscriptionDefinition::group);
+        return Optional.ofNullable(streams.catalog().reservedStreams().get(name))
+                .map(SubscriptionDefinition::group);
     }
 
     /** Whether the configuration file declares the stream, so that it cannot be changed here. */
@@ -349,7 +350,9 @@ public final class StreamService {
 
     /** Such a member would work without order now, and be refused when it next subscribes. */
     @Internal
- public void checkMembers(SubscriptionFilter name, SubscriptionType type) throws StreamException { Group group = streams.host().routes().group(name);
+    public void checkMembers(SubscriptionFilter name, SubscriptionType type)
+            throws StreamException {
+        Group group = streams.host().routes().group(name);
         Roster roster =
                 group == null || type != SubscriptionType.KEY_SHARED
                         ? Roster.EMPTY

@@ -72,7 +72,7 @@ class GroupChangesIT {
                     durable | groups set NAME --max-attempts 3 --max-messages 5         | backlog
                     durable | groups set --share NAME --max-attempts 3 --max-messages 5 | backlog
                     durable | groups set NAME --max-members 3 --strategy nonsense       | key_shared
-                    durable | sharing set NAME --key client-id                          | key
+                    durable | groups set --share NAME --key client-id           | NAME --key
                     durable | groups purge NAME                                         | groups seek
                     durable | groups seek NAME tomorrow                                 | earliest
                     durable | groups make-durable NAME                                  | durable

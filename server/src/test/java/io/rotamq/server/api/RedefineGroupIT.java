@@ -9,16 +9,16 @@ import io.rotamq.workers.runner.RunningWork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
-import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
 
 /** {@code rotamq groups set} with a new key, filter or number of partitions. */
 class RedefineGroupIT {
@@ -46,16 +46,28 @@ class RedefineGroupIT {
         succeed("groups create @ @/# --key topic --max-attempts 3 --max-members 5");
         publish("a/kwh", "1", "2");
 
-        assertThat(succeed("groups set @ --key topic-level:2 --filter @/+/kwh --partitions 4").out())
-                .contains(named("changing to the filter @/+/kwh and the key topic-level:2 and 4 partitions"), "first finishes 2 jobs", "waits for a worker");
+        assertThat(
+                        succeed("groups set @ --key topic-level:2 --filter @/+/kwh --partitions 4")
+                                .out())
+                .contains(
+                        named(
+                                "changing to the filter @/+/kwh and the key topic-level:2 and 4"
+                                    + " partitions"),
+                        "first finishes 2 jobs",
+                        "waits for a worker");
         publish("a/kwh", "3");
         publish("a/volt", "no job");
         JsonNode changing = group();
         assertThat(changing.at("/waiting/messages").asInt()).isEqualTo(3);
         assertThat(changing.at("/change/later-jobs").asInt()).isOne();
         assertThat(changing.at("/change/waits-for").asString()).isEqualTo("workers");
-        assertThat(api.get(named("/streams/@-2")).path("reserved-for").asString()).isEqualTo(named("$share/@/@/#"));
-        assertThat(api.send("GET", "/metrics", "").body().lines().filter(line -> line.contains(named("share=\"@\""))))
+        assertThat(api.get(named("/streams/@-2")).path("reserved-for").asString())
+                .isEqualTo(named("$share/@/@/#"));
+        assertThat(
+                        api.send("GET", "/metrics", "")
+                                .body()
+                                .lines()
+                                .filter(line -> line.contains(named("share=\"@\""))))
                 .anyMatch(line -> line.matches("rotamq_share_group_changing.* 1(\\.0)?"))
                 .anyMatch(line -> line.matches("rotamq_share_group_backlog_messages.* 3(\\.0)?"));
         succeed("groups set @ --filter $share/@/@/+/kwh --partitions 4");
@@ -63,12 +75,22 @@ class RedefineGroupIT {
         assertThat(refusal("groups delete @")).contains("unfinished jobs (3)");
 
         assertThat(drain()).containsExactly("1", "2", "3");
-        JsonNode changed = api.get("/group?share=" + name + "&filter=" + ApiBroker.encoded(name + "/#"));
-        assertThat(Stream.of("/filter", "/stream", "/partitions", "/settings/key", "/settings/max-attempts", "/settings/max-members").map(field -> changed.at(field).asString()))
+        JsonNode changed =
+                api.get("/group?share=" + name + "&filter=" + ApiBroker.encoded(name + "/#"));
+        assertThat(
+                        Stream.of(
+                                        "/filter",
+                                        "/stream",
+                                        "/partitions",
+                                        "/settings/key",
+                                        "/settings/max-attempts",
+                                        "/settings/max-members")
+                                .map(field -> changed.at(field).asString()))
                 .containsExactly(named("@/+/kwh"), named("@-2"), "4", "topic-level:2", "3", "5");
         assertThat(changed.path("problems")).isEmpty();
         assertThat(api.status("GET", named("/streams/@"))).isEqualTo(404);
-        try (RunningWork old = new RunningWork(api.port("mqtt"), named("$share/@/@/#"), "--", "true")) {
+        try (RunningWork old =
+                new RunningWork(api.port("mqtt"), named("$share/@/@/#"), "--", "true")) {
             assertThat(old.exitStatus()).isOne();
             assertThat(old.log()).contains(named("subscribe to '$share/@/@/+/kwh'"));
         }
@@ -79,7 +101,8 @@ class RedefineGroupIT {
     void aKeyMakesASharedGroupKeepOrder() {
         succeed("groups create @ @/#");
 
-        assertThat(succeed("groups set @ --key json:id --wait").out()).contains("Jobs with the same key, json:id, run one at a time");
+        assertThat(succeed("groups set @ --key json:id --wait").out())
+                .contains("Jobs with the same key, json:id, run one at a time");
     }
 
     @Test
@@ -88,7 +111,8 @@ class RedefineGroupIT {
         String create = "groups create @ @/# --key json:id --partitions 2 --deduplicate json:n";
 
         String advice = refusal(create).strip().replaceFirst("(?s).*change it with ", "");
-        Stream.of(advice.split(", and then ")).forEach(command -> succeed(command.replace("rotamq ", "").replace("'", "")));
+        Stream.of(advice.split(", and then "))
+                .forEach(command -> succeed(command.replace("rotamq ", "").replace("'", "")));
 
         assertThat(succeed(create).out()).contains("exists already", "json:id");
     }
@@ -99,8 +123,14 @@ class RedefineGroupIT {
 
         String warning = succeed("groups create @ @/b").err();
 
-        assertThat(warning).contains(named("$share/@/@/b and $share/@/@/a are two groups with one name"));
-        Stream.of(warning.replaceFirst("(?s).*?filter, run ", "").lines().findFirst().orElseThrow().split(", and then "))
+        assertThat(warning)
+                .contains(named("$share/@/@/b and $share/@/@/a are two groups with one name"));
+        Stream.of(
+                        warning.replaceFirst("(?s).*?filter, run ", "")
+                                .lines()
+                                .findFirst()
+                                .orElseThrow()
+                                .split(", and then "))
                 .forEach(command -> succeed(command.replace("rotamq ", "").replace("'", "")));
         api.awaitValue("/group?share=" + name, "/filter", named("@/b"));
     }
@@ -109,18 +139,29 @@ class RedefineGroupIT {
     void anEditedFilterInTheFileGetsAWarningThatNamesBothGroups() throws IOException {
         try (ApiBroker first = declaring("@/a")) {
             api = first;
-            assertThat(refusal("groups set @ --partitions 2")).contains("Remove the group from the file");
+            assertThat(refusal("groups set @ --partitions 2"))
+                    .contains("Remove the group from the file");
         }
         try (ApiBroker second = declaring("@/b")) {
             api = second;
             assertThat(succeed("groups show @ @/b").out())
-                    .contains(named("$share/@/@/b and $share/@/@/a are two groups"), named("groups set '$share/@/@/a' --filter '@/b'"));
+                    .contains(
+                            named("$share/@/@/b and $share/@/@/a are two groups"),
+                            named("groups set '$share/@/@/a' --filter '@/b'"));
         }
     }
 
     private ApiBroker declaring(String filter) throws IOException {
-        Path file = Files.writeString(directory.resolve("rotamq.yaml"), named("streams: [{name: @, topics: ['@/#'], subscriptions: [{share: @, filter: '" + filter + "'}]}]"));
-        return new ApiBroker(file, "storage.enabled=true", "node.data=" + directory.resolve("data"));
+        Path file =
+                Files.writeString(
+                        directory.resolve("rotamq.yaml"),
+                        named(
+                                "streams: [{name: @, topics: ['@/#'], subscriptions: [{share: @,"
+                                    + " filter: '"
+                                        + filter
+                                        + "'}]}]"));
+        return new ApiBroker(
+                file, "storage.enabled=true", "node.data=" + directory.resolve("data"));
     }
 
     @Test
@@ -130,9 +171,14 @@ class RedefineGroupIT {
         succeed("groups set @ --partitions 2");
         publish("a", "2");
         succeed("backup " + directory.resolve("backup"));
-        Cli.output("restore", directory.resolve("backup").toString(), "--data", directory.resolve("data").toString());
+        Cli.output(
+                "restore",
+                directory.resolve("backup").toString(),
+                "--data",
+                directory.resolve("data").toString());
 
-        try (ApiBroker restored = new ApiBroker("storage.enabled=true", "node.data=" + directory.resolve("data"))) {
+        try (ApiBroker restored =
+                new ApiBroker("storage.enabled=true", "node.data=" + directory.resolve("data"))) {
             api = restored;
             assertThat(drain()).containsExactly("1", "2");
             assertThat(group().path("partitions").asInt()).isEqualTo(2);
@@ -183,13 +229,29 @@ class RedefineGroupIT {
     }
 
     private RunningWork work(Object... arguments) {
-        return new RunningWork(Commands.of("--group", name, "--broker=127.0.0.1:" + api.port("mqtt"), "--", Commands.of(arguments)));
+        return new RunningWork(
+                Commands.of(
+                        "--group",
+                        name,
+                        "--broker=127.0.0.1:" + api.port("mqtt"),
+                        "--",
+                        Commands.of(arguments)));
     }
 
     /** The payloads that a runner gets until the group is empty. */
     private List<String> drain() throws IOException {
         Path done = directory.resolve("done");
-        try (RunningWork work = new RunningWork(Commands.of("--group", name, "--broker=127.0.0.1:" + api.port("mqtt"), "--until-empty", "--", "sh", "-c", "(cat; echo) >> " + done))) {
+        try (RunningWork work =
+                new RunningWork(
+                        Commands.of(
+                                "--group",
+                                name,
+                                "--broker=127.0.0.1:" + api.port("mqtt"),
+                                "--until-empty",
+                                "--",
+                                "sh",
+                                "-c",
+                                "(cat; echo) >> " + done))) {
             assertThat(work.exitStatus()).as(work::log).isZero();
         }
         return Files.readAllLines(done);

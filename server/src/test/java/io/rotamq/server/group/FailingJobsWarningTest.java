@@ -74,7 +74,8 @@ class FailingJobsWarningTest {
                         GroupSettings.DEFAULTS,
                         null,
                         status,
-                        GroupFigures.of(status, GroupFigures.NONE), null);
+                        GroupFigures.of(status, GroupFigures.NONE),
+                        null);
         return new GroupProblems(state).failing().progress(1).list();
     }
 }

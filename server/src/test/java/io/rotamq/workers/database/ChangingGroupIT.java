@@ -17,21 +17,21 @@ import io.rotamq.worker.testkit.Postgres;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import tools.jackson.databind.json.JsonMapper;
-import java.util.ArrayList;
-import java.time.Duration;
-import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
-import java.util.List;
-import java.util.Set;
-import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * On three replicas, a group gets another key, filter and partitions while devices publish, two
@@ -40,7 +40,9 @@ import org.junit.jupiter.api.Test;
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class ChangingGroupIT {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
-    private static final String INSERT = "INSERT INTO job (device, n) SELECT j.id, j.n FROM jsonb_to_record(:payload) AS j(id text, n int), pg_sleep(0.003)";
+    private static final String INSERT =
+            "INSERT INTO job (device, n) SELECT j.id, j.n FROM jsonb_to_record(:payload) AS j(id"
+                + " text, n int), pg_sleep(0.003)";
 
     @TempDir private Path directory;
     private final List<Integer> ports = NODES.stream().map(_ -> FreePort.take()).toList();
@@ -81,7 +83,8 @@ class ChangingGroupIT {
 
         private void publish(RawClient client, int n) {
             String payload = "{\"id\": \"%s\", \"n\": %d}".formatted(id, n);
-            if (client.publish("meters/" + id + "/kwh", payload, 1).codes().stream().allMatch(code -> code < 0x80)) {
+            if (client.publish("meters/" + id + "/kwh", payload, 1).codes().stream()
+                    .allMatch(code -> code < 0x80)) {
                 confirmed.add(n);
             }
         }
@@ -90,8 +93,18 @@ class ChangingGroupIT {
     @BeforeEach
     void start() throws Exception {
         runners = new RunnerProcesses(directory);
-        cluster = new TestCluster(directory, "cluster.replicas=3", "cluster.replication.slots=1", "cluster.bootstrap-wait=365d");
-        NODES.forEach(name -> cluster.node(name).inOwnProcess().settings.add("mqtt.port=" + ports.get(NODES.indexOf(name))));
+        cluster =
+                new TestCluster(
+                        directory,
+                        "cluster.replicas=3",
+                        "cluster.replication.slots=1",
+                        "cluster.bootstrap-wait=365d");
+        NODES.forEach(
+                name ->
+                        cluster.node(name)
+                                .inOwnProcess()
+                                .settings
+                                .add("mqtt.port=" + ports.get(NODES.indexOf(name))));
         cluster.start(NODES.toArray(String[]::new));
         cluster.awaitSettled();
         database = Postgres.shared().newSchema();
@@ -156,26 +169,51 @@ class ChangingGroupIT {
             device.thread.join();
         }
         for (Device device : devices) {
-            eventually().untilAsserted(() -> assertThat(numbers(device)).containsAll(device.confirmed));
-            assertThat(numbers(device)).doesNotHaveDuplicates().filteredOn(Set.copyOf(device.confirmed)::contains).isSorted();
+            eventually()
+                    .untilAsserted(() -> assertThat(numbers(device)).containsAll(device.confirmed));
+            assertThat(numbers(device))
+                    .doesNotHaveDuplicates()
+                    .filteredOn(Set.copyOf(device.confirmed)::contains)
+                    .isSorted();
         }
         JsonNode group = json("groups show db");
-        assertThat(List.of("/stream", "/settings/key", "/filter", "/partitions")).map(field -> group.at(field).asString()).containsExactly(stream, "json:id", "meters/+/kwh", "4");
+        assertThat(List.of("/stream", "/settings/key", "/filter", "/partitions"))
+                .map(field -> group.at(field).asString())
+                .containsExactly(stream, "json:id", "meters/+/kwh", "4");
         assertThat(group.at("/dead-letters/waiting").asLong(0)).isZero();
         assertThat(working).allMatch(Child::isAlive);
     }
 
     private void awaitPublishes(int more) {
         List<Integer> goals = devices.stream().map(each -> each.confirmed.size() + more).toList();
-        eventually().until(() -> IntStream.range(0, goals.size()).allMatch(i -> devices.get(i).confirmed.size() >= goals.get(i)));
+        eventually()
+                .until(
+                        () ->
+                                IntStream.range(0, goals.size())
+                                        .allMatch(
+                                                i ->
+                                                        devices.get(i).confirmed.size()
+                                                                >= goals.get(i)));
     }
 
     private Child startRunner() throws IOException {
-        return runners.start(Commands.of("--group=db", ports.stream().map(port -> "--broker=127.0.0.1:" + port).toList(), "--database", database, "--sql", INSERT));
+        return runners.start(
+                Commands.of(
+                        "--group=db",
+                        ports.stream().map(port -> "--broker=127.0.0.1:" + port).toList(),
+                        "--database",
+                        database,
+                        "--sql",
+                        INSERT));
     }
 
     private List<Integer> numbers(Device device) throws SQLException {
-        return Fixtures.column(database, "SELECT n FROM job WHERE device = '" + device.id + "' ORDER BY serial").stream().map(Integer::valueOf).toList();
+        return Fixtures.column(
+                        database,
+                        "SELECT n FROM job WHERE device = '" + device.id + "' ORDER BY serial")
+                .stream()
+                .map(Integer::valueOf)
+                .toList();
     }
 
     private int rows() throws SQLException {
@@ -187,6 +225,7 @@ class ChangingGroupIT {
     }
 
     private String rotamq(String command) {
-        return Cli.output((command + " --admin " + cluster.running().getFirst().admin().url()).split(" "));
+        return Cli.output(
+                (command + " --admin " + cluster.running().getFirst().admin().url()).split(" "));
     }
 }

@@ -6,11 +6,11 @@ import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Probe;
 import io.rotamq.bench.process.Target;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.testkit.process.Wait;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
-import io.rotamq.mqtt.Internal;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -26,7 +26,12 @@ public final class ChangeTable implements Table {
     @Override
     public void measure(Harness harness) throws IOException {
         Build build = harness.build().withHeap("256m");
-        harness.header("Broker", "Backlog", "Longest PUBACK before, ms", "During the change, ms", "Request, s");
+        harness.header(
+                "Broker",
+                "Backlog",
+                "Longest PUBACK before, ms",
+                "During the change, ms",
+                "Request, s");
         if (harness.wants("Standalone")) {
             addRow(harness, "Standalone", build.node());
         }
@@ -38,7 +43,10 @@ public final class ChangeTable implements Table {
     private static void addRow(Harness harness, String label, Target broker) throws IOException {
         int jobs = harness.scaled(10_000_000);
         Node node = broker.nodes().getFirst();
-        node.request("POST", "/api/v1/groups", """
+        node.request(
+                "POST",
+                "/api/v1/groups",
+                """
                 {"share": "g", "filter": "t/#", "key": "topic-level:2"}
                 """);
         harness.fill(broker, KEYS, jobs);
@@ -48,15 +56,22 @@ public final class ChangeTable implements Table {
             for (; published < BASELINE_PUBLISHES; published++) {
                 before = Math.max(before, publish(device));
             }
-            CompletableFuture<Double> request = CompletableFuture.supplyAsync(() -> change(node), Thread::startVirtualThread);
+            CompletableFuture<Double> request =
+                    CompletableFuture.supplyAsync(() -> change(node), Thread::startVirtualThread);
             double during = 0;
             for (; !request.isDone(); published++) {
                 during = Math.max(during, publish(device));
             }
             harness.row(label, jobs, before, during, request.join());
             JsonNode group = node.request("GET", GROUP, null);
-            if (group.at("/change/later-jobs").asLong(0) == 0 || group.at("/waiting/messages").asLong() != (long) jobs + published) {
-                harness.fail(label + ": of " + (jobs + published) + " jobs, the group has " + group.path("change"));
+            if (group.at("/change/later-jobs").asLong(0) == 0
+                    || group.at("/waiting/messages").asLong() != (long) jobs + published) {
+                harness.fail(
+                        label
+                                + ": of "
+                                + (jobs + published)
+                                + " jobs, the group has "
+                                + group.path("change"));
             }
         }
         for (Node each : broker.nodes()) {
@@ -75,7 +90,10 @@ public final class ChangeTable implements Table {
     private static double change(Node node) {
         long start = System.nanoTime();
         try {
-            node.request("PATCH", GROUP, """
+            node.request(
+                    "PATCH",
+                    GROUP,
+                    """
                     {"key": "topic", "filter": "t/+", "partitions": 4}
                     """);
         } catch (IOException e) {

@@ -18,10 +18,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import java.util.function.Predicate;
 
 /**
  * Presents the local members of a share group as the consumers of a durable subscription. The group
@@ -128,15 +128,21 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
     /** A plain group would take the PUBACK of an explicit member for the end of its job. */
     @Override
     public void unbound() {
-        expel(host, filter, member -> rules.explicit() || member.grant().explicitSettlement(), "the group is no longer durable, so it has no explicit settlement");
+        expel(
+                host,
+                filter,
+                member -> rules.explicit() || member.grant().explicitSettlement(),
+                "the group is no longer durable, so it has no explicit settlement");
     }
 
     /** Ends the membership and the connection of some of this node's members. Any thread. */
-    public static void expel(GroupHost host, SubscriptionFilter group, Predicate<Member> which, String reason) {
+    public static void expel(
+            GroupHost host, SubscriptionFilter group, Predicate<Member> which, String reason) {
         for (Member member : connectedMembers(host, group)) {
             if (which.test(member)) {
                 Session session = (Session) member.recipient();
-                host.loop(session.shard()).execute(() -> session.sourceDeliveries().expel(group, reason));
+                host.loop(session.shard())
+                        .execute(() -> session.sourceDeliveries().expel(group, reason));
             }
         }
     }

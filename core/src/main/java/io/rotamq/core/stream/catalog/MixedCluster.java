@@ -5,11 +5,11 @@ import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.mqtt.Internal;
 import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 
 /**
  * Refuses the streams that a node of an earlier release would misread, while there is one.
@@ -38,7 +38,10 @@ public record MixedCluster(IntFunction<List<String>> nodesBelow) {
             require(RoutingKey.Json.FEATURE_LEVEL, next, "a key of the form json:FIELD needs");
         }
         if (next.leaving().isPresent() && (old == null || old.leaving().isEmpty())) {
-            require(SubscriptionDefinition.Change.FEATURE_LEVEL, next, "changing a group's key, filter or partitions needs");
+            require(
+                    SubscriptionDefinition.Change.FEATURE_LEVEL,
+                    next,
+                    "changing a group's key, filter or partitions needs");
         }
         if (next.gate().isOn() && (old == null || !old.gate().equals(next.gate()))) {
             GateOptions.Sequence sequence = next.gate().sequence();

@@ -1,7 +1,7 @@
 package io.rotamq.core.stream.change;
-import io.rotamq.core.stream.change.ChangeReport;
-import java.util.function.Consumer;
+
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The nodes of a cluster, as a change needs them. Used on the shard of the group's stream. */
 public interface ChangeNodes {

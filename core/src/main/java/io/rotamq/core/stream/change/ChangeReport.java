@@ -1,15 +1,16 @@
 package io.rotamq.core.stream.change;
-import java.util.ArrayList;
+
+import io.rotamq.core.stream.model.GateFigure;
+import io.rotamq.core.stream.model.StreamStatus;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
-import io.rotamq.core.stream.model.GateFigure;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 
 /**
  * How far a change is on one node. That the node reports at all shows that its publishes go to the
@@ -37,18 +38,36 @@ public record ChangeReport(boolean flushed, boolean sealed, List<Part> partition
             SubscriptionDefinition.Change change = group.definition().change();
             if (group.definition().id() == subscription && change != null) {
                 sealed = change.isSealed();
-                group.partitions().forEach(each -> parts.add(new Part(each.partition(), Objects.requireNonNull(ends.get(each.partition())), each.lag() == 0)));
+                group.partitions()
+                        .forEach(
+                                each ->
+                                        parts.add(
+                                                new Part(
+                                                        each.partition(),
+                                                        Objects.requireNonNull(
+                                                                ends.get(each.partition())),
+                                                        each.lag() == 0)));
             }
         }
         // The option sequence may have left messages behind, which are appended later.
-        return new ChangeReport(flushed && stream.gate().getOrDefault(GateFigure.PARKED_MESSAGES, 0L) == 0, sealed, parts);
+        return new ChangeReport(
+                flushed && stream.gate().getOrDefault(GateFigure.PARKED_MESSAGES, 0L) == 0,
+                sealed,
+                parts);
     }
 
     public Encoder writeTo(Encoder out) {
-        return out.flag(flushed).flag(sealed).list(partitions, each -> out.number(each.index()).number(each.end()).flag(each.finished()));
+        return out.flag(flushed)
+                .flag(sealed)
+                .list(
+                        partitions,
+                        each -> out.number(each.index()).number(each.end()).flag(each.finished()));
     }
 
     public static ChangeReport read(Decoder in) {
-        return new ChangeReport(in.flag(), in.flag(), in.list(() -> new Part(in.integer(), in.number(), in.flag())));
+        return new ChangeReport(
+                in.flag(),
+                in.flag(),
+                in.list(() -> new Part(in.integer(), in.number(), in.flag())));
     }
 }

@@ -1,20 +1,19 @@
 package io.rotamq.core.stream.change;
 
-import io.rotamq.core.stream.change.ChangeNodes.Answers;
-import io.rotamq.core.stream.change.ChangeReport.Part;
-import java.util.function.BooleanSupplier;
-import io.rotamq.core.stream.model.Callback;
-import java.util.function.Consumer;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.stream.binding.GroupHost;
+import io.rotamq.core.stream.change.ChangeNodes.Answers;
+import io.rotamq.core.stream.change.ChangeReport.Part;
 import io.rotamq.core.stream.conversion.ImportGate;
+import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.StreamException;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
-import io.rotamq.core.stream.change.RunningChanges;
-import io.rotamq.core.stream.model.StreamException;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * This node's part in changing one group. Every step rests on the catalog and the logs alone, so
@@ -56,7 +55,13 @@ final class GroupChange {
     /**
      * @param nodes null on a standalone broker
      */
-    GroupChange(GroupHost host, RunningChanges.CatalogWriter catalog, SourceStream stream, @Nullable ChangeNodes nodes, long subscription, int partitions) {
+    GroupChange(
+            GroupHost host,
+            RunningChanges.CatalogWriter catalog,
+            SourceStream stream,
+            @Nullable ChangeNodes nodes,
+            long subscription,
+            int partitions) {
         this.host = host;
         this.catalog = catalog;
         this.stream = stream;
@@ -126,21 +131,36 @@ final class GroupChange {
      */
     void report(boolean save, Callback<ChangeReport> then) {
         boolean wasFlushed = flushed;
-        stream.status(then.after(status -> {
-            ChangeReport report = ChangeReport.of(wasFlushed, status, subscription);
-            if (save) {
-                save(report, then);
-            } else {
-                then.done(report);
-            }
-        }));
+        stream.status(
+                then.after(
+                        status -> {
+                            ChangeReport report = ChangeReport.of(wasFlushed, status, subscription);
+                            if (save) {
+                                save(report, then);
+                            } else {
+                                then.done(report);
+                            }
+                        }));
     }
 
     private void save(ChangeReport report, Callback<ChangeReport> then) {
         Callback.<Part, Optional<Part>>all(
                 report.partitions(),
-                (part, done) -> stream.saveCursors(part.index(), Callback.of(_ -> done.done(Optional.of(part)), _ -> done.done(Optional.empty()))),
-                then.after(saved -> then.done(new ChangeReport(report.flushed(), report.sealed(), saved.stream().flatMap(Optional::stream).toList()))));
+                (part, done) ->
+                        stream.saveCursors(
+                                part.index(),
+                                Callback.of(
+                                        _ -> done.done(Optional.of(part)),
+                                        _ -> done.done(Optional.empty()))),
+                then.after(
+                        saved ->
+                                then.done(
+                                        new ChangeReport(
+                                                report.flushed(),
+                                                report.sealed(),
+                                                saved.stream()
+                                                        .flatMap(Optional::stream)
+                                                        .toList()))));
     }
 
     private void poll() {
@@ -148,34 +168,41 @@ final class GroupChange {
             return;
         }
         boolean completing = sealed;
-        ask(false, answers -> {
-            awaited = answers.missing();
-            Hold held = hold;
-            if (answers.silent().isEmpty()) {
-                release();
-            } else if (held != null) {
-                held.loop().execute(held.gate()::tick);
-            }
-            // Only a second round reads ends that are later than every node's flush.
-            if (isDue(answers, completing)) {
-                ask(true, saved -> step(saved, completing));
-            } else {
-                pollLater();
-            }
-        });
+        ask(
+                false,
+                answers -> {
+                    awaited = answers.missing();
+                    Hold held = hold;
+                    if (answers.silent().isEmpty()) {
+                        release();
+                    } else if (held != null) {
+                        held.loop().execute(held.gate()::tick);
+                    }
+                    // Only a second round reads ends that are later than every node's flush.
+                    if (isDue(answers, completing)) {
+                        ask(true, saved -> step(saved, completing));
+                    } else {
+                        pollLater();
+                    }
+                });
     }
 
     private void ask(boolean save, Consumer<Answers> then) {
         if (nodes != null) {
             nodes.ask(subscription, save, then);
         } else {
-            report(save, Callback.of(own -> then.accept(new Answers(List.of(own), List.of(), List.of())), _ -> pollLater()));
+            report(
+                    save,
+                    Callback.of(
+                            own -> then.accept(new Answers(List.of(own), List.of(), List.of())),
+                            _ -> pollLater()));
         }
     }
 
     private boolean isDue(Answers answers, boolean completing) {
         return answers.missing().isEmpty()
-                && answers.reports().stream().allMatch(each -> completing ? each.sealed() : each.flushed())
+                && answers.reports().stream()
+                        .allMatch(each -> completing ? each.sealed() : each.flushed())
                 && ends(answers, completing).size() == partitions;
     }
 
@@ -198,7 +225,10 @@ final class GroupChange {
         Runnable retry = () -> loop.schedule(loop.now() + RETRY_MILLIS, this::poll);
         try {
             catalog.change(
-                    current -> completing ? ChangePlan.complete(current, subscription) : ChangePlan.seal(current, subscription, ends),
+                    current ->
+                            completing
+                                    ? ChangePlan.complete(current, subscription)
+                                    : ChangePlan.seal(current, subscription, ends),
                     Callback.of(_ -> loop.execute(this::pollLater), _ -> loop.execute(retry)));
         } catch (StreamException e) {
             retry.run();
@@ -208,6 +238,7 @@ final class GroupChange {
     /** Often at first, so that an idle group changes at once. */
     private void pollLater() {
         long now = loop.now();
-        loop.schedule(now + Math.clamp((now - began) / 8, MIN_POLL_MILLIS, MAX_POLL_MILLIS), this::poll);
+        loop.schedule(
+                now + Math.clamp((now - began) / 8, MIN_POLL_MILLIS, MAX_POLL_MILLIS), this::poll);
     }
 }

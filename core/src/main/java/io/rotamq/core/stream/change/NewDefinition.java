@@ -1,6 +1,7 @@
 package io.rotamq.core.stream.change;
-import io.rotamq.core.stream.model.Catalog;
+
 import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
@@ -8,10 +9,13 @@ import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.topic.TopicFilter;
 
 /** The parts of a group's definition that decide which jobs it gets, and in which order. */
-public record NewDefinition(TopicFilter filter, RoutingKey key, int partitions, SubscriptionType type) {
+public record NewDefinition(
+        TopicFilter filter, RoutingKey key, int partitions, SubscriptionType type) {
 
     /** What the group has, or will have once its change has ended. */
-    public static NewDefinition of(Catalog catalog, StreamDefinition stream, SubscriptionDefinition group) throws StreamException {
+    public static NewDefinition of(
+            Catalog catalog, StreamDefinition stream, SubscriptionDefinition group)
+            throws StreamException {
         SubscriptionDefinition.Change change = group.change();
         StreamDefinition last = change == null ? stream : catalog.get(change.stream());
         SubscriptionDefinition next = group.changed();
@@ -20,6 +24,8 @@ public record NewDefinition(TopicFilter filter, RoutingKey key, int partitions, 
 
     /** Whether the jobs of both can be in one stream. The type alone changes in place. */
     public boolean storesLike(NewDefinition other) {
-        return filter.equals(other.filter) && key.equals(other.key) && partitions == other.partitions;
+        return filter.equals(other.filter)
+                && key.equals(other.key)
+                && partitions == other.partitions;
     }
 }

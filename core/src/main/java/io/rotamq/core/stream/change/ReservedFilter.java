@@ -1,9 +1,10 @@
 package io.rotamq.core.stream.change;
+
+import io.rotamq.core.source.GroupSource;
 import io.rotamq.core.stream.binding.GroupBinding;
 import io.rotamq.core.stream.binding.GroupHost;
-import io.rotamq.core.source.GroupSource;
-import org.jspecify.annotations.Nullable;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stands for a stream under a group's former or coming filter, so that the members there get no
@@ -11,7 +12,8 @@ import io.rotamq.mqtt.topic.SubscriptionFilter;
  *
  * @param refusal why its members must leave; null if they may wait
  */
-record ReservedFilter(GroupHost host, SubscriptionFilter name, @Nullable String refusal) implements GroupSource {
+record ReservedFilter(GroupHost host, SubscriptionFilter name, @Nullable String refusal)
+        implements GroupSource {
 
     @Override
     public void membersChanged() {

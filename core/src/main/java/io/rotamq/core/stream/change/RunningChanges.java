@@ -1,27 +1,27 @@
 package io.rotamq.core.stream.change;
 
-import io.rotamq.core.stream.model.SubscriptionDefinition.Change;
-import java.util.ArrayList;
-import io.rotamq.core.stream.model.Callback;
-import io.rotamq.core.stream.model.Catalog;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import io.rotamq.core.source.GroupSources;
 import io.rotamq.core.stream.binding.GroupBinding;
 import io.rotamq.core.stream.binding.GroupHost;
-import io.rotamq.core.source.GroupSources;
-import java.util.HashMap;
-import java.util.HashSet;
 import io.rotamq.core.stream.conversion.ImportGate;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.util.Set;
+import io.rotamq.core.stream.conversion.TargetStream;
+import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.model.SubscriptionDefinition.Change;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
-import io.rotamq.core.stream.conversion.TargetStream;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Begins the changes of groups, and makes this node follow those in the catalog. Any thread; {@link
@@ -65,22 +65,32 @@ public final class RunningChanges {
      *
      * @param declared whether the configuration file declares the group's stream
      */
-    public void begin(SubscriptionFilter group, NewDefinition wanted, boolean declared, Callback<Catalog> then) throws StreamException {
+    public void begin(
+            SubscriptionFilter group,
+            NewDefinition wanted,
+            boolean declared,
+            Callback<Catalog> then)
+            throws StreamException {
         catalog.change(current -> plan(current, group, wanted, declared), then);
     }
 
     /** The catalog that {@link #begin} would make, without identifiers; refuses the same. */
-    public Catalog plan(Catalog current, SubscriptionFilter group, NewDefinition wanted, boolean declared) throws StreamException {
+    public Catalog plan(
+            Catalog current, SubscriptionFilter group, NewDefinition wanted, boolean declared)
+            throws StreamException {
         SubscriptionFilter name = new SubscriptionFilter(group.shareName(), wanted.filter());
         if (host.routes().group(name) != null && !host.routes().sources().feeds(name.toString())) {
-            throw StreamException.conflict("filter: %1$s is a plain group now, whose workers run these jobs too. Stop them, remove what is left with rotamq groups delete '%1$s', and start them again after this change".formatted(name));
+            throw StreamException.conflict(
+                    "filter: %1$s is a plain group now, whose workers run these jobs too. Stop them, remove what is left with rotamq groups delete '%1$s', and start them again after this change"
+                            .formatted(name));
         }
         return ChangePlan.begin(current, group, wanted, declared);
     }
 
     /** What a worker with a former filter is told. */
     public static String redirection(SubscriptionDefinition group) {
-        return "the group's filter has changed: subscribe to '%s', or use rotamq work --group".formatted(group.changed().group());
+        return "the group's filter has changed: subscribe to '%s', or use rotamq work --group"
+                .formatted(group.changed().group());
     }
 
     /** Whether the share name and filter stay bound, although their subscription has ended. */
@@ -114,14 +124,21 @@ public final class RunningChanges {
      *
      * @param streams finds those of the next catalog
      */
-    public Runnable prepare(Catalog before, Catalog after, Function<StreamDefinition, Local> streams) {
+    public Runnable prepare(
+            Catalog before, Catalog after, Function<StreamDefinition, Local> streams) {
         List<Runnable> then = new ArrayList<>();
         Set<Long> changing = new HashSet<>();
         for (StreamDefinition stream : after.streams()) {
             for (SubscriptionDefinition group : stream.subscriptions()) {
                 if (group.change() != null) {
                     changing.add(group.id());
-                    then.add(follow(stream, group, before.find(stream.name()).isPresent(), after, streams));
+                    then.add(
+                            follow(
+                                    stream,
+                                    group,
+                                    before.find(stream.name()).isPresent(),
+                                    after,
+                                    streams));
                 }
             }
         }
@@ -130,7 +147,12 @@ public final class RunningChanges {
                 Objects.requireNonNull(running.remove(ended)).close();
             }
         }
-        before.streams().forEach(old -> after.missing(old).forEach(each -> then.add(left(old, each, after, streams))));
+        before.streams()
+                .forEach(
+                        old ->
+                                after.missing(old)
+                                        .forEach(
+                                                each -> then.add(left(old, each, after, streams))));
         then.add(reserve(after));
         return () -> then.forEach(Runnable::run);
     }
@@ -138,14 +160,26 @@ public final class RunningChanges {
     /**
      * @param published false if this node is starting, and so has no earlier jobs on their way
      */
-    private Runnable follow(StreamDefinition stream, SubscriptionDefinition group, boolean published, Catalog after, Function<StreamDefinition, Local> streams) {
+    private Runnable follow(
+            StreamDefinition stream,
+            SubscriptionDefinition group,
+            boolean published,
+            Catalog after,
+            Function<StreamDefinition, Local> streams) {
         Change change = Objects.requireNonNull(group.change());
         GroupChange known = running.get(group.id());
         if (known != null) {
             return change.isSealed() ? known::seal : () -> {};
         }
         Local local = streams.apply(stream);
-        GroupChange added = new GroupChange(host, catalog, local.source(), local.nodes(), group.id(), stream.partitions());
+        GroupChange added =
+                new GroupChange(
+                        host,
+                        catalog,
+                        local.source(),
+                        local.nodes(),
+                        group.id(),
+                        stream.partitions());
         running.put(group.id(), added);
         if (change.isSealed()) {
             added.seal();
@@ -157,24 +191,41 @@ public final class RunningChanges {
             };
         }
         TargetStream target = streams.apply(after.find(change.stream()).orElseThrow()).capture();
-        GroupChange.Hold hold = local.nodes() == null ? null : new GroupChange.Hold(new ImportGate(target, group.group().toString(), target.loop()), target.loop());
+        GroupChange.Hold hold =
+                local.nodes() == null
+                        ? null
+                        : new GroupChange.Hold(
+                                new ImportGate(target, group.group().toString(), target.loop()),
+                                target.loop());
         return () -> added.start(hold, published ? local.nodes() : null);
     }
 
     /** A subscription has ended; if that completes a change, the group has another by now. */
-    private Runnable left(StreamDefinition old, SubscriptionDefinition group, Catalog after, Function<StreamDefinition, Local> streams) {
+    private Runnable left(
+            StreamDefinition old,
+            SubscriptionDefinition group,
+            Catalog after,
+            Function<StreamDefinition, Local> streams) {
         SubscriptionFilter name = group.group();
         if (!continues(after, name)) {
             return () -> {};
         }
-        boolean retyped = after.serving(name).flatMap(stream -> stream.subscription(name)).filter(next -> next.type() != group.type()).isPresent();
+        boolean retyped =
+                after.serving(name)
+                        .flatMap(stream -> stream.subscription(name))
+                        .filter(next -> next.type() != group.type())
+                        .isPresent();
         return () -> {
             if (group.change() == null) {
                 after.find(old.name()).map(streams).ifPresent(RunningChanges::abandonRecords);
             }
             // A runner chooses how to order jobs and keep checkpoints when it subscribes.
             if (retyped) {
-                GroupBinding.expel(host, name, member -> member.grant().explicitSettlement(), "the group's type has changed; subscribe again");
+                GroupBinding.expel(
+                        host,
+                        name,
+                        member -> member.grant().explicitSettlement(),
+                        "the group's type has changed; subscribe again");
             }
         };
     }
@@ -194,15 +245,28 @@ public final class RunningChanges {
             for (SubscriptionDefinition group : stream.subscriptions()) {
                 for (SubscriptionFilter name : group.otherNames()) {
                     boolean coming = name.equals(group.changed().group());
-                    next.put(name, new ReservedFilter(host, name, coming ? null : redirection(group)));
+                    next.put(
+                            name,
+                            new ReservedFilter(host, name, coming ? null : redirection(group)));
                 }
-                group.formerFilters().forEach(each -> names.put(new SubscriptionFilter(group.share(), each).toString(), group.group().toString()));
+                group.formerFilters()
+                        .forEach(
+                                each ->
+                                        names.put(
+                                                new SubscriptionFilter(group.share(), each)
+                                                        .toString(),
+                                                group.group().toString()));
             }
         }
         GroupSources sources = host.routes().sources();
-        List<ReservedFilter> added = next.values().stream().filter(each -> !each.equals(reserved.get(each.name()))).toList();
+        List<ReservedFilter> added =
+                next.values().stream()
+                        .filter(each -> !each.equals(reserved.get(each.name())))
+                        .toList();
         added.forEach(each -> sources.bind(each.name().toString(), each));
-        reserved.keySet().stream().filter(name -> !next.containsKey(name) && after.serving(name).isEmpty()).forEach(name -> sources.unbind(name.toString()));
+        reserved.keySet().stream()
+                .filter(name -> !next.containsKey(name) && after.serving(name).isEmpty())
+                .forEach(name -> sources.unbind(name.toString()));
         reserved = next;
         currentNames = names;
         return () -> added.forEach(ReservedFilter::membersChanged);

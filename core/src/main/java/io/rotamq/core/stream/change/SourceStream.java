@@ -1,10 +1,11 @@
 package io.rotamq.core.stream.change;
-import java.util.function.BooleanSupplier;
-import io.rotamq.core.stream.model.Callback;
+
 import io.rotamq.core.loop.EventLoop;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
+import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamStatus;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** This node's part of the stream that a group leaves. Used on the stream's shard. */
 public interface SourceStream {

@@ -1,18 +1,19 @@
 package io.rotamq.core.stream.cluster;
-import io.rotamq.core.stream.model.Callback;
+
 import io.rotamq.core.stream.change.ChangeNodes;
 import io.rotamq.core.stream.change.ChangeReport;
-import java.util.function.Consumer;
+import io.rotamq.core.stream.change.RunningChanges;
+import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
-import java.util.List;
-import java.util.Optional;
-import io.rotamq.core.stream.change.RunningChanges;
-import java.util.Set;
 import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.core.stream.peer.StreamPeers;
-import java.util.function.Supplier;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Asks the nodes how far the change of a group is, and answers them. A change waits for the nodes
@@ -21,7 +22,8 @@ import java.util.TreeSet;
  */
 final class ChangeRequests implements ChangeNodes {
     private static final long REPLY_MILLIS = 3_000;
-    private static final String ABANDONED = "a group of the stream has changed while a leader was out of reach";
+    private static final String ABANDONED =
+            "a group of the stream has changed while a leader was out of reach";
 
     private final RunningChanges changes;
     private final StreamPeers peers;
@@ -35,7 +37,12 @@ final class ChangeRequests implements ChangeNodes {
      */
     private record Reply(String node, ChangeReport report, List<String> connected) {}
 
-    ChangeRequests(RunningChanges changes, StreamPeers peers, Requests requests, Supplier<Set<String>> registered, List<AppendForwarder> forwarders) {
+    ChangeRequests(
+            RunningChanges changes,
+            StreamPeers peers,
+            Requests requests,
+            Supplier<Set<String>> registered,
+            List<AppendForwarder> forwarders) {
         this.changes = changes;
         this.peers = peers;
         this.requests = requests;
@@ -45,13 +52,29 @@ final class ChangeRequests implements ChangeNodes {
 
     @Override
     public void ask(long subscription, boolean save, Consumer<Answers> then) {
-        Encoder question = new Encoder().number(RequestHandler.CHANGE).number(subscription).flag(save);
+        Encoder question =
+                new Encoder().number(RequestHandler.CHANGE).number(subscription).flag(save);
         Callback.<StreamPeer, Optional<Reply>>all(
                 List.copyOf(peers.all()),
-                (peer, done) -> requests.ask(peer, question, REPLY_MILLIS, Callback.of(
-                        in -> done.done(Optional.of(new Reply(peer.node(), ChangeReport.read(in), in.list(in::text)))),
-                        _ -> done.done(Optional.empty()))),
-                Callback.of(all -> then.accept(combine(all.stream().flatMap(Optional::stream).toList())), _ -> {}));
+                (peer, done) ->
+                        requests.ask(
+                                peer,
+                                question,
+                                REPLY_MILLIS,
+                                Callback.of(
+                                        in ->
+                                                done.done(
+                                                        Optional.of(
+                                                                new Reply(
+                                                                        peer.node(),
+                                                                        ChangeReport.read(in),
+                                                                        in.list(in::text)))),
+                                        _ -> done.done(Optional.empty()))),
+                Callback.of(
+                        all ->
+                                then.accept(
+                                        combine(all.stream().flatMap(Optional::stream).toList())),
+                        _ -> {}));
     }
 
     private Answers combine(List<Reply> replies) {
@@ -63,12 +86,18 @@ final class ChangeRequests implements ChangeNodes {
             silent.remove(each.node());
             missing.remove(each.node());
         }
-        return new Answers(replies.stream().map(Reply::report).toList(), List.copyOf(silent), List.copyOf(missing));
+        return new Answers(
+                replies.stream().map(Reply::report).toList(),
+                List.copyOf(silent),
+                List.copyOf(missing));
     }
 
     void answer(Decoder in, Callback<Encoder> reply) {
         Encoder out = new Encoder();
-        changes.report(in.number(), in.flag(), reply.after(own -> reply.done(own.writeTo(out).list(connected(), out::text))));
+        changes.report(
+                in.number(),
+                in.flag(),
+                reply.after(own -> reply.done(own.writeTo(out).list(connected(), out::text))));
     }
 
     private List<String> connected() {
@@ -92,7 +121,9 @@ final class ChangeRequests implements ChangeNodes {
 
     void sessionChanged() {
         if (flushing > 0) {
-            forwarders.stream().filter(each -> !each.isIdle()).forEach(each -> each.failAll(ABANDONED));
+            forwarders.stream()
+                    .filter(each -> !each.isIdle())
+                    .forEach(each -> each.failAll(ABANDONED));
         }
     }
 

@@ -5,6 +5,7 @@ import io.rotamq.core.stream.OwnedPartitions;
 import io.rotamq.core.stream.OwnedSource;
 import io.rotamq.core.stream.Stream;
 import io.rotamq.core.stream.StreamShard;
+import io.rotamq.core.stream.change.RunningChanges;
 import io.rotamq.core.stream.conversion.Cutover;
 import io.rotamq.core.stream.conversion.ImportProgress;
 import io.rotamq.core.stream.model.Callback;
@@ -39,7 +40,6 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import io.rotamq.core.stream.change.RunningChanges;
 
 /**
  * One stream on one node of a cluster: composes its parts and routes their messages. Owned by the
@@ -64,7 +64,7 @@ final class ClusterStream {
     private final Waits waits;
     private final Requests requests;
     private final RequestHandler handler;
- private final ChangeRequests changes;
+    private final ChangeRequests changes;
     private final List<AppendForwarder> forwarders = new ArrayList<>();
     private final Map<Long, ClusterSubscription> subscriptions = new LinkedHashMap<>();
     private final Set<Integer> purged = new HashSet<>();
@@ -107,14 +107,18 @@ final class ClusterStream {
         reports = new SlotReports(peers, node.slots(), loop);
         operations = new RemoteOperations(peers, requests, waits, node.registered());
         cutovers = new Cutovers(peers, requests);
- changes = new ChangeRequests(home.streams().changes(), peers, requests, node.registered(), forwarders);
+        changes =
+                new ChangeRequests(
+                        home.streams().changes(), peers, requests, node.registered(), forwarders);
         handler =
                 new RequestHandler(
                         owned,
                         this::definition,
                         node.streams(),
                         cutovers,
-                        home.streams().imports(), leaders, changes);
+                        home.streams().imports(),
+                        leaders,
+                        changes);
         for (int i = 0; i < definition.partitions(); i++) {
             forwarders.add(new AppendForwarder(definition.name(), i, peers, node.producer(), loop));
         }
@@ -223,7 +227,7 @@ final class ClusterStream {
 
     void sessionChanged(String name, @Nullable StreamPeer next) {
         cutovers.sessionChanged();
- changes.sessionChanged();
+        changes.sessionChanged();
         peers.sessionChanged(name, next);
         peersChanged();
     }

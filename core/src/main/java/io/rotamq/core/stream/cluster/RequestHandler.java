@@ -36,7 +36,7 @@ final class RequestHandler {
     static final int GAPS = 20;
     static final int DELAYED = 30;
     static final int JOBS = 40;
- static final int CHANGE = 60;
+    static final int CHANGE = 60;
 
     private final OwnedPartitions owned;
     private final Supplier<StreamDefinition> definition;
@@ -44,7 +44,7 @@ final class RequestHandler {
     private final Cutovers cutovers;
     private final BacklogImports imports;
     private final PartitionLeaders leaders;
- private final ChangeRequests changes;
+    private final ChangeRequests changes;
 
     RequestHandler(
             OwnedPartitions owned,
@@ -52,8 +52,9 @@ final class RequestHandler {
             Map<Long, ClusterStream> streams,
             Cutovers cutovers,
             BacklogImports imports,
-            PartitionLeaders leaders, ChangeRequests changes) {
- this.changes = changes;
+            PartitionLeaders leaders,
+            ChangeRequests changes) {
+        this.changes = changes;
         this.leaders = leaders;
         this.imports = imports;
         this.cutovers = cutovers;
@@ -86,7 +87,7 @@ final class RequestHandler {
                                 in.number(),
                                 reply.after(own -> reply.done(own.writeTo(new Encoder()))));
                 case CHANGE -> changes.answer(in, reply);
- case GAPS -> gaps(in, reply);
+                case GAPS -> gaps(in, reply);
                 case JOBS ->
                         owned.jobs(
                                 partitions(in).getFirst(),

@@ -4,6 +4,7 @@ import io.rotamq.core.stream.CatalogRecord;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.binding.GroupBinding;
 import io.rotamq.core.stream.catalog.CatalogVersion;
+import io.rotamq.core.stream.change.RunningChanges;
 import io.rotamq.core.stream.conversion.Cutover;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
@@ -19,7 +20,6 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import io.rotamq.core.stream.change.RunningChanges;
 
 /** Starts, updates and stops this node's streams to match a catalog. Owned by the first shard. */
 final class RunningStreams {
@@ -87,7 +87,7 @@ final class RunningStreams {
                     (each, done) -> update(each, before, cutovers.get(each.stream().id()), done),
                     then);
             changes.run();
- created.forEach(introduce);
+            created.forEach(introduce);
         }
     }
 
@@ -161,6 +161,8 @@ final class RunningStreams {
     private void unbind(SubscriptionDefinition removed, Catalog after) {
         subscriptions.remove(removed.id());
         streams.imports().remove(removed);
-        if (!RunningChanges.continues(after, removed.group())) { streams.host().routes().sources().unbind(removed.group().toString()); }
+        if (!RunningChanges.continues(after, removed.group())) {
+            streams.host().routes().sources().unbind(removed.group().toString());
+        }
     }
 }

@@ -11,9 +11,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes publishes bypass a group, and holds them back until its earlier messages are safe
- * from being overtaken. If that takes long, it refuses them, since releasing them would reorder keys. Created on
- * any thread; then owned by the stream's shard.
+ * Makes publishes bypass a group, and holds them back until its earlier messages are safe from
+ * being overtaken. If that takes long, it refuses them, since releasing them would reorder keys.
+ * Created on any thread; then owned by the stream's shard.
  */
 public final class ImportGate {
     private static final long MAX_HELD_BYTES = 16 << 20;

@@ -188,7 +188,7 @@ public final class DeadLetterQueue {
     }
 
     private void act(DeadLetterRequest request, long end, Callback<DeadLetterReply> then) {
- index.rename(groups.currentNames());
+        index.rename(groups.currentNames());
         if (index.scanned() - saved >= MAX_UNSAVED) {
             saved = index.scanned();
             partition
@@ -244,7 +244,8 @@ public final class DeadLetterQueue {
 
     /** Finds nothing until the index is complete, or it would take old letters for the latest. */
     private void search(DeadLetterRequest request, long end, Callback<DeadLetterReply> then) {
-        DeadLetterScan scan = new DeadLetterScan(stream, partition, index, request, loop, groups.currentNames());
+        DeadLetterScan scan =
+                new DeadLetterScan(stream, partition, index, request, loop, groups.currentNames());
         Callback<Long> found =
                 then.after(
                         next ->

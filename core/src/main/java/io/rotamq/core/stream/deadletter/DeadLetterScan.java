@@ -30,7 +30,7 @@ final class DeadLetterScan {
     private final DeadLetterRequest request;
     private final EventLoop loop;
     private final Map<String, String> currentNames;
-private final long deadline;
+    private final long deadline;
     private final List<StreamRecord> listed = new ArrayList<>();
     private final List<Long> offsets = new ArrayList<>();
     private final Map<String, DeadLetterCause> causes = new LinkedHashMap<>();
@@ -44,8 +44,9 @@ private final long deadline;
             Partition partition,
             DeadLetterIndex index,
             DeadLetterRequest request,
-            EventLoop loop, Map<String, String> currentNames) {
- this.currentNames = currentNames;
+            EventLoop loop,
+            Map<String, String> currentNames) {
+        this.currentNames = currentNames;
         this.stream = stream;
         this.partition = partition;
         this.index = index;
@@ -195,7 +196,9 @@ private final long deadline;
                         : index.contains(request.group(), record.offset());
         StoredDeadLetter letter = candidate ? StoredDeadLetter.of(record) : null;
         return letter != null
-                        && currentNames.getOrDefault(letter.group(), letter.group()).equals(request.group())
+                        && currentNames
+                                .getOrDefault(letter.group(), letter.group())
+                                .equals(request.group())
                         && request.filter()
                                 .matches(
                                         letter,

@@ -236,7 +236,8 @@ public final class DurableSubscription {
     private void dispatch() {
         refreshConsumers();
         awaitsBacklog = group.hasBacklog();
-        if (context.definition().change() != null && (context.definition().paused() || context.consumers.all().isEmpty())) {
+        if (context.definition().change() != null
+                && (context.definition().paused() || context.consumers.all().isEmpty())) {
             // Passes the records that are no jobs, so that a change does not wait for those.
             context.readClocks();
             dispatchers.forEach(each -> each.reader.peek(context.wake));

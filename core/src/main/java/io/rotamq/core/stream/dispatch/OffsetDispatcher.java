@@ -255,10 +255,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
         return context.definition().type() == SubscriptionType.SHARED
                 ? -1
                 : Math.max(
-                        0,
-                        reader.cursor.lag(reader.end())
-                                - inFlight()
-                                - Math.max(1, suspended()));
+                        0, reader.cursor.lag(reader.end()) - inFlight() - Math.max(1, suspended()));
     }
 
     @Override

@@ -85,7 +85,9 @@ final class PartitionReader {
     long end() {
         long end = partition.end();
         SubscriptionDefinition definition = context.definition();
-        return definition.change() == null ? end : Math.max(cursor.next(), definition.endIn(partition.index(), end));
+        return definition.change() == null
+                ? end
+                : Math.max(cursor.next(), definition.endIn(partition.index(), end));
     }
 
     /** The record, or null while it is being fetched. */

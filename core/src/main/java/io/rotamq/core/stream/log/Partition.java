@@ -13,10 +13,10 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import java.util.function.BooleanSupplier;
 
 /**
  * One log of a stream. Collects the messages of a loop turn into one append, and shows readers only
@@ -232,12 +232,14 @@ public final class Partition implements PartitionWriter {
         waiting = new AppendListeners();
         batchBytes = 0;
         taken++;
-        Consumer<BitSet> stored = refused -> {
-            answered++;
-            listeners.stored(refused);
-        };
-        Consumer<StreamException> failed = problem -> {
-            answered++;
+        Consumer<BitSet> stored =
+                refused -> {
+                    answered++;
+                    listeners.stored(refused);
+                };
+        Consumer<StreamException> failed =
+                problem -> {
+                    answered++;
                     listener.failed(listeners.unawaited(), problem);
                     listeners.failed();
                 };
@@ -246,15 +248,12 @@ public final class Partition implements PartitionWriter {
         } else if (filter == null) {
             log.append(
                     records,
-                    beginAppend(
-                            records, Callback.of(_ -> stored.accept(new BitSet(0)), failed)));
+                    beginAppend(records, Callback.of(_ -> stored.accept(new BitSet(0)), failed)));
         } else {
             filtering++;
             filter.append(
                     new Log.Append(records, Map.of(), List.of()),
-                    Callback.of(
-                            stored.andThen(_ -> filtered()),
-                            failed.andThen(_ -> filtered())));
+                    Callback.of(stored.andThen(_ -> filtered()), failed.andThen(_ -> filtered())));
         }
     }
 

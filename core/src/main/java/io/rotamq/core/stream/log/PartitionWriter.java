@@ -1,7 +1,7 @@
 package io.rotamq.core.stream.log;
 
-import org.jspecify.annotations.Nullable;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Takes the records of one partition. Used on the stream's shard. */
 public interface PartitionWriter {

@@ -64,7 +64,9 @@ public final class Catalog {
     /** The streams that store a message on this topic. */
     @Internal
     public List<StreamDefinition> allCapturing(TopicName topic) {
-        return streams.values().stream().filter(stream -> stream.captures(topic) && !stream.isRetiring()).toList();
+        return streams.values().stream()
+                .filter(stream -> stream.captures(topic) && !stream.isRetiring())
+                .toList();
     }
 
     /** The first of {@link #allCovering}. */
@@ -102,7 +104,10 @@ public final class Catalog {
     public Optional<SubscriptionDefinition> reserving(SubscriptionFilter name) {
         return streams.values().stream()
                 .flatMap(stream -> stream.subscriptions().stream())
-                .filter(each -> each.share().equals(name.shareName()) && each.otherNames().contains(name))
+                .filter(
+                        each ->
+                                each.share().equals(name.shareName())
+                                        && each.otherNames().contains(name))
                 .findFirst();
     }
 
@@ -182,7 +187,11 @@ public final class Catalog {
             SubscriptionDefinition next = stream.subscription(old.group()).orElse(old);
             // An age was fixed to a time when the subscription was created.
             Position start = next.start() instanceof Position.Ago ? old.start() : next.start();
-            merged = merged.with(next.withStart(start).withPaused(old.paused()).withChange(old.formerFilters(), old.change()));
+            merged =
+                    merged.with(
+                            next.withStart(start)
+                                    .withPaused(old.paused())
+                                    .withChange(old.formerFilters(), old.change()));
         }
         return with(merged);
     }

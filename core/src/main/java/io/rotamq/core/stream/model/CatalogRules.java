@@ -37,7 +37,8 @@ final class CatalogRules {
                     "stream "
                             + stream.name()
                             + ": partitions and key cannot be changed, since stored messages would"
-                            + " lose their order per key; restore them, or move a group to a new stream with rotamq groups set NAME --key KEY --partitions N");
+                            + " lose their order per key; restore them, or move a group to a new"
+                            + " stream with rotamq groups set NAME --key KEY --partitions N");
         }
         if (DelayedStream.isIt(stream) || (old != null && DelayedStream.isIt(old))) {
             checkDelayed(stream, old);

@@ -7,12 +7,12 @@ import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import java.util.Comparator;
-import java.util.Objects;
 
 /**
  * A declared stream.
@@ -209,13 +209,17 @@ public record StreamDefinition(
     public Optional<SubscriptionDefinition> leaving() {
         return subscriptions.stream()
                 .filter(each -> each.change() != null)
-                .min(Comparator.comparing(each -> Objects.requireNonNull(each.change()).isSealed()));
+                .min(
+                        Comparator.comparing(
+                                each -> Objects.requireNonNull(each.change()).isSealed()));
     }
 
     /** Whether it only holds the earlier jobs of its group, which has changed. */
     @Internal
     public boolean isRetiring() {
-        return subscriptions.stream().map(SubscriptionDefinition::change).anyMatch(change -> change != null && change.retires());
+        return subscriptions.stream()
+                .map(SubscriptionDefinition::change)
+                .anyMatch(change -> change != null && change.retires());
     }
 
     /** The subscription that is importing a backlog; there is at most one. */

@@ -9,8 +9,8 @@ import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A share group that is served from a stream.
@@ -29,7 +29,10 @@ public record SubscriptionDefinition(
         SubscriptionType type,
         Position start,
         GroupOptions options,
-        boolean paused, Backlog backlog, List<TopicFilter> formerFilters, @Nullable Change change) {
+        boolean paused,
+        Backlog backlog,
+        List<TopicFilter> formerFilters,
+        @Nullable Change change) {
 
     public SubscriptionDefinition {
         formerFilters = List.copyOf(formerFilters);
@@ -43,7 +46,12 @@ public record SubscriptionDefinition(
      * @param ends by partition, the offset after the earlier jobs; empty until all are stored
      */
     @Internal
-    public record Change(String stream, TopicFilter filter, SubscriptionType type, boolean retires, List<Long> ends) {
+    public record Change(
+            String stream,
+            TopicFilter filter,
+            SubscriptionType type,
+            boolean retires,
+            List<Long> ends) {
         /** What every node of a cluster needs. */
         public static final int FEATURE_LEVEL = 4;
 
@@ -77,11 +85,7 @@ public record SubscriptionDefinition(
             Position start,
             GroupOptions options,
             boolean paused) {
-        this(id, share, filter, type, start, options, paused, Backlog.NONE);
-    }
-
-    public SubscriptionDefinition(long id, String share, TopicFilter filter, SubscriptionType type, Position start, GroupOptions options, boolean paused, Backlog backlog) {
-        this(id, share, filter, type, start, options, paused, backlog, List.of(), null);
+        this(id, share, filter, type, start, options, paused, Backlog.NONE, List.of(), null);
     }
 
     /**
@@ -124,20 +128,25 @@ public record SubscriptionDefinition(
     }
 
     public SubscriptionDefinition withPaused(boolean value) {
-        return new SubscriptionDefinition(id, share, filter, type, start, options, value, backlog, formerFilters, change);
+        return new SubscriptionDefinition(
+                id, share, filter, type, start, options, value, backlog, formerFilters, change);
     }
 
     public SubscriptionDefinition withOptions(GroupOptions value) {
-        return new SubscriptionDefinition(id, share, filter, type, start, value, paused, backlog, formerFilters, change);
+        return new SubscriptionDefinition(
+                id, share, filter, type, start, value, paused, backlog, formerFilters, change);
     }
 
     @Internal
     public SubscriptionDefinition withBacklog(Backlog value) {
-        return new SubscriptionDefinition(id, share, filter, type, start, options, paused, value, formerFilters, change); }
+        return new SubscriptionDefinition(
+                id, share, filter, type, start, options, paused, value, formerFilters, change);
+    }
 
     @Internal
     public SubscriptionDefinition withChange(List<TopicFilter> former, @Nullable Change next) {
-        return new SubscriptionDefinition(id, share, filter, type, start, options, paused, backlog, former, next);
+        return new SubscriptionDefinition(
+                id, share, filter, type, start, options, paused, backlog, former, next);
     }
 
     /** What it will be after its change; itself if it has none. */
@@ -149,7 +158,17 @@ public record SubscriptionDefinition(
         List<TopicFilter> former = new ArrayList<>(formerFilters);
         former.add(filter);
         former.removeIf(change.filter()::equals);
-        return new SubscriptionDefinition(0, share, change.filter(), change.type(), Position.EARLIEST, options, paused, Backlog.NONE, former, null);
+        return new SubscriptionDefinition(
+                0,
+                share,
+                change.filter(),
+                change.type(),
+                Position.EARLIEST,
+                options,
+                paused,
+                Backlog.NONE,
+                former,
+                null);
     }
 
     /** Its share name with its former filters, and with the coming one. */
@@ -165,11 +184,14 @@ public record SubscriptionDefinition(
     /** Where its jobs end in a partition that ends at this offset. */
     @Internal
     public long endIn(int partition, long end) {
-        return change == null || !change.isSealed() ? end : Math.min(end, change.ends().get(partition));
+        return change == null || !change.isSealed()
+                ? end
+                : Math.min(end, change.ends().get(partition));
     }
 
     SubscriptionDefinition withStart(Position value) {
-        return new SubscriptionDefinition(id, share, filter, type, value, options, paused, backlog, formerFilters, change);
+        return new SubscriptionDefinition(
+                id, share, filter, type, value, options, paused, backlog, formerFilters, change);
     }
 
     SubscriptionDefinition withId(long value) {

@@ -11,10 +11,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import java.util.Optional;
 
 /**
  * Chooses the slots of new streams, and the moves of streams whose option {@code slots} has
@@ -85,7 +85,13 @@ public record SlotPlanner(int count, int limit, int nodes) {
     }
 
     private List<Place> place(StreamDefinition stream, Catalog catalog) {
-        List<Integer> chosen = continued(stream, catalog).orElseGet(() -> follows(stream) ? List.of(followed(stream, catalog)) : choose(stream, List.of(), catalog));
+        List<Integer> chosen =
+                continued(stream, catalog)
+                        .orElseGet(
+                                () ->
+                                        follows(stream)
+                                                ? List.of(followed(stream, catalog))
+                                                : choose(stream, List.of(), catalog));
         return stream.indexes().stream()
                 .map(each -> Place.in(chosen.get(each % chosen.size())))
                 .toList();
@@ -95,7 +101,13 @@ public record SlotPlanner(int count, int limit, int nodes) {
     private Optional<List<Integer>> continued(StreamDefinition stream, Catalog catalog) {
         return Optional.ofNullable(catalog.reservedStreams().get(stream.name()))
                 .flatMap(group -> catalog.serving(group.group()))
-                .map(old -> places(old, count).stream().map(Place::slot).distinct().limit(Math.max(1, stream.slots().wanted())).toList())
+                .map(
+                        old ->
+                                places(old, count).stream()
+                                        .map(Place::slot)
+                                        .distinct()
+                                        .limit(Math.max(1, stream.slots().wanted()))
+                                        .toList())
                 .filter(slots -> !slots.isEmpty());
     }
 

@@ -24,7 +24,8 @@ public final class SubscriptionPatch {
                 StreamOptions.subscription(StreamOptions.describe(old), normalize(request, stream));
         if (!next.group().equals(old.group()) || !next.start().equals(old.start())) {
             throw StreamException.invalid(
-                    "share, filter and start cannot be changed here; rotamq groups set NAME --filter gives a group another filter, and seek moves it");
+                    "share, filter and start cannot be changed here; rotamq groups set NAME"
+                        + " --filter gives a group another filter, and seek moves it");
         }
         return next.withPaused(old.paused());
     }

@@ -14,6 +14,7 @@ import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.server.stream.conversion.Namesakes;
 import java.time.Duration;
 import java.util.Objects;
@@ -22,7 +23,6 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 
 /**
  * Starts and stops a broker's streams, standalone or in a cluster. Blocks; never for a shard's
@@ -113,7 +113,11 @@ public final class StreamLifecycle {
         for (StreamDefinition declared : settings.declared()) {
             StreamDefinition stored = streams.catalog().get(declared.name());
             for (SubscriptionDefinition each : declared.subscriptions()) {
-                Namesakes.leftBehind(each.group(), stored, other -> declared.subscription(other).isPresent()).forEach(problem -> LOG.warn("{}", problem.line()));
+                Namesakes.leftBehind(
+                                each.group(),
+                                stored,
+                                other -> declared.subscription(other).isPresent())
+                        .forEach(problem -> LOG.warn("{}", problem.line()));
             }
         }
     }
