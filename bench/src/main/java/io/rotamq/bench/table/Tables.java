@@ -12,6 +12,7 @@ import io.rotamq.bench.table.cluster.SubscriptionsTable;
 import io.rotamq.bench.table.database.DatabaseTable;
 import io.rotamq.bench.table.jobs.FailingJobTables;
 import io.rotamq.bench.table.reconnect.ReconnectTable;
+import io.rotamq.bench.table.stream.ApplyTable;
 import io.rotamq.bench.table.stream.BacklogTable;
 import io.rotamq.bench.table.stream.ChangeTable;
 import io.rotamq.bench.table.stream.DelayedTable;
@@ -83,6 +84,7 @@ final class Tables implements Iterable<String> {
         add("kafka-output", new KafkaOutputTable(), USUAL);
         add("make-durable", new MakeDurableTable(), USUAL);
         add("change", new ChangeTable(), USUAL);
+        add("apply", new ApplyTable(), USUAL);
         add("database", new DatabaseTable(), USUAL);
         add("slow-member", new SlowMemberTable(), USUAL);
         add("settlement", new SettlementTable(), USUAL);

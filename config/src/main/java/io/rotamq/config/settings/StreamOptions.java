@@ -26,6 +26,7 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -88,6 +89,23 @@ public final class StreamOptions {
 
     private StreamOptions() {}
 
+    @Internal
+    public static Setting<SubscriptionType> typeSetting() {
+        return TYPE;
+    }
+
+    @Internal
+    public static Setting<Position> startSetting() {
+        return START;
+    }
+
+    /** The entries of a stream's groups. */
+    @Internal
+    public static List<RawValue.Entry> subscriptions(RawValue.Entry stream)
+            throws ConfigurationException {
+        return Values.of(stream.assigned()).get(SUBSCRIPTIONS);
+    }
+
     /**
      * Reads a stream from a request, a tree of maps, lists and scalars, which overrides the options
      * in {@code base}.
@@ -101,7 +119,8 @@ public final class StreamOptions {
         }
     }
 
-    static StreamDefinition stream(RawValue.Entry entry) throws ConfigurationException {
+    @Internal
+    public static StreamDefinition stream(RawValue.Entry entry) throws ConfigurationException {
         Values values = require(entry, StreamOption.NAME.setting(), StreamOption.TOPICS.setting());
         List<SubscriptionDefinition> subscriptions = new ArrayList<>();
         for (RawValue.Entry each : values.get(SUBSCRIPTIONS)) {
