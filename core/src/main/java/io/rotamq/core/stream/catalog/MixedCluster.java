@@ -5,6 +5,7 @@ import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.mqtt.Internal;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -35,6 +36,12 @@ public record MixedCluster(IntFunction<List<String>> nodesBelow) {
             throws StreamException {
         if (old == null && next.key() instanceof RoutingKey.Json) {
             require(RoutingKey.Json.FEATURE_LEVEL, next, "a key of the form json:FIELD needs");
+        }
+        if (next.leaving().isPresent() && (old == null || old.leaving().isEmpty())) {
+            require(
+                    SubscriptionDefinition.Change.FEATURE_LEVEL,
+                    next,
+                    "changing a group's key, filter or partitions needs");
         }
         if (next.gate().isOn() && (old == null || !old.gate().equals(next.gate()))) {
             GateOptions.Sequence sequence = next.gate().sequence();
