@@ -40,7 +40,13 @@ class RunnerAccessIT {
         assertThat(broker.json("clients refusals").toString())
                 .contains("no rule allows it: $share/%s/%<s/jobs/+".formatted(name));
 
-        assertThat(broker.run("acl add " + topic.replace("FILTER", "a/jobs/+") + " --action subscribe").status()).isZero();
+        assertThat(
+                        broker.run(
+                                        "acl add "
+                                                + topic.replace("FILTER", "a/jobs/+")
+                                                + " --action subscribe")
+                                .status())
+                .isZero();
 
         try (RunningWork work = work(group)) {
             work.awaitSubscribed();
