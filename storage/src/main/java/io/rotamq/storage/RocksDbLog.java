@@ -162,6 +162,11 @@ public final class RocksDbLog implements Log {
                     }
 
                     @Override
+                    boolean freesSpace() {
+                        return append.freesSpace();
+                    }
+
+                    @Override
                     int waiters() {
                         return Math.max(append.records().size(), append.rows().isEmpty() ? 0 : 1);
                     }

@@ -25,6 +25,7 @@ final class StoreHealth {
     private static final Logger LOG = LoggerFactory.getLogger(StoreHealth.class);
     private static final State ACCEPTING = new State.Accepting();
     private static final long IDLE = Long.MIN_VALUE;
+    private static final int ALLOWANCE_DIVISOR = 16;
 
     private final FreeSpace space;
     private final long reserve;
@@ -33,6 +34,9 @@ final class StoreHealth {
     private volatile long spareBytes = Long.MAX_VALUE;
     private @Nullable Failure fatal;
     private long lastCheck;
+
+    /** Since the disk became nearly full. */
+    private long allowanceUsed;
 
     private final AtomicLong outages = new AtomicLong();
 
@@ -92,10 +96,24 @@ final class StoreHealth {
             return fatal;
         }
         if (state instanceof State.NearlyFull(long free, long reserved)
-                && !request.batch().isTakenWhenNearlyFull()) {
+                && !request.batch().isTakenWhenNearlyFull()
+                && !(request.freesSpace() && useReserve(request.bytes(), free))) {
             return new Failure(Failure.Cause.NEARLY_FULL, describe(free, reserved));
         }
         return null;
+    }
+
+    /**
+     * Half of the reserve stays for compactions and bookkeeping. An allowance beyond that covers a
+     * disk that something else has filled, and a replica whose free space is not known.
+     */
+    private boolean useReserve(long bytes, long free) {
+        if (free >= reserve / 2) {
+            return true;
+        }
+        boolean left = allowanceUsed < reserve / ALLOWANCE_DIVISOR;
+        allowanceUsed += left ? bytes : 0;
+        return left;
     }
 
     void checkDiskIfDue() {
@@ -122,6 +140,7 @@ final class StoreHealth {
         if (free < reserve) {
             if (!isNearlyFull()) {
                 LOG.warn("the disk is nearly full: {}", describe(free, reserve));
+                allowanceUsed = 0;
             }
             state = new State.NearlyFull(free, reserve);
         } else if (!isNearlyFull()) {

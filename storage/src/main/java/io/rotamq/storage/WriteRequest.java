@@ -55,6 +55,11 @@ abstract class WriteRequest {
         return 1;
     }
 
+    /** Whether it lets other data go, and so may use a part of the disk's reserve. */
+    boolean freesSpace() {
+        return false;
+    }
+
     /** Whether it may wait for the commit of a later request. */
     boolean isDeferrable() {
         return false;

@@ -103,6 +103,27 @@ class RocksDbLogTest extends LogContract {
     }
 
     @Test
+    void anAppendThatFreesSpaceMayUseHalfOfTheReserveAndThenAnAllowance() {
+        RocksDbStore all = Objects.requireNonNull(store);
+        RocksDbLog log = all.log("test");
+        Log.Append large =
+                new Log.Append(List.of(new byte[(int) (RESERVE / 16)]), Map.of(), List.of());
+        log.takeover(1, answer());
+        await().until(() -> heard.size() == 1);
+        for (long free : new long[] {RESERVE / 2, RESERVE / 2 - 1}) {
+            freeBytes = free;
+            await().until(() -> all.state().equals(new State.NearlyFull(free, RESERVE)));
+            int before = heard.size();
+            log.append(1, large.freeingSpace(), answer());
+            log.append(1, large.freeingSpace(), answer());
+            await().until(() -> heard.size() >= before + 2);
+        }
+
+        await().until(() -> heard.size() == 5);
+        assertThat(heard).containsExactly("0", "0", "1", "2", "refused");
+    }
+
+    @Test
     void refusesTheAppendsThatFollowARefusedOneThoughThereIsSpaceAgain() {
         RocksDbStore all = Objects.requireNonNull(store);
         RocksDbLog log = all.log("test");

@@ -140,6 +140,7 @@ public interface Log {
      * @param rows applied in order
      * @param essential it is bookkeeping for what is stored already, so a nearly full disk takes it
      * @param follows earlier appends are unanswered, and it must be refused if one of them is
+     * @param freesSpace it lets other records go, so it may use a part of the disk's reserve
      */
     @Internal
     record Append(
@@ -147,13 +148,14 @@ public interface Log {
             Map<String, Cursor> cursors,
             List<RowChange> rows,
             boolean essential,
-            boolean follows) {
+            boolean follows,
+            boolean freesSpace) {
         public Append(
                 List<byte[]> records,
                 Map<String, Cursor> cursors,
                 List<RowChange> rows,
                 boolean essential) {
-            this(records, cursors, rows, essential, false);
+            this(records, cursors, rows, essential, false, false);
         }
 
         public Append(List<byte[]> records, Map<String, Cursor> cursors, List<RowChange> rows) {
@@ -161,7 +163,11 @@ public interface Log {
         }
 
         public Append following() {
-            return new Append(records, cursors, rows, essential, true);
+            return new Append(records, cursors, rows, essential, true, freesSpace);
+        }
+
+        public Append freeingSpace() {
+            return new Append(records, cursors, rows, essential, follows, true);
         }
     }
 
@@ -251,6 +257,12 @@ public interface Log {
      */
     default void startAt(long epoch, long offset, Answer answer) {
         answer.refused(new Refusal.Failed(unsupported("start at an offset")));
+    }
+
+    /** The records before this offset are in a cold tier, which may be slow or unreachable. */
+    @Internal
+    default long offloadedBefore() {
+        return 0;
     }
 
     /**

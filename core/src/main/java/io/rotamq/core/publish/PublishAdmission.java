@@ -1,5 +1,6 @@
 package io.rotamq.core.publish;
 
+import io.rotamq.core.retry.DeadLetter;
 import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.loop.ShardStorage;
 import io.rotamq.core.port.DropReason;
@@ -62,9 +63,18 @@ public final class PublishAdmission {
             if (storage.isUnavailable()) {
                 return Refused.NO_QUORUM;
             }
-            return storage.hasFailed() ? Refused.STORE_FAILED : Refused.DISK_FULL;
+            if (storage.hasFailed()) {
+                return Refused.STORE_FAILED;
+            }
+            return isDeadLetter(message) ? null : Refused.DISK_FULL;
         }
         return null;
+    }
+
+    /** It takes the place of a job that is stored already, and may be what holds the disk. */
+    private static boolean isDeadLetter(Message message) {
+        return message.publisher().isExempt()
+                && message.publisher().clientId().equals(DeadLetter.CLIENT_ID);
     }
 
     boolean slows(Routes.Match match, Message message) {

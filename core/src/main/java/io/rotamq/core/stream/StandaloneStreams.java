@@ -1,5 +1,6 @@
 package io.rotamq.core.stream;
 
+import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Logs;
@@ -159,7 +160,7 @@ final class StandaloneStreams implements StreamBackend {
         Map<Long, Running> created = new LinkedHashMap<>();
         for (StreamDefinition next : changed) {
             Running stream = running.get(next.id());
-            if (stream == null && state instanceof Store.State.NearlyFull) {
+            if (stream == null && state instanceof Store.State.NearlyFull && !DefaultDeadLetters.isIt(next)) {
                 throw StreamException.unavailable(
                         "the disk is nearly full: stream " + next.name() + " is not created");
             }

@@ -1,5 +1,6 @@
 package io.rotamq.core.stream;
 
+import io.rotamq.core.stream.memory.DispatchBudget;
 import io.rotamq.core.index.TopicTrie;
 import io.rotamq.core.port.Logs;
 import io.rotamq.core.port.Store;
@@ -107,7 +108,9 @@ public final class Streams {
                             new RecordCache(cacheBytes / host.shards()),
                             new AtomicLong()));
         }
-        gateBudget = new GateBudget(host.loop(0).settings().limits().memory());
+        long memory = host.loop(0).settings().limits().memory();
+        gateBudget = new GateBudget(memory);
+        parking.budget(DispatchBudget.of(memory));
         backend = chosen;
     }
 

@@ -24,6 +24,10 @@ public final class MemoryLog implements Log {
     private final Map<String, Cursor> cursors = new HashMap<>();
     private final TreeMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
     private final Queue<Runnable> queue = new ArrayDeque<>();
+    private final List<Runnable> hanging = new ArrayList<>();
+    private ColdTier coldTier = ColdTier.ANSWERS;
+    private long offloadedBefore;
+    private boolean shortOfSpace;
     private long owner;
     private long end;
     private @Nullable Failure failure;
@@ -68,6 +72,8 @@ public final class MemoryLog implements Log {
         next.rows.putAll(rows);
         next.owner = owner;
         next.end = end;
+        next.offloadedBefore = offloadedBefore;
+        next.coldTier = coldTier;
         return next;
     }
 
@@ -91,13 +97,21 @@ public final class MemoryLog implements Log {
 
     @Override
     public void append(long epoch, List<byte[]> batch, Answer answer) {
-        queue.add(() -> owned(epoch, answer, () -> store(batch)));
+        queue.add(
+                () -> {
+                    if (!refusesForSpace(new Append(batch, Map.of(), List.of()), answer)) {
+                        owned(epoch, answer, () -> store(batch));
+                    }
+                });
     }
 
     @Override
     public void append(long epoch, Append append, Answer answer) {
         queue.add(
                 () -> {
+                    if (refusesForSpace(append, answer)) {
+                        return;
+                    }
                     if (failure != null || !(append.follows() || append.essential())) {
                         refusedAppend = failure;
                     }
@@ -266,7 +280,15 @@ public final class MemoryLog implements Log {
     public void read(long from, int max, Reading reading) {
         queue.add(
                 () -> {
-                    Failure broken = failure;
+                    boolean cold = from < offloadedBefore;
+                    if (cold && coldTier == ColdTier.HANGS) {
+                        hanging.add(() -> read(from, max, reading));
+                        return;
+                    }
+                    Failure broken =
+                            cold && coldTier == ColdTier.FAILS
+                                    ? new Failure(Failure.Cause.UNKNOWN, "no cold tier")
+                                    : failure;
                     if (broken != null) {
                         reading.failed(broken);
                         return;
@@ -366,6 +388,42 @@ public final class MemoryLog implements Log {
     private void refuse(Answer answer) {
         Failure broken = failure;
         answer.refused(broken == null ? new Refusal.Fenced(owner) : new Refusal.Failed(broken));
+    }
+
+    /** Refuses records and rows as a nearly full disk does, or takes them again. */
+    public void setShortOfSpace(boolean value) {
+        shortOfSpace = value;
+    }
+
+    private boolean refusesForSpace(Append append, Answer answer) {
+        boolean refused = shortOfSpace && !append.essential() && !append.freesSpace();
+        if (refused) {
+            answer.refused(new Refusal.Failed(new Failure(Failure.Cause.NEARLY_FULL, "no space")));
+        }
+        return refused;
+    }
+
+    /** What reads of offloaded records do. */
+    public enum ColdTier {
+        ANSWERS,
+        FAILS,
+        HANGS
+    }
+
+    /** Treats all records so far as offloaded. */
+    public void offload() {
+        offloadedBefore = end;
+    }
+
+    public void setColdTier(ColdTier state) {
+        coldTier = state;
+        queue.addAll(hanging);
+        hanging.clear();
+    }
+
+    @Override
+    public long offloadedBefore() {
+        return offloadedBefore;
     }
 
     /** Undoes {@link #fail}. */

@@ -1,5 +1,7 @@
 package io.rotamq.core.stream;
 
+import static java.util.stream.Collectors.groupingBy;
+import io.rotamq.core.stream.memory.DispatchBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -81,6 +83,42 @@ class PaceTest {
         world.pass(1_000);
 
         assertThat(seen()).extracting(Seen::payload).contains("cold:0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void backlogsBeyondTheReadAheadDoNotStarveANewKey(boolean interleaved) {
+        assumeTrue(!(world instanceof StreamCluster), "the dispatcher is the same");
+        world.node.streams().parking().budget(new DispatchBudget(1 << 20));
+        world.declare(SubscriptionType.KEY_SHARED, 1, rate(20));
+        connect(1).forEach(StreamClient::work);
+        world.publish(
+                1,
+                IntStream.range(0, 15_000)
+                        .mapToObj(i -> "k" + (interleaved ? i % 30 : i / 500))
+                        .toArray(String[]::new));
+        world.publish(1, "new");
+        world.pass(2_000);
+        assertThat(seen()).extracting(Seen::payload).contains("new:0");
+
+        world.pass(45_000);
+
+        assertThat(seen().stream().filter(job -> !job.key().equals("new")).collect(groupingBy(Seen::key)))
+                .hasSize(30)
+                .allSatisfy((_, jobs) -> assertThat(jobs).hasSizeBetween(29, 33).allMatch(job -> job.sequence() == jobs.indexOf(job)));
+    }
+
+    @Test
+    void keysKeepTheirTurnsWhileWorkersComeAndGo() {
+        world.declare(SubscriptionType.KEY_SHARED, 1, rate(10));
+        connect(1).forEach(StreamClient::work);
+        world.publish(10, StreamWorld.keys(20));
+        for (int i = 0; i < 8; i++) {
+            world.consumer("visitor" + i, 1, "key-filter", "none").kill();
+            world.pass(300);
+        }
+
+        assertThat(workers.getFirst().keys()).hasSize(20);
     }
 
     @ParameterizedTest

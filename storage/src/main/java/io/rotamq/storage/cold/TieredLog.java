@@ -111,6 +111,11 @@ final class TieredLog implements Log {
     }
 
     @Override
+    public long offloadedBefore() {
+        return manifest.end(name);
+    }
+
+    @Override
     public Log untiered() {
         return new UntieredLog(this, local);
     }

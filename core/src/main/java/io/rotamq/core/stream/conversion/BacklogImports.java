@@ -1,5 +1,7 @@
 package io.rotamq.core.stream.conversion;
 
+import java.util.List;
+import java.util.ArrayList;
 import io.rotamq.core.stream.binding.GroupHost;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
@@ -26,7 +28,7 @@ public final class BacklogImports {
 
     /** Carries the state of imports over to the next catalog, and marks the new ones. */
     public Catalog mark(Catalog next, Catalog previous) {
-        Catalog marked = next;
+        List<StreamDefinition> marked = new ArrayList<>();
         for (StreamDefinition stream : next.streams()) {
             StreamDefinition old = previous.find(stream.name()).orElse(null);
             // A record can name only one subscription that skips it.
@@ -48,9 +50,9 @@ public final class BacklogImports {
                     changed = changed.with(each.withBacklog(Backlog.NONE));
                 }
             }
-            marked = marked.with(changed);
+            marked.add(changed);
         }
-        return marked;
+        return new Catalog(marked);
     }
 
     /** One that replays a stream would get the backlog behind newer records. */

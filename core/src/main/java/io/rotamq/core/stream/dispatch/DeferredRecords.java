@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.dispatch;
 
+import io.rotamq.core.stream.memory.ReadAhead;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -31,6 +32,9 @@ final class DeferredRecords {
 
     private int ownerGaps;
 
+    /** Of the keys' gaps that count as read-ahead. */
+    private long bytes;
+
     /** The gaps of keys that have nothing queued. */
     private final Deque<Gap> drained = new ArrayDeque<>();
 
@@ -52,6 +56,9 @@ final class DeferredRecords {
         /** Of a key: how many of its records are known to be in it. */
         private long known;
 
+        /** Of a key: what it counts for in {@link DeferredRecords#bytes}. */
+        private int bytes;
+
         private boolean drained;
         private boolean listed;
 
@@ -64,8 +71,18 @@ final class DeferredRecords {
         return ownerGaps == 0 && byKey.isEmpty();
     }
 
-    int keys() {
-        return byKey.size();
+    long bytes() {
+        return bytes;
+    }
+
+    /** Sets whether a key's gap, if it has one, is left out of {@link #bytes}. */
+    void setExempt(String key, boolean exempt) {
+        Gap gap = ofKey(key);
+        if (gap != null) {
+            int next = exempt ? 0 : ReadAhead.bytesOf(key);
+            bytes += next - gap.bytes;
+            gap.bytes = next;
+        }
     }
 
     @Nullable Gap ofKey(String key) {
@@ -77,13 +94,14 @@ final class DeferredRecords {
     }
 
     /** Defers a key's records from this one on, for the rest of the scan if that has met it. */
-    void deferKey(String key, long offset, boolean inScan) {
-        defer(byKey.computeIfAbsent(key, _ -> new Gap(offset)), offset, inScan);
+    void deferKey(KeyQueue queue, long offset, boolean inScan) {
+        defer(byKey.computeIfAbsent(queue.key, _ -> new Gap(offset)), offset, inScan);
+        setExempt(queue.key, queue.exempt);
     }
 
     /** The same outside of a scan, for an offset that the running one may have passed. */
-    void reopenKey(String key, long offset) {
-        deferKey(key, offset, true);
+    void reopenKey(KeyQueue queue, long offset) {
+        deferKey(queue, offset, true);
     }
 
     /** Counts records that have joined a key's own gap, if it has one, or have left it. */
@@ -102,6 +120,7 @@ final class DeferredRecords {
 
     /** The key's records will be searched for when it {@linkplain #reopenKey returns}. */
     void forget(String key) {
+        setExempt(key, true);
         byKey.remove(key);
     }
 
@@ -235,6 +254,7 @@ final class DeferredRecords {
         }
         gap.from = Math.max(gap.from, scanPosition);
         gap.drained &= !complete;
+        bytes -= complete ? gap.bytes : 0;
         return complete;
     }
 }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * by the stream's shard.
  */
 final class DelayedJobs {
-    private static final int PAGE_ROWS = 1_024;
+    private static final int PAGE_ROWS = 8_192;
     private static final int PAGE_BYTES = 1 << 20;
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -136,7 +136,7 @@ final class DelayedJobs {
                 .log()
                 .scanRows(
                         rest,
-                        8 * PAGE_ROWS,
+                        PAGE_ROWS,
                         PAGE_BYTES,
                         then.after(rows -> loaded(rest, rows, then)));
     }
@@ -296,7 +296,7 @@ final class DelayedJobs {
                     .log()
                     .scanRows(
                             range,
-                            PAGE_ROWS,
+                            context.readAhead.dueJobs(),
                             PAGE_BYTES,
                             Callback.of(this::scanned, this::scanFailed));
         }

@@ -12,13 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of one partition whose head is delayed. They take none of the read-ahead, so that they
- * hold up no other key. A subscription keeps a fixed number in memory, and evicts the others to
- * rows until their delay ends.
+ * hold up no other key. Those for which the node's budget has no room are evicted to rows until
+ * their delay ends.
  */
 final class DelayedKeys implements EvictedKeys.Owner {
-    /** What a key and the gap of its deferred records count for. */
-    private static final int WEIGHT = 2 * PartitionDispatcher.ENTRY_WEIGHT;
-
     private static final int LOOKED_UP_RECORDS = 512;
 
     private final KeyDispatcher dispatcher;
@@ -32,9 +29,6 @@ final class DelayedKeys implements EvictedKeys.Owner {
     /** The heads of evicted keys whose delay has ended. */
     private final TreeSet<Long> due = new TreeSet<>();
 
-    /** How many of the resident keys have been taken off the read-ahead. */
-    private int exempt;
-
     DelayedKeys(KeyDispatcher dispatcher) {
         this.dispatcher = dispatcher;
         this.context = dispatcher.context;
@@ -45,8 +39,11 @@ final class DelayedKeys implements EvictedKeys.Owner {
     void add(KeyQueue queue) {
         queue.state = KeyQueue.State.DELAYED;
         resident.put(queue.head(), queue);
-        if (context.exemptKeys < context.parking.limits().residentKeys()) {
-            exempt(1);
+        assert !queue.exempt;
+        if (!dispatcher.isClosed()
+                && context.memory.addDelayedKey(
+                        queue.key, context.parking.limits().residentKeys())) {
+            dispatcher.setExempt(queue, true);
         } else if (context.parking.isAllowed()) {
             evicted.store(queue.key, queue.head());
         }
@@ -63,7 +60,9 @@ final class DelayedKeys implements EvictedKeys.Owner {
 
     private @Nullable KeyQueue remove(long head) {
         KeyQueue queue = resident.remove(head);
-        exempt(Math.min(0, resident.size() - exempt));
+        if (queue != null) {
+            endExemption(queue);
+        }
         return queue;
     }
 
@@ -71,18 +70,37 @@ final class DelayedKeys implements EvictedKeys.Owner {
         return due.size();
     }
 
-    /** The head of an evicted key that is due; null if there is none, or it must be fetched. */
-    @Nullable StreamRecord nextDue() {
-        return due.isEmpty() ? null : dispatcher.load(due.first());
+    /** Takes back some evicted keys whose delay has ended; true if there may be more to do now. */
+    boolean restoreDue() {
+        for (int i = 0; i < PartitionDispatcher.QUANTUM; i++) {
+            StreamRecord head = due.isEmpty() || dispatcher.isFull() ? null : nextDue();
+            if (head == null || !restore(head)) {
+                return false;
+            }
+        }
+        return true;
     }
 
-    /** False unless an evicted key waited for that record; the caller takes the key back. */
+    /** Null while it is being fetched. The heads that cannot be read are delayed again. */
+    private @Nullable StreamRecord nextDue() {
+        while (!due.isEmpty()) {
+            StreamRecord head = dispatcher.load(due.first());
+            if (head != null || !reader.isUnreadable(due.first())) {
+                return head;
+            }
+            dispatcher.postpone(due.removeFirst());
+        }
+        return null;
+    }
+
+    /** Gives the dispatcher the evicted key that waits for this record; false if none does. */
     boolean restore(StreamRecord head) {
         if (!evicted.isHead(head.offset())) {
             return false;
         }
         due.remove(head.offset());
         evicted.restore(head.key(), head.offset());
+        dispatcher.restored(new KeyQueue(head.key(), head.offset()));
         return true;
     }
 
@@ -131,13 +149,14 @@ final class DelayedKeys implements EvictedKeys.Owner {
     }
 
     void close() {
-        exempt(-exempt);
+        resident.values().forEach(this::endExemption);
     }
 
-    private void exempt(int change) {
-        exempt += change;
-        context.exemptKeys += change;
-        dispatcher.charge(-change * WEIGHT);
+    private void endExemption(KeyQueue queue) {
+        if (queue.exempt) {
+            context.memory.removeDelayedKey(queue.key);
+            dispatcher.setExempt(queue, false);
+        }
     }
 
     @Override

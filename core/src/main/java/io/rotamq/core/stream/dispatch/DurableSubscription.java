@@ -120,6 +120,7 @@ public final class DurableSubscription {
             old.close();
             dispatchers.remove(old);
             byPartition[partition.index()] = null;
+            reportMemory();
         }
     }
 
@@ -278,10 +279,8 @@ public final class DurableSubscription {
         context.readClocks();
         dispatchers.forEach(each -> each.retries.sweep());
         dispatchers.forEach(each -> each.reader.tick());
-        long room = context.parking.limits().parkedJobs();
-        for (PartitionDispatcher each : dispatchers) {
-            room -= each.reader.cursor.parked();
-        }
+        reportMemory();
+        long room = context.memory.parkingRoom(context.parking.limits().parkedJobs());
         for (PartitionDispatcher each : dispatchers) {
             each.reader.parkIfDue(room);
             each.tick();
@@ -289,6 +288,18 @@ public final class DurableSubscription {
         if (awaitsBacklog) {
             wake();
         }
+    }
+
+    private void reportMemory() {
+        long cursorBytes = 0;
+        long parked = 0;
+        long givenUp = 0;
+        for (PartitionDispatcher each : dispatchers) {
+            cursorBytes += each.reader.cursor.offsetBytes();
+            parked += each.reader.cursor.parked();
+            givenUp += each.reader.failing.givenUp().size();
+        }
+        context.memory.report(dispatchers.size(), cursorBytes, parked, givenUp);
     }
 
     /**
@@ -390,6 +401,7 @@ public final class DurableSubscription {
         dispatchers.forEach(PartitionDispatcher::close);
         dispatchers.clear();
         Arrays.fill(byPartition, null);
+        reportMemory();
     }
 
     public void save(Partition partition, Callback<Long> then) {

@@ -90,8 +90,26 @@ final class JobStatistics {
                         .toList());
     }
 
+    /** Searches a partition's next unread records for more keys, to advise on scale. */
+    static final class UnreadKeys {
+        private static final int SAMPLED_RECORDS = 2_048;
+
+        /** Kept while the records are being fetched. */
+        private int sampled;
+
+        long runnable(PartitionDispatcher dispatcher, Set<String> read, long evicted) {
+            long unread = dispatcher.reader.cursor.peek();
+            long end = Math.min(dispatcher.reader.partition.end(), unread + SAMPLED_RECORDS);
+            boolean fetching = unread < end && dispatcher.load(unread) == null;
+            sampled = fetching ? sampled : unreadKeys(dispatcher, end, read);
+            return Math.max(
+                    fetching && read.isEmpty() ? 1 : 0,
+                    read.size() + evicted - dispatcher.suspended() + sampled);
+        }
+    }
+
     /** How many keys but those are among the cached records from the next unread one to an end. */
-    static int unreadKeys(PartitionDispatcher dispatcher, long end, Set<String> read) {
+    private static int unreadKeys(PartitionDispatcher dispatcher, long end, Set<String> read) {
         Set<String> found = new HashSet<>();
         SubscriptionDefinition definition = dispatcher.context.definition();
         for (long offset = dispatcher.reader.cursor.peek(); offset < end; offset++) {

@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.dispatch;
 
+import io.rotamq.core.stream.memory.ReadAhead;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionCounter;
@@ -19,12 +20,6 @@ import org.jspecify.annotations.Nullable;
  * have enough queued are deferred.
  */
 final class KeyDispatcher extends PartitionDispatcher {
-    /** With so many retries available, due jobs stay on disk. */
-    private static final int MAX_DUE = 1_024;
-
-    /** Unread records that are searched for more keys, to advise on scale. */
-    private static final int SAMPLED_RECORDS = 2_048;
-
     private final Map<String, KeyQueue> keys = new HashMap<>();
     private final DelayedKeys delayed = new DelayedKeys(this);
 
@@ -34,13 +29,13 @@ final class KeyDispatcher extends PartitionDispatcher {
     private Set<String> held = Set.of();
     private final DeferredRecords deferred = new DeferredRecords();
     private List<ConsumerState> owners = List.of();
-    private int deferredKeys;
-    private int sampledKeys;
+    private final JobStatistics.UnreadKeys unread = new JobStatistics.UnreadKeys();
+    private long deferredBytes;
 
     /** The consumer that is served first, so that scarce deliveries rotate. */
     private int firstServed;
 
-    private long lastRank;
+    private long lastTurn;
 
     KeyDispatcher(
             SubscriptionContext context,
@@ -53,7 +48,7 @@ final class KeyDispatcher extends PartitionDispatcher {
     @Override
     boolean dispatch() {
         List<ConsumerState> consumers = context.consumers.all();
-        boolean more = delayed.due() > 0 && restoreDue();
+        boolean more = delayed.restoreDue();
         boolean idle = false;
         DeferredRecords.Gap wanted =
                 context.skipsUnowned() ? deferred.ofOwner(DeferredRecords.NO_OWNER) : null;
@@ -71,9 +66,8 @@ final class KeyDispatcher extends PartitionDispatcher {
 
     /** Retries must not keep new keys unread, nor may a few keys use up a limited pace. */
     private boolean wantsKeys(AvailableKeys keysOf, ConsumerState consumer) {
-        boolean few = context.pace.isLimited() && !context.isHalfFull();
-        return keysOf.size() < (few ? context.ownerQuota() : 1)
-                && (consumer.hasCredit() || keysOf.retries() > 0);
+        return (seeksTurns() && keysOf.size() < context.readAhead.ownerQuota(true))
+                || (keysOf.size() == 0 && (consumer.hasCredit() || keysOf.retries() > 0));
     }
 
     private boolean serve(int index, ConsumerState consumer) {
@@ -85,10 +79,13 @@ final class KeyDispatcher extends PartitionDispatcher {
                 return false;
             }
             StreamRecord record = load(queue.head());
-            if (record == null) {
+            if (record == null && reader.isUnreadable(queue.head())) {
+                queues.take(queue);
+                postpone(queue.head());
+                holdBack(queue);
+            } else if (record == null) {
                 return false;
-            }
-            if (reader.dropIfExpired(record)) {
+            } else if (reader.dropIfExpired(record)) {
                 reader.cursor.acknowledge(record.offset());
                 queues.take(queue);
                 next(queue);
@@ -104,7 +101,7 @@ final class KeyDispatcher extends PartitionDispatcher {
     }
 
     private boolean readOn() {
-        int maxCursorBytes = context.parking.limits().cursorBytes();
+        int maxCursorBytes = context.maxCursorBytes();
         for (int i = 0; i < QUANTUM; i++) {
             // What a restart reads again is in the cursor already.
             boolean room =
@@ -129,7 +126,7 @@ final class KeyDispatcher extends PartitionDispatcher {
         if (queue == null && delayed.isEvicted(key)) {
             return true;
         }
-        boolean tight = !deferred.isEmpty() || context.isHalfFull();
+        boolean tight = !deferred.isEmpty() || context.readAhead.defers(context.pace.isLimited());
         if (!tight || (gapOf(key) == null && !defer(key, queue, record.offset(), false))) {
             enqueue(key, queue, record);
         } else {
@@ -141,9 +138,9 @@ final class KeyDispatcher extends PartitionDispatcher {
     /** Continues the scan of deferred records. */
     private boolean readDeferred() {
         for (int i = 0; i < QUANTUM; i++) {
-            long unread = reader.cursor.peek();
-            long offset = reader.cursor.nextUnacknowledged(deferred.scanPosition(), unread);
-            if (offset >= unread) {
+            long end = reader.cursor.peek();
+            long offset = reader.cursor.nextUnacknowledged(deferred.scanPosition(), end);
+            if (offset >= end) {
                 deferred.endScan(true);
                 break;
             }
@@ -194,16 +191,16 @@ final class KeyDispatcher extends PartitionDispatcher {
 
     /** Defers the record if its key or its consumer has enough queued. */
     private boolean defer(String key, @Nullable KeyQueue queue, long offset, boolean inScan) {
-        if (!context.isHalfFull()) {
+        boolean paced = context.pace.isLimited();
+        if (!context.readAhead.defers(paced)) {
             return false;
         }
-        boolean hot =
-                queue != null
-                        && (queue.state == KeyQueue.State.DELAYED
-                                || queue.queued() >= context.keyQuota());
         boolean ownGap = deferred.ofKey(key) != null;
-        if (hot || (ownGap && queue != null && isFull())) {
-            deferred.deferKey(key, offset, inScan);
+        if (queue != null
+                && (queue.state == KeyQueue.State.DELAYED
+                        || queue.queued() >= context.readAhead.keyQuota(paced)
+                        || (ownGap && isFull()))) {
+            deferred.deferKey(queue, offset, inScan);
             chargeDeferredKeys();
             return true;
         }
@@ -211,7 +208,7 @@ final class KeyDispatcher extends PartitionDispatcher {
         boolean saturated =
                 owner < 0
                         ? !context.skipsUnowned()
-                        : available.get(owner).size() >= context.ownerQuota();
+                        : available.get(owner).size() >= context.readAhead.ownerQuota(paced);
         if (ownGap || !(saturated || isFull())) {
             return false;
         }
@@ -220,8 +217,8 @@ final class KeyDispatcher extends PartitionDispatcher {
     }
 
     private void chargeDeferredKeys() {
-        charge((deferred.keys() - deferredKeys) * ENTRY_WEIGHT);
-        deferredKeys = deferred.keys();
+        charge(deferred.bytes() - deferredBytes);
+        deferredBytes = deferred.bytes();
     }
 
     private void enqueue(String key, @Nullable KeyQueue queue, StreamRecord record) {
@@ -229,13 +226,18 @@ final class KeyDispatcher extends PartitionDispatcher {
             begin(new KeyQueue(key, record.offset()), record);
         } else {
             queue.add(record.offset());
-            charge(1);
+            charge(ReadAhead.OFFSET_BYTES);
         }
     }
 
-    private void begin(KeyQueue queue, StreamRecord record) {
+    private void add(KeyQueue queue) {
         keys.put(queue.key, queue);
-        charge(ENTRY_WEIGHT);
+        queue.turn = ++lastTurn;
+        charge(ReadAhead.bytesOf(queue.key));
+    }
+
+    private void begin(KeyQueue queue, StreamRecord record) {
+        add(queue);
         int owner = context.consumers.ownerOf(queue.key);
         if (owner >= 0
                 && !isHeld(queue.key)
@@ -251,6 +253,7 @@ final class KeyDispatcher extends PartitionDispatcher {
 
     private void sendHead(KeyQueue queue, StreamRecord record, ConsumerState consumer) {
         queue.state = KeyQueue.State.IN_FLIGHT;
+        queue.turn = ++lastTurn;
         send(record, consumer, queue);
     }
 
@@ -271,7 +274,7 @@ final class KeyDispatcher extends PartitionDispatcher {
                 // At a limited pace the keys take turns, or one with a backlog would have it all.
                 available
                         .get(owner)
-                        .add(queue, context.pace.isLimited() ? ++lastRank : queue.head());
+                        .add(queue, context.pace.isLimited() ? queue.turn : queue.head());
             }
         } else if (!context.skipsUnowned()) {
             queue.state = KeyQueue.State.UNOWNED;
@@ -301,7 +304,7 @@ final class KeyDispatcher extends PartitionDispatcher {
 
     private boolean advance(KeyQueue queue) {
         boolean more = queue.advance();
-        charge(more ? -1 : -ENTRY_WEIGHT);
+        charge(more ? -ReadAhead.OFFSET_BYTES : -ReadAhead.bytesOf(queue.key));
         if (!more) {
             keys.remove(queue.key);
             deferred.drained(queue.key, true);
@@ -368,10 +371,10 @@ final class KeyDispatcher extends PartitionDispatcher {
     /** When the read-ahead is short, what is queued behind a delayed head is deferred again. */
     private void holdBack(KeyQueue queue) {
         int queued = queue.queued();
-        if (queued > 0 && context.isHalfFull()) {
-            deferred.reopenKey(queue.key, queue.truncate());
+        if (queued > 0 && context.readAhead.isHalfFull()) {
+            deferred.reopenKey(queue, queue.truncate());
             deferred.count(queue.key, queued);
-            charge(-queued);
+            charge((long) -queued * ReadAhead.OFFSET_BYTES);
             chargeDeferredKeys();
         }
         delayed.add(queue);
@@ -387,48 +390,42 @@ final class KeyDispatcher extends PartitionDispatcher {
 
     @Override
     void removed(StreamRecord record) {
-        if (!restore(record)) {
+        if (!delayed.restore(record)) {
             delayEnded(record.offset());
         }
     }
 
     @Override
     boolean takesDueJobs() {
-        boolean few = available.stream().mapToInt(AvailableKeys::retries).sum() < MAX_DUE;
+        int max = context.readAhead.dueJobs();
+        boolean few = available.stream().mapToInt(AvailableKeys::retries).sum() < max;
         boolean starved = available.stream().anyMatch(each -> each.retries() == 0);
-        return delayed.due() < MAX_DUE && (few || (starved && !context.isHalfFull()));
+        return delayed.due() < max
+                && (context.readAhead.isHalfFull() ? few && !available.isEmpty() : few || starved);
     }
 
     /** Drops all that is known of a key that has been evicted. */
     void forget(KeyQueue queue) {
         keys.remove(queue.key);
         deferred.forget(queue.key);
-        charge(-ENTRY_WEIGHT - queue.queued());
+        charge(-ReadAhead.bytesOf(queue.key) - (long) queue.queued() * ReadAhead.OFFSET_BYTES);
         chargeDeferredKeys();
     }
 
-    private boolean restoreDue() {
-        for (int i = 0; i < QUANTUM; i++) {
-            StreamRecord head = isFull() ? null : delayed.nextDue();
-            if (head == null || !restore(head)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** Takes back the evicted key that waits for this record; its later ones count as deferred. */
-    private boolean restore(StreamRecord head) {
-        if (!delayed.restore(head)) {
-            return false;
-        }
-        KeyQueue queue = new KeyQueue(head.key(), head.offset());
-        keys.put(queue.key, queue);
-        charge(ENTRY_WEIGHT);
-        deferred.reopenKey(queue.key, head.offset() + 1);
+    /** Takes back an evicted key; its later records count as deferred. */
+    void restored(KeyQueue queue) {
+        add(queue);
+        deferred.reopenKey(queue, queue.head() + 1);
         chargeDeferredKeys();
         offer(queue);
-        return true;
+    }
+
+    /** Takes a delayed key off the read-ahead, or puts it back. */
+    void setExempt(KeyQueue queue, boolean exempt) {
+        queue.exempt = exempt;
+        charge(exempt ? -ReadAhead.bytesOf(queue.key) : ReadAhead.bytesOf(queue.key));
+        deferred.setExempt(queue.key, exempt);
+        chargeDeferredKeys();
     }
 
     @Override
@@ -471,18 +468,10 @@ final class KeyDispatcher extends PartitionDispatcher {
         return true;
     }
 
-    /**
-     * The keys that have been read and are not in back-off, and those of the next unread records.
-     */
+    /** The keys that have been read and are not in back-off, and those of the next records. */
     @Override
     long runnable() {
-        long unread = reader.cursor.peek();
-        long end = Math.min(reader.partition.end(), unread + SAMPLED_RECORDS);
-        boolean fetching = unread < end && load(unread) == null;
-        sampledKeys = fetching ? sampledKeys : JobStatistics.unreadKeys(this, end, keys.keySet());
-        return Math.max(
-                fetching && keys.isEmpty() ? 1 : 0,
-                keys.size() + delayed.evicted() - suspended() + sampledKeys);
+        return unread.runnable(this, keys.keySet(), delayed.evicted());
     }
 
     @Override

@@ -15,6 +15,12 @@ final class KeyQueue {
     /** Orders the available keys of a consumer. */
     long rank;
 
+    /** Its place among the keys that take turns: behind all that were there at its last delivery. */
+    long turn;
+
+    /** It waits for a delay, and does not count as read-ahead. */
+    boolean exempt;
+
     private long head;
 
     /** The offsets behind the head, from {@link #from} to before {@link #to}. */

@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.dispatch;
 
+import io.rotamq.core.stream.memory.ReadAhead;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.pace.RetryRotation;
@@ -16,8 +17,8 @@ final class OffsetDispatcher extends PartitionDispatcher {
     /** Beyond so many delayed records, a retry may go to the consumer that failed it. */
     private static final int MAX_REMEMBERED = 1_024;
 
-    /** With so many retries available, due jobs stay on disk. */
-    private static final int MAX_DUE = 4_096;
+    /** With so many pages of due jobs available, the others stay on disk. */
+    private static final int MAX_DUE_PAGES = 4;
 
     /** An available record, and who had its last attempt, if that is known. */
     private record Retry(long offset, @Nullable ConsumerState consumer) {}
@@ -77,6 +78,12 @@ final class OffsetDispatcher extends PartitionDispatcher {
             cursor.take();
         }
         StreamRecord record = peek();
+        long next = cursor.peek();
+        if (record == null && next < cursor.next() && mayPass(next)) {
+            cursor.take();
+            postpone(next);
+            return true;
+        }
         if (record == null || cursor.isDelayed(record.offset())) {
             return record != null;
         }
@@ -93,6 +100,11 @@ final class OffsetDispatcher extends PartitionDispatcher {
 
     private boolean resend(Retry last) {
         StreamRecord record = load(last.offset);
+        if (record == null && mayPass(last.offset)) {
+            take(last);
+            postpone(last.offset);
+            return true;
+        }
         if (record == null) {
             return false;
         }
@@ -111,11 +123,17 @@ final class OffsetDispatcher extends PartitionDispatcher {
         return true;
     }
 
+    /** Whether later jobs go on without one that is not in the cache. */
+    private boolean mayPass(long offset) {
+        return context.definition().type() == SubscriptionType.SHARED
+                && reader.isUnreadable(offset);
+    }
+
     private void take(Retry next) {
         if (failed.poll() == null) {
             rotation.take(next.offset);
         }
-        charge(-ENTRY_WEIGHT);
+        charge(-ReadAhead.ENTRY_BYTES);
     }
 
     private @Nullable ConsumerState claim(@Nullable ConsumerState previous) {
@@ -190,7 +208,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
         int before = retrying();
         failed.removeIf(each -> !isRetained(each.offset));
         rotation.removeIf(offset -> !isRetained(offset));
-        charge((retrying() - before) * ENTRY_WEIGHT);
+        charge((long) (retrying() - before) * ReadAhead.ENTRY_BYTES);
         delayedBy.keySet().removeIf(offset -> !isRetained(offset));
     }
 
@@ -210,7 +228,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
         } else {
             failed.add(retry);
         }
-        charge(ENTRY_WEIGHT);
+        charge(ReadAhead.ENTRY_BYTES);
     }
 
     @Override
@@ -231,7 +249,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
     /** Where order is kept, nothing leaves before the last delay has ended. */
     @Override
     boolean takesDueJobs() {
-        return retrying() < MAX_DUE || context.definition().type() != SubscriptionType.SHARED;
+        return retrying() < MAX_DUE_PAGES * context.readAhead.dueJobs() || context.definition().type() != SubscriptionType.SHARED;
     }
 
     @Override
@@ -246,7 +264,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
 
     private boolean withdraw(long offset) {
         boolean found = rotation.remove(offset) || failed.removeIf(each -> each.offset == offset);
-        charge(found ? -ENTRY_WEIGHT : 0);
+        charge(found ? -ReadAhead.ENTRY_BYTES : 0);
         return found;
     }
 

@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.dispatch;
 
+import io.rotamq.core.stream.memory.ReadAhead;
 import io.rotamq.core.job.SuspectMark;
 import io.rotamq.core.retry.Suspicion;
 import io.rotamq.core.stream.failure.RedrivenJob;
@@ -19,13 +20,8 @@ abstract class PartitionDispatcher {
     /** Steps in one call of {@link #dispatch}, after which other partitions get a turn. */
     static final int QUANTUM = 32;
 
-    /** What a key or a failed record counts for in the read-ahead, relative to a queued offset. */
-    static final int ENTRY_WEIGHT = 5;
-
-    /**
-     * A partition may use this much read-ahead even if others have exhausted the subscription's.
-     */
-    private static final int MIN_READ_AHEAD = 1_024;
+    /** The delay of a job whose record the cold tier does not deliver now. */
+    private static final long UNREADABLE_MILLIS = 2_000;
 
     final SubscriptionContext context;
     final PartitionReader reader;
@@ -36,7 +32,7 @@ abstract class PartitionDispatcher {
 
     private int inFlight;
     private int suspended;
-    private int readAhead;
+    private long readAhead;
     private boolean closed;
 
     /**
@@ -118,8 +114,20 @@ abstract class PartitionDispatcher {
     }
 
     final boolean isFull() {
-        return readAhead >= MIN_READ_AHEAD
-                && context.readAhead >= SubscriptionContext.MAX_READ_AHEAD;
+        return context.readAhead.isFull(readAhead);
+    }
+
+    /** Whether keys take turns, and there is room to read on for further ones. */
+    final boolean seeksTurns() {
+        return context.pace.isLimited()
+                && context.readAhead.hasRoomForTurns(readAhead)
+                && reader.cursor.offsetBytes() < context.maxCursorBytes() / 2;
+    }
+
+    /** Lets an available record that cannot be read wait like a failed one, without an attempt. */
+    final void postpone(long offset) {
+        retries.supersede(offset);
+        reader.delays.add(offset, UNREADABLE_MILLIS);
     }
 
     final @Nullable StreamRecord load(long offset) {
@@ -168,7 +176,7 @@ abstract class PartitionDispatcher {
         inFlight--;
         context.pace.ended();
         suspended++;
-        charge(ENTRY_WEIGHT);
+        charge(ReadAhead.ENTRY_BYTES);
     }
 
     final void finish(RecordDelivery delivery) {
@@ -208,7 +216,7 @@ abstract class PartitionDispatcher {
             return false;
         }
         suspended++;
-        charge(ENTRY_WEIGHT);
+        charge(ReadAhead.ENTRY_BYTES);
         return true;
     }
 
@@ -249,15 +257,16 @@ abstract class PartitionDispatcher {
 
     private boolean resume() {
         suspended--;
-        charge(-ENTRY_WEIGHT);
+        charge(-ReadAhead.ENTRY_BYTES);
         context.wake.run();
         return !closed;
     }
 
-    final void charge(int weight) {
+    /** Counts bytes as read-ahead. */
+    final void charge(long bytes) {
         if (!closed) {
-            readAhead += weight;
-            context.readAhead += weight;
+            readAhead += bytes;
+            context.readAhead.add(bytes);
         }
     }
 

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 final class PartitionReader {
     static final long RETRY_MILLIS = 1_000;
 
+    /** After so long without an answer from the cold tier, other jobs go first. */
+    private static final long OVERDUE_MILLIS = 2_000;
+
     /** Records passed over in one call, so that a narrow filter cannot occupy the shard. */
     private static final int MAX_SKIPPED = 256;
 
@@ -34,7 +37,11 @@ final class PartitionReader {
     private final JobParker parker;
     private final SubscriptionContext context;
 
-    private boolean fetching;
+    /** Apart, so that the cold tier delays no local record. */
+    private final Fetcher local = new Fetcher();
+
+    private final Fetcher cold = new Fetcher();
+
     private boolean saving;
     private long savedRevision = -1;
     private long savedPosition;
@@ -84,15 +91,45 @@ final class PartitionReader {
     /** The record, or null while it is being fetched. */
     @Nullable StreamRecord load(long offset, Runnable fetched) {
         StreamRecord record = partition.cached(offset);
-        if (record == null && !fetching) {
-            fetching = true;
+        if (record == null) {
+            (isCold(offset) ? cold : local).fetch(offset, fetched);
+        }
+        return record;
+    }
+
+    /** Whether a record that {@link #load} lacks is in a cold tier that fails or does not answer. */
+    boolean isUnreadable(long offset) {
+        return cold.stalled && isCold(offset);
+    }
+
+    private boolean isCold(long offset) {
+        return offset < partition.log().offloadedBefore() && !cursor.isParked(offset);
+    }
+
+    /** Fetches from one tier, one read at a time. */
+    private final class Fetcher {
+        /** Numbers the reads. */
+        private long begun;
+
+        private boolean busy;
+
+        /** From a read that fails or is overdue until one succeeds. */
+        private boolean stalled;
+
+        void fetch(long offset, Runnable fetched) {
+            if (busy) {
+                return;
+            }
+            busy = true;
+            long read = ++begun;
             Runnable resume =
                     () -> {
-                        fetching = false;
+                        busy = false;
                         fetched.run();
                     };
             Consumer<StreamException> retry =
                     problem -> {
+                        stall(read);
                         context.storageFailed(problem);
                         context.after(RETRY_MILLIS, resume);
                     };
@@ -105,19 +142,29 @@ final class PartitionReader {
                                                 ? !cursor.isParked(offset)
                                                 : offset < partition.start();
                                 if (gone || partition.cached(offset) != null) {
+                                    stalled = false;
                                     resume.run();
                                 } else {
                                     retry.accept(missing(offset));
                                 }
                             },
                             retry);
+            if (isCold(offset)) {
+                context.after(OVERDUE_MILLIS, () -> stall(read));
+            }
             if (wasParked) {
                 parked.fetch(offset, ended);
             } else {
                 partition.fetch(offset, ended);
             }
         }
-        return record;
+
+        private void stall(long read) {
+            if (busy && read == begun && !stalled) {
+                stalled = true;
+                context.wake.run();
+            }
+        }
     }
 
     private StreamException missing(long offset) {
@@ -242,7 +289,7 @@ final class PartitionReader {
      * @param room how many more the subscription may park
      */
     void parkIfDue(long room) {
-        parker.tick(savedNext, cursor.delayed() > 0 || failing.size() > 0, room);
+        parker.tick(savedNext, cursor.delayed() > 0 || failing.size() > 0, room, context.maxCursorBytes());
     }
 
     /** The result is the position. */

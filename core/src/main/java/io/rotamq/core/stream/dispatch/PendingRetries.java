@@ -33,7 +33,7 @@ final class PendingRetries {
                                 delay,
                                 delivery.sentAt + delivery.expiry * 1_000 - context.loop.now());
         // However short its back-off, a job that keeps failing must not fill the read-ahead.
-        if (context.isHalfFull() && dispatcher.failsRepeatedly(delivery.offset)) {
+        if (context.readAhead.isHalfFull() && dispatcher.failsRepeatedly(delivery.offset)) {
             dispatcher.delay(delivery, Math.max(0, millis));
             return;
         }

@@ -1,5 +1,7 @@
 package io.rotamq.core.stream.dispatch;
 
+import io.rotamq.core.stream.memory.ReadAhead;
+import io.rotamq.core.stream.memory.GroupMemory;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.EventType;
@@ -28,19 +30,6 @@ import java.util.function.Consumer;
  */
 @SuppressWarnings("EnumOrdinal") // indexes an array that is never stored
 final class SubscriptionContext implements FailingJobs.Host {
-    /** Bound of all read-ahead, in queued offsets: some 12 MB of heap. */
-    static final int MAX_READ_AHEAD = 250_000;
-
-    /** What a key may have queued once half of the read-ahead is used, and at three quarters. */
-    private static final int KEY_QUOTA = 256;
-
-    private static final int LOW_KEY_QUOTA = 8;
-
-    /** The same for the available keys of a consumer. */
-    private static final int OWNER_QUOTA = 1_024;
-
-    private static final int LOW_OWNER_QUOTA = 32;
-
     private static final EventType STORAGE_FAILED = EventType.warning("stream_storage_failed");
 
     final EventLoop loop;
@@ -52,11 +41,8 @@ final class SubscriptionContext implements FailingJobs.Host {
     /** Asks for a round of dispatching. */
     final Runnable wake;
 
-    /** In queued offsets, over all partitions. */
-    int readAhead;
-
-    /** The keys that wait for a delay without counting as read-ahead, over all partitions. */
-    int exemptKeys;
+    final GroupMemory memory;
+    final ReadAhead readAhead;
 
     /** Both clocks as of this round, to spare a reading per message. */
     long now;
@@ -86,6 +72,8 @@ final class SubscriptionContext implements FailingJobs.Host {
         this.wake = wake;
         this.consumers = new Consumers(stream.partitions());
         this.parking = parking;
+        this.memory = new GroupMemory(parking.budget());
+        this.readAhead = memory.readAhead();
         this.pace = Objects.requireNonNullElseGet(group.pace(), () -> new LocalPace(loop));
     }
 
@@ -125,17 +113,14 @@ final class SubscriptionContext implements FailingJobs.Host {
         return definition.options();
     }
 
-    /** From then on, the records of keys and consumers that have their quota are deferred. */
-    boolean isHalfFull() {
-        return readAhead >= MAX_READ_AHEAD / 2;
+    /** The encoded size that the cursor of a partition may have. */
+    int maxCursorBytes() {
+        return memory.cursorBytes(parking.limits().cursorBytes());
     }
 
-    int keyQuota() {
-        return readAhead >= MAX_READ_AHEAD / 4 * 3 ? LOW_KEY_QUOTA : KEY_QUOTA;
-    }
-
-    int ownerQuota() {
-        return readAhead >= MAX_READ_AHEAD / 4 * 3 ? LOW_OWNER_QUOTA : OWNER_QUOTA;
+    @Override
+    public boolean hasTooManyGivenUpKeys() {
+        return memory.hasTooManyGivenUpKeys();
     }
 
     /** Whether the records of a key that no consumer takes are dropped now. */

@@ -67,6 +67,8 @@ public final class FailingJobs {
         EventLoop loop();
 
         void storageFailed(StreamException problem);
+
+        boolean hasTooManyGivenUpKeys();
     }
 
     public FailingJobs(Host host, OwnedLog log, LongPredicate isFinished) {
@@ -278,6 +280,9 @@ public final class FailingJobs {
 
     public void tick() {
         flush();
+        if (host.hasTooManyGivenUpKeys()) {
+            givenUp.shrink();
+        }
         // After a crash the cursor may pass a job without ever having read it.
         while (size() > 0 && isFinished.test(next(0))) {
             finished(next(0));

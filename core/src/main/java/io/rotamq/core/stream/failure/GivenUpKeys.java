@@ -28,6 +28,7 @@ public final class GivenUpKeys {
     /** Of a subscription, spread over its partitions: some 30 MB of heap. */
     private static final int MAX_KEYS = 250_000;
 
+    private static final int SHRINK_DIVISOR = 16;
     private static final long NONE = -1;
 
     private final long subscription;
@@ -90,13 +91,28 @@ public final class GivenUpKeys {
     /** Notes that the record has become a dead letter, and answers once that is committed. */
     public void add(StreamRecord record, JobId id, Callback<Boolean> then) {
         store(Rendezvous.hash(record.key()), new Mark(id, record.offset(), NONE));
-        if (marks.size() > limit) {
+        forgetOldest(marks.size() - limit);
+        writer.commit(then);
+    }
+
+    public int size() {
+        return marks.size();
+    }
+
+    /** Makes room for the keys of other partitions and groups. */
+    void shrink() {
+        forgetOldest(Math.ceilDiv(marks.size(), SHRINK_DIVISOR));
+    }
+
+    private void forgetOldest(int keys) {
+        for (int i = 0; i < keys; i++) {
             long oldest = marks.firstEntry().getKey();
             forget(oldest);
             ended.add(oldest);
+        }
+        if (keys > 0) {
             forgot.run();
         }
-        writer.commit(then);
     }
 
     /** For a record that is being sent: the id of its key's previous job, if that was given up. */

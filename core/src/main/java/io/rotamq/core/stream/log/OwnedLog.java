@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.log;
 
+import io.rotamq.core.retry.DeadLetter;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.port.Store;
@@ -54,12 +55,43 @@ public final class OwnedLog {
     }
 
     void append(List<byte[]> records, Callback<Long> then) {
-        log.append(epoch, records, answer(then));
+        if (areDeadLetters(records)) {
+            append(new Log.Append(records, Map.of(), List.of()), then);
+        } else {
+            log.append(epoch, records, answer(provingSpace(then)));
+        }
     }
 
     /** The log of an open partition takes records only through that {@link Partition}. */
     public void append(Log.Append append, Callback<Long> then) {
-        log.append(epoch, append, answer(append.rows().isEmpty() ? then : watched(append, then)));
+        Callback<Long> done = append.rows().isEmpty() ? then : watched(append, then);
+        if (areDeadLetters(append.records())) {
+            log.append(epoch, append.freeingSpace(), answer(done));
+        } else {
+            log.append(
+                    epoch, append, answer(append.records().isEmpty() ? done : provingSpace(done)));
+        }
+    }
+
+    /** Their jobs can leave their own streams only once these are stored. */
+    private static boolean areDeadLetters(List<byte[]> records) {
+        for (byte[] bytes : records) {
+            StreamRecord record = new StreamRecord(0, bytes);
+            if (!record.isExempt() || !record.publisher().equals(DeadLetter.CLIENT_ID)) {
+                return false;
+            }
+        }
+        return !records.isEmpty();
+    }
+
+    private Callback<Long> provingSpace(Callback<Long> then) {
+        return !full
+                ? then
+                : then.after(
+                        first -> {
+                            full = false;
+                            then.done(first);
+                        });
     }
 
     private Callback<Long> watched(Log.Append append, Callback<Long> then) {
@@ -126,7 +158,12 @@ public final class OwnedLog {
         };
     }
 
-    /** Whether the latest refusal was for a nearly full disk. */
+    /** As {@link Log#offloadedBefore}. */
+    public long offloadedBefore() {
+        return log.offloadedBefore();
+    }
+
+    /** Whether the latest refusal was for a nearly full disk, and no publish was stored since. */
     public boolean wasFull() {
         return full;
     }

@@ -28,6 +28,10 @@ public final class DefaultDeadLetters {
 
     private DefaultDeadLetters() {}
 
+    public static boolean isIt(StreamDefinition stream) {
+        return stream.topics().equals(List.of(FILTER));
+    }
+
     /** The catalog with this stream. */
     public static Catalog addTo(Catalog catalog, long maxBytes) {
         return catalog.capturing(TOPIC).isPresent()
@@ -51,6 +55,6 @@ public final class DefaultDeadLetters {
     public static boolean isAllOf(Catalog catalog) {
         return catalog.streams().stream()
                 .allMatch(
-                        each -> each.topics().equals(List.of(FILTER)) || DelayedStream.isIt(each));
+                        each -> isIt(each) || DelayedStream.isIt(each));
     }
 }

@@ -32,6 +32,11 @@ public final class EvictedKeys {
     private static final int BATCH_KEYS = 4_096;
     private static final int BATCH_CHARS = 128 << 10;
 
+    /** Small, since every partition of every group may be looking keys up. */
+    private static final int LOOKUP_CHARS = 16 << 10;
+
+    private static final int KNOWN_KEYS = 1_024;
+
     private final OwnedLog log;
     private final long subscription;
     private final Owner owner;
@@ -44,6 +49,10 @@ public final class EvictedKeys {
     private final Map<String, Long> known = new HashMap<>();
 
     private int knownChars;
+
+    /** Since the last tick. */
+    private boolean lookedUp;
+
     private @Nullable Map<String, Long> lookingUp;
     private boolean writing;
 
@@ -136,7 +145,7 @@ public final class EvictedKeys {
         Map<String, Long> found = new LinkedHashMap<>();
         int chars = 0;
         for (String key : keys) {
-            if (chars < BATCH_CHARS && found.putIfAbsent(key, NONE) == null) {
+            if (chars < LOOKUP_CHARS && found.putIfAbsent(key, NONE) == null) {
                 chars += key.length();
             }
         }
@@ -158,16 +167,25 @@ public final class EvictedKeys {
             // An eviction since the read began is more recent.
             found.replace(key, NONE, ByteBuffer.wrap(row.value()).getLong());
         }
-        if (known.size() > BATCH_KEYS || knownChars > BATCH_CHARS) {
-            known.clear();
-            knownChars = 0;
+        if (known.size() > KNOWN_KEYS || knownChars > 2 * LOOKUP_CHARS) {
+            clearKnown();
         }
+        lookedUp = true;
         known.putAll(found);
         found.keySet().forEach(key -> knownChars += key.length());
         owner.resume();
     }
 
+    private void clearKnown() {
+        known.clear();
+        knownChars = 0;
+    }
+
     public void tick() {
+        if (!lookedUp && knownChars > KNOWN_KEYS) {
+            clearKnown();
+        }
+        lookedUp = false;
         if (failed) {
             failed = false;
             owner.resume();

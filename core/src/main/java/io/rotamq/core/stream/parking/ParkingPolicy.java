@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.parking;
 
+import io.rotamq.core.stream.memory.DispatchBudget;
 import io.rotamq.mqtt.Internal;
 import java.util.function.IntPredicate;
 
@@ -11,9 +12,11 @@ public final class ParkingPolicy {
 
     private final IntPredicate allNodesHave;
     private volatile Limits limits = Limits.DEFAULTS;
+    private volatile DispatchBudget budget = DispatchBudget.of(0);
 
     /**
-     * The thresholds of one subscription.
+     * The thresholds of one subscription. The node's {@link DispatchBudget} may lower the last
+     * three.
      *
      * @param finishedBehind so many finished records behind an unfinished job get it parked
      * @param cursorBytes bounds the unfinished offsets in a partition's cursor
@@ -39,6 +42,15 @@ public final class ParkingPolicy {
 
     public Limits limits() {
         return limits;
+    }
+
+    public DispatchBudget budget() {
+        return budget;
+    }
+
+    /** Applies to the subscriptions that start afterwards. */
+    public void budget(DispatchBudget next) {
+        budget = next;
     }
 
     /** Lets a simulation reach with a few jobs what otherwise takes millions. */

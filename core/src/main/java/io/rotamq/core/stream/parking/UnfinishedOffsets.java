@@ -78,12 +78,13 @@ public final class UnfinishedOffsets {
     }
 
     /**
-     * The offset before which parking frees the most records for those that it copies; 0 if it
-     * would copy more than it frees, or free fewer than {@code finished}.
+     * The offset before which parking frees the most records for those that it copies; 0 if that
+     * is not worth the copies, or it would free fewer than {@code finished}.
      *
      * @param end no offset from here on may be parked
+     * @param worth how many copies a freed record makes up for
      */
-    long worthParkingBefore(long end, long finished) {
+    long worthParkingBefore(long end, long finished, int worth) {
         long first = firstInLog(NONE);
         long best = 0;
         long bestGain = 0;
@@ -92,9 +93,9 @@ public final class UnfinishedOffsets {
             copied += Long.bitCount(inLog.word(at));
             at = Math.min(nextWord(at), end);
             long freed = at - first - copied;
-            if (freed >= finished && freed - copied > bestGain) {
+            if (freed >= finished && freed * worth - copied > bestGain) {
                 best = at;
-                bestGain = freed - copied;
+                bestGain = freed * worth - copied;
             }
         }
         return best;
