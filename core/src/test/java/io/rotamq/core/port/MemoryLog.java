@@ -27,7 +27,7 @@ public final class MemoryLog implements Log {
     private final List<Runnable> hanging = new ArrayList<>();
     private ColdTier coldTier = ColdTier.ANSWERS;
     private long offloadedBefore;
-    private boolean shortOfSpace;
+    private Space space = Space.AMPLE;
     private long owner;
     private long end;
     private @Nullable Failure failure;
@@ -390,13 +390,8 @@ public final class MemoryLog implements Log {
         answer.refused(broken == null ? new Refusal.Fenced(owner) : new Refusal.Failed(broken));
     }
 
-    /** Refuses records and rows as a nearly full disk does, or takes them again. */
-    public void setShortOfSpace(boolean value) {
-        shortOfSpace = value;
-    }
-
     private boolean refusesForSpace(Append append, Answer answer) {
-        boolean refused = shortOfSpace && !append.essential() && !append.freesSpace();
+        boolean refused = space == Space.NEARLY_FULL && !append.essential() && !append.freesSpace();
         if (refused) {
             answer.refused(new Refusal.Failed(new Failure(Failure.Cause.NEARLY_FULL, "no space")));
         }
@@ -424,6 +419,15 @@ public final class MemoryLog implements Log {
     @Override
     public long offloadedBefore() {
         return offloadedBefore;
+    }
+
+    @Override
+    public Space space() {
+        return space;
+    }
+
+    public void space(Space left) {
+        space = left;
     }
 
     /** Undoes {@link #fail}. */

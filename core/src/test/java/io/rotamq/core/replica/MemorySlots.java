@@ -1,5 +1,6 @@
 package io.rotamq.core.replica;
 
+import java.lang.reflect.InvocationHandler;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.port.MemoryLog;
 import io.rotamq.core.port.MemoryStore;
@@ -179,6 +180,9 @@ public final class MemorySlots {
                         (self, method, arguments) -> {
                             if (method.getName().equals("untiered")) {
                                 return self;
+                            }
+                            if (arguments == null && method.isDefault()) {
+                                return InvocationHandler.invokeDefault(self, method);
                             }
                             handler.accept(method, arguments);
                             return null;

@@ -1,5 +1,6 @@
 package io.rotamq.core.stream;
 
+import io.rotamq.core.port.Log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.GroupOption;
@@ -168,7 +169,7 @@ class JobIsolationTest {
 
     private void fillDisk() {
         world.store.setFreeBytes(0);
-        world.logs.values().forEach(log -> log.setShortOfSpace(true));
+        world.logs.values().forEach(log -> log.space(Log.Space.NEARLY_FULL));
     }
 
     private MemoryLog log() {

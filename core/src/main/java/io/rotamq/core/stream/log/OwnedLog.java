@@ -58,19 +58,14 @@ public final class OwnedLog {
         if (areDeadLetters(records)) {
             append(new Log.Append(records, Map.of(), List.of()), then);
         } else {
-            log.append(epoch, records, answer(provingSpace(then)));
+            log.append(epoch, records, answer(then));
         }
     }
 
     /** The log of an open partition takes records only through that {@link Partition}. */
     public void append(Log.Append append, Callback<Long> then) {
         Callback<Long> done = append.rows().isEmpty() ? then : watched(append, then);
-        if (areDeadLetters(append.records())) {
-            log.append(epoch, append.freeingSpace(), answer(done));
-        } else {
-            log.append(
-                    epoch, append, answer(append.records().isEmpty() ? done : provingSpace(done)));
-        }
+        log.append(epoch, areDeadLetters(append.records()) ? append.freeingSpace() : append, answer(done));
     }
 
     /** Their jobs can leave their own streams only once these are stored. */
@@ -82,16 +77,6 @@ public final class OwnedLog {
             }
         }
         return !records.isEmpty();
-    }
-
-    private Callback<Long> provingSpace(Callback<Long> then) {
-        return !full
-                ? then
-                : then.after(
-                        first -> {
-                            full = false;
-                            then.done(first);
-                        });
     }
 
     private Callback<Long> watched(Log.Append append, Callback<Long> then) {
@@ -163,7 +148,12 @@ public final class OwnedLog {
         return log.offloadedBefore();
     }
 
-    /** Whether the latest refusal was for a nearly full disk, and no publish was stored since. */
+    /** As {@link Log#space}. */
+    public Log.Space space() {
+        return log.space();
+    }
+
+    /** Whether the latest refusal was for a nearly full disk. */
     public boolean wasFull() {
         return full;
     }

@@ -97,7 +97,7 @@ public final class JobParker {
             oldest = first;
             oldestSince = now;
         }
-        boolean full = loop.storage().isNearlyFull() || jobs.partition.log().wasFull();
+        boolean full = jobs.partition.log().space() != Log.Space.AMPLE;
         mustBeTrimmed = full ? mustBeTrimmed : -1;
         boolean stuck = first >= 0 && (failing || now - oldestSince >= STUCK_MILLIS);
         if (!stuck
