@@ -1,6 +1,5 @@
 package io.rotamq.core.loop;
 
-import io.rotamq.mqtt.Internal;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.share.MessageStore;
 import org.jspecify.annotations.Nullable;
@@ -37,12 +36,6 @@ public final class ShardStorage {
     /** Whether new persistent state may be accepted. */
     public boolean canStore() {
         return journal == null || journal.accepts();
-    }
-
-    /** Whether the store works, but takes nothing new for lack of space. */
-    @Internal
-    public boolean isNearlyFull() {
-        return !canStore() && !hasFailed() && !isUnavailable();
     }
 
     /** Whether the store has failed, which lasts until a restart. */

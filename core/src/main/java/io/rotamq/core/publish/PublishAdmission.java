@@ -1,10 +1,10 @@
 package io.rotamq.core.publish;
 
-import io.rotamq.core.retry.DeadLetter;
 import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.loop.ShardStorage;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.publish.PublishResult.Refused;
+import io.rotamq.core.retry.DeadLetter;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Dispatcher;
 import io.rotamq.core.share.Group;

@@ -1,6 +1,5 @@
 package io.rotamq.core.stream;
 
-import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Logs;
@@ -19,6 +18,7 @@ import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
@@ -160,7 +160,9 @@ final class StandaloneStreams implements StreamBackend {
         Map<Long, Running> created = new LinkedHashMap<>();
         for (StreamDefinition next : changed) {
             Running stream = running.get(next.id());
-            if (stream == null && state instanceof Store.State.NearlyFull && !DefaultDeadLetters.isIt(next)) {
+            if (stream == null
+                    && state instanceof Store.State.NearlyFull
+                    && !DefaultDeadLetters.isIt(next)) {
                 throw StreamException.unavailable(
                         "the disk is nearly full: stream " + next.name() + " is not created");
             }

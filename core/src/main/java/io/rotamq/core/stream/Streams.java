@@ -1,6 +1,5 @@
 package io.rotamq.core.stream;
 
-import io.rotamq.core.stream.memory.DispatchBudget;
 import io.rotamq.core.index.TopicTrie;
 import io.rotamq.core.port.Logs;
 import io.rotamq.core.port.Store;
@@ -14,6 +13,7 @@ import io.rotamq.core.stream.gate.WaitingKey;
 import io.rotamq.core.stream.jobs.JobReply;
 import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.log.RecordCache;
+import io.rotamq.core.stream.memory.DispatchBudget;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;

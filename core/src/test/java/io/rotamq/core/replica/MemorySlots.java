@@ -1,9 +1,9 @@
 package io.rotamq.core.replica;
 
-import java.lang.reflect.InvocationHandler;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.port.MemoryLog;
 import io.rotamq.core.port.MemoryStore;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;

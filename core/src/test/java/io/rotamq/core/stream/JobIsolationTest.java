@@ -1,10 +1,10 @@
 package io.rotamq.core.stream;
 
-import io.rotamq.core.port.Log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
+import io.rotamq.core.port.Log;
 import io.rotamq.core.port.MemoryLog;
 import io.rotamq.core.port.MemoryLog.ColdTier;
 import io.rotamq.core.port.RetryPolicy;

@@ -1,7 +1,6 @@
 package io.rotamq.core.stream;
 
 import static java.util.stream.Collectors.groupingBy;
-import io.rotamq.core.stream.memory.DispatchBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -10,6 +9,7 @@ import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
+import io.rotamq.core.stream.memory.DispatchBudget;
 import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.Comparator;
 import java.util.List;
@@ -103,9 +103,16 @@ class PaceTest {
 
         world.pass(45_000);
 
-        assertThat(seen().stream().filter(job -> !job.key().equals("new")).collect(groupingBy(Seen::key)))
+        assertThat(
+                        seen().stream()
+                                .filter(job -> !job.key().equals("new"))
+                                .collect(groupingBy(Seen::key)))
                 .hasSize(30)
-                .allSatisfy((_, jobs) -> assertThat(jobs).hasSizeBetween(29, 33).allMatch(job -> job.sequence() == jobs.indexOf(job)));
+                .allSatisfy(
+                        (_, jobs) ->
+                                assertThat(jobs)
+                                        .hasSizeBetween(29, 33)
+                                        .allMatch(job -> job.sequence() == jobs.indexOf(job)));
     }
 
     @Test

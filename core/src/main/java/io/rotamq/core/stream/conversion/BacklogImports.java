@@ -1,7 +1,5 @@
 package io.rotamq.core.stream.conversion;
 
-import java.util.List;
-import java.util.ArrayList;
 import io.rotamq.core.stream.binding.GroupHost;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
@@ -10,6 +8,8 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition.Backlog;
 import io.rotamq.mqtt.Internal;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;

@@ -135,10 +135,7 @@ final class DelayedJobs {
         partition
                 .log()
                 .scanRows(
-                        rest,
-                        PAGE_ROWS,
-                        PAGE_BYTES,
-                        then.after(rows -> loaded(rest, rows, then)));
+                        rest, PAGE_ROWS, PAGE_BYTES, then.after(rows -> loaded(rest, rows, then)));
     }
 
     private void loaded(RowRange range, List<Log.Row> rows, Callback<Boolean> then) {

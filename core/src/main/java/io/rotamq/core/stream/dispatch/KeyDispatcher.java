@@ -1,7 +1,7 @@
 package io.rotamq.core.stream.dispatch;
 
-import io.rotamq.core.stream.memory.ReadAhead;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.stream.memory.ReadAhead;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionStatus;

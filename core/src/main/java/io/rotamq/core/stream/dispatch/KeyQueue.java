@@ -15,7 +15,9 @@ final class KeyQueue {
     /** Orders the available keys of a consumer. */
     long rank;
 
-    /** Its place among the keys that take turns: behind all that were there at its last delivery. */
+    /**
+     * Its place among the keys that take turns: behind all that were there at its last delivery.
+     */
     long turn;
 
     /** It waits for a delay, and does not count as read-ahead. */

@@ -249,7 +249,8 @@ final class OffsetDispatcher extends PartitionDispatcher {
     /** Where order is kept, nothing leaves before the last delay has ended. */
     @Override
     boolean takesDueJobs() {
-        return retrying() < MAX_DUE_PAGES * context.readAhead.dueJobs() || context.definition().type() != SubscriptionType.SHARED;
+        return retrying() < MAX_DUE_PAGES * context.readAhead.dueJobs()
+                || context.definition().type() != SubscriptionType.SHARED;
     }
 
     @Override

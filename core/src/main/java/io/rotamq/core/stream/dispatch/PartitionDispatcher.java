@@ -1,9 +1,9 @@
 package io.rotamq.core.stream.dispatch;
 
-import io.rotamq.core.stream.memory.ReadAhead;
 import io.rotamq.core.job.SuspectMark;
 import io.rotamq.core.retry.Suspicion;
 import io.rotamq.core.stream.failure.RedrivenJob;
+import io.rotamq.core.stream.memory.ReadAhead;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionStatus;

@@ -97,7 +97,9 @@ final class PartitionReader {
         return record;
     }
 
-    /** Whether a record that {@link #load} lacks is in a cold tier that fails or does not answer. */
+    /**
+     * Whether a record that {@link #load} lacks is in a cold tier that fails or does not answer.
+     */
     boolean isUnreadable(long offset) {
         return cold.stalled && isCold(offset);
     }
@@ -289,7 +291,11 @@ final class PartitionReader {
      * @param room how many more the subscription may park
      */
     void parkIfDue(long room) {
-        parker.tick(savedNext, cursor.delayed() > 0 || failing.size() > 0, room, context.maxCursorBytes());
+        parker.tick(
+                savedNext,
+                cursor.delayed() > 0 || failing.size() > 0,
+                room,
+                context.maxCursorBytes());
     }
 
     /** The result is the position. */

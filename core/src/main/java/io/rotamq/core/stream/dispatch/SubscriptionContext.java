@@ -1,7 +1,5 @@
 package io.rotamq.core.stream.dispatch;
 
-import io.rotamq.core.stream.memory.ReadAhead;
-import io.rotamq.core.stream.memory.GroupMemory;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.EventType;
@@ -9,6 +7,8 @@ import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings.UnmatchedKeys;
 import io.rotamq.core.stream.failure.FailingJobs;
+import io.rotamq.core.stream.memory.GroupMemory;
+import io.rotamq.core.stream.memory.ReadAhead;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;

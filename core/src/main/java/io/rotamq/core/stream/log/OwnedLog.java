@@ -1,9 +1,9 @@
 package io.rotamq.core.stream.log;
 
-import io.rotamq.core.retry.DeadLetter;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.port.Store;
+import io.rotamq.core.retry.DeadLetter;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
@@ -65,7 +65,10 @@ public final class OwnedLog {
     /** The log of an open partition takes records only through that {@link Partition}. */
     public void append(Log.Append append, Callback<Long> then) {
         Callback<Long> done = append.rows().isEmpty() ? then : watched(append, then);
-        log.append(epoch, areDeadLetters(append.records()) ? append.freeingSpace() : append, answer(done));
+        log.append(
+                epoch,
+                areDeadLetters(append.records()) ? append.freeingSpace() : append,
+                answer(done));
     }
 
     /** Their jobs can leave their own streams only once these are stored. */

@@ -53,8 +53,6 @@ public final class DefaultDeadLetters {
      * has not chosen to use any.
      */
     public static boolean isAllOf(Catalog catalog) {
-        return catalog.streams().stream()
-                .allMatch(
-                        each -> isIt(each) || DelayedStream.isIt(each));
+        return catalog.streams().stream().allMatch(each -> isIt(each) || DelayedStream.isIt(each));
     }
 }

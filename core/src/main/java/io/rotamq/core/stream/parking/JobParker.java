@@ -210,7 +210,9 @@ public final class JobParker {
                                         .forEach(record -> unfinished.park(record.offset()));
                                 readFrom(next);
                             });
-            jobs.partition.log().append(new Log.Append(List.of(), Map.of(), rows).freeingSpace(), written);
+            jobs.partition
+                    .log()
+                    .append(new Log.Append(List.of(), Map.of(), rows).freeingSpace(), written);
         }
 
         private boolean isUnfinished(StreamRecord record) {

@@ -78,8 +78,8 @@ public final class UnfinishedOffsets {
     }
 
     /**
-     * The offset before which parking frees the most records for those that it copies; 0 if that
-     * is not worth the copies, or it would free fewer than {@code finished}.
+     * The offset before which parking frees the most records for those that it copies; 0 if that is
+     * not worth the copies, or it would free fewer than {@code finished}.
      *
      * @param end no offset from here on may be parked
      * @param worth how many copies a freed record makes up for
