@@ -287,7 +287,7 @@ components:
           type: string
           enum: [no_workers, stuck_job, lagging, paused, disk_quota, dead_letters, dead_letters_unreachable, rejections_discarded,
                  partitions_unavailable, leader_busy, unmatched_rule, dead_letters_expiring, moving_backlog, keys_stopped, stream_limit,
-                 messages_rejected, ids_missing, failing_jobs]
+                 messages_rejected, ids_missing, key_missing, key_constant, keys_unmatched, failing_jobs]
         text: {type: string}
         fix: {type: string}
     GroupSettings:

@@ -433,7 +433,8 @@ public final class ConnectHandler {
                 new Session.ClientLimits(
                         requested.receiveMaximum(),
                         requested.maximumPacketSize(),
-                        connect.version().isV5()),
+                        connect.version().isV5(),
+                        ConnectPolicy.concurrency(connect)),
                 policy.keepAlive(connect));
     }
 }

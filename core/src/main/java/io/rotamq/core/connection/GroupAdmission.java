@@ -15,6 +15,7 @@ import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Roster;
+import io.rotamq.core.strategy.RoutingKeys;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.List;
@@ -200,7 +201,7 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
 
     private List<String> olderNodes(ChoiceRequest.Asked asked) {
         return cluster != null && asked.key() instanceof RoutingKey.Json
-                ? cluster.nodesBelow(RoutingKey.Json.FEATURE_LEVEL)
+                ? cluster.nodesBelow(RoutingKeys.featureLevel(asked.key()))
                 : List.of();
     }
 

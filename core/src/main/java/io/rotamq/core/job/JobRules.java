@@ -13,6 +13,8 @@ import io.rotamq.core.stream.model.SubscriptionType;
  * @param explicit whether every member must settle explicitly
  * @param ordered whether a member's keys or partitions move only when it is gone
  * @param sequential whether a member must get the jobs of a partition in their order
+ * @param prefetch whether a member may hold jobs that it cannot start yet. Under {@code
+ *     max-running} they would take the places of jobs that another member could run.
  */
 public record JobRules(
         long streamId,
@@ -20,9 +22,10 @@ public record JobRules(
         int maxInflight,
         boolean explicit,
         boolean ordered,
-        boolean sequential) {
+        boolean sequential,
+        boolean prefetch) {
 
-    public static final JobRules NONE = new JobRules(0, 0, 0, false, false, false);
+    public static final JobRules NONE = new JobRules(0, 0, 0, false, false, false, true);
 
     public static JobRules of(long streamId, SubscriptionDefinition subscription) {
         return new JobRules(
@@ -32,6 +35,7 @@ public record JobRules(
                 subscription.get(GroupOption.SETTLE) == Settle.EXPLICIT,
                 subscription.type() != SubscriptionType.SHARED,
                 subscription.type() == SubscriptionType.FAILOVER
-                        || subscription.type() == SubscriptionType.EXCLUSIVE);
+                        || subscription.type() == SubscriptionType.EXCLUSIVE,
+                subscription.get(GroupOption.MAX_RUNNING) == 0);
     }
 }

@@ -5,23 +5,68 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.rotamq.mqtt.Internal;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** The names that lead to a member of nested objects, written with dots. Immutable. */
+/**
+ * The steps that lead to a value in nested objects and arrays, such as {@code values[0].id} or
+ * {@code values.0.id}. Immutable.
+ */
 @Internal
 public final class JsonPath {
     /** Of objects and arrays in a payload, and so of a path. */
     public static final int MAX_DEPTH = 32;
 
-    private static final int MAX_LENGTH = 1_000;
+    /** The feature level from which a node looks into arrays. */
+    public static final int INDEX_LEVEL = 4;
 
-    /** In UTF-8, from the outermost. */
-    final byte[][] names;
+    static final int NO_INDEX = -1;
+
+    private static final int MAX_LENGTH = 1_000;
+    private static final Pattern NUMBER = Pattern.compile("[0-9]{1,6}");
+    private static final Pattern INDEXED = Pattern.compile("([^\\[\\]]*)((?:\\[[0-9]{1,6}])++)");
+
+    /**
+     * A member of an object or, if its name is a number, an element of an array.
+     *
+     * @param name in UTF-8
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Step(byte[] name, int index) {
+        static Step of(String name) {
+            return new Step(
+                    name.getBytes(UTF_8),
+                    NUMBER.matcher(name).matches() ? Integer.parseInt(name) : NO_INDEX);
+        }
+    }
+
+    /** From the outermost, with any brackets as parts of the names, which some payloads have. */
+    final Step[] literal;
+
+    /** The same with brackets as indexes; empty if there are none. */
+    final Step[] indexed;
 
     public JsonPath(String field) {
-        names =
-                Arrays.stream(field.split("\\.", -1))
-                        .map(name -> name.getBytes(UTF_8))
-                        .toArray(byte[][]::new);
+        List<String> names = List.of(field.split("\\.", -1));
+        List<String> split = names.stream().flatMap(JsonPath::withoutBrackets).toList();
+        literal = steps(names);
+        indexed = steps(split.equals(names) ? List.of() : split);
+    }
+
+    private static Stream<String> withoutBrackets(String name) {
+        return INDEXED.matcher(name).matches()
+                ? Arrays.stream(name.split("[\\[\\]]+")).filter(part -> !part.isEmpty())
+                : Stream.of(name);
+    }
+
+    private static Step[] steps(List<String> names) {
+        return names.stream().map(Step::of).toArray(Step[]::new);
+    }
+
+    /** Whether it can lead into an array. */
+    public boolean hasIndex() {
+        return indexed.length > 0
+                || Arrays.stream(literal).anyMatch(step -> step.index != NO_INDEX);
     }
 
     public static boolean isValid(String field) {

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * Finds one member of a JSON object in a single pass, without recursion. It reads no further than
- * that member, and does not validate the values that it skips. Of equal names, the first counts.
+ * Finds one value in a JSON text, without recursion. It reads no further than that value, and does
+ * not validate the values that it skips. Of equal names, the first counts.
  */
 @Internal
 public final class JsonScanner {
@@ -20,7 +20,7 @@ public final class JsonScanner {
     private static final String ESCAPES = "\"\\/bfnrt";
     private static final String ESCAPED = "\"\\/\b\f\n\r\t";
 
-    private final byte[][] path;
+    private final JsonPath path;
     private byte[] in = new byte[0];
     private int at;
     private int limit;
@@ -28,11 +28,16 @@ public final class JsonScanner {
     private int valueEnd;
 
     public JsonScanner(JsonPath path) {
-        this.path = path.names;
+        this.path = path;
     }
 
     /** Whether the payload, which ends with the array, has the member as a string or a number. */
     public boolean find(byte[] bytes, int from) {
+        return find(path.literal, bytes, from)
+                || (path.indexed.length > 0 && find(path.indexed, bytes, from));
+    }
+
+    private boolean find(JsonPath.Step[] steps, byte[] bytes, int from) {
         in = bytes;
         limit = (int) Math.min(bytes.length, (long) from + MAX_BYTES);
         int mark = Math.min(limit, from + BYTE_ORDER_MARK.length);
@@ -40,8 +45,9 @@ public final class JsonScanner {
                 Arrays.equals(in, from, mark, BYTE_ORDER_MARK, 0, BYTE_ORDER_MARK.length)
                         ? mark
                         : from;
-        for (int depth = 0; depth < path.length; depth++) {
-            if (!enter(path[depth], depth + 1)) {
+        for (int depth = 0; depth < steps.length; depth++) {
+            JsonPath.Step step = steps[depth];
+            if (!(take('[') ? enter(step.index(), depth + 1) : enter(step.name(), depth + 1))) {
                 return false;
             }
         }
@@ -63,6 +69,16 @@ public final class JsonScanner {
 
     public int end() {
         return valueEnd;
+    }
+
+    /** Moves from the first element of an array to another. */
+    private boolean enter(int index, int depth) {
+        for (int i = 0; i < index; i++) {
+            if (!skipValue(depth) || !take(',')) {
+                return false;
+            }
+        }
+        return index != JsonPath.NO_INDEX;
     }
 
     /** Moves from the start of an object to the value of its member. */

@@ -34,7 +34,7 @@ public sealed interface RoutingKey {
     /**
      * A string or number in a JSON payload.
      *
-     * @param field with dots for nesting
+     * @param field with dots for nesting, and indexes into arrays
      */
     @Internal
     record Json(String field) implements RoutingKey {

@@ -256,7 +256,8 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
     }
 
     /** The limits that a client set in its CONNECT. */
-    public record ClientLimits(int receiveMaximum, long maximumPacketSize, boolean mqtt5) {}
+    public record ClientLimits(
+            int receiveMaximum, long maximumPacketSize, boolean mqtt5, int concurrency) {}
 
     /**
      * Attaches a connection after its CONNACK. Unacknowledged deliveries are resent first, then
@@ -272,7 +273,8 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
                         window,
                         limits.maximumPacketSize(),
                         limits.receiveMaximum(),
-                        limits.mqtt5());
+                        limits.mqtt5(),
+                        limits.concurrency());
         persistent = expiryInterval() > 0;
         outbox.attach(connection, window);
         online = true;

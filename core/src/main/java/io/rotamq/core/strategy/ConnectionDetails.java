@@ -10,6 +10,7 @@ import io.rotamq.mqtt.Internal;
  * @param maximumPacketSize the client's Maximum Packet Size, in bytes
  * @param receiveMaximum the client's own limit, up to which the window may be widened
  * @param mqtt5 whether deliveries can carry properties; false if that is not known
+ * @param concurrency how many jobs the client says it can run at once; 0 if it does not say
  */
 @Internal
 public record ConnectionDetails(
@@ -17,7 +18,8 @@ public record ConnectionDetails(
         int window,
         long maximumPacketSize,
         int receiveMaximum,
-        boolean mqtt5) {
+        boolean mqtt5,
+        int concurrency) {
 
     /** For a client that does not limit the size of packets. */
     public ConnectionDetails(String remoteAddress, int window) {
@@ -26,7 +28,7 @@ public record ConnectionDetails(
 
     /** For a window that cannot be widened. */
     public ConnectionDetails(String remoteAddress, int window, long maximumPacketSize) {
-        this(remoteAddress, window, maximumPacketSize, window, false);
+        this(remoteAddress, window, maximumPacketSize, window, false, 0);
     }
 
     /** With a window of at least that size, as far as the client allows. */
@@ -36,6 +38,7 @@ public record ConnectionDetails(
                 Math.clamp(wanted, window, receiveMaximum),
                 maximumPacketSize,
                 receiveMaximum,
-                mqtt5);
+                mqtt5,
+                concurrency);
     }
 }

@@ -5,6 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.rotamq.core.json.JsonPath;
 import io.rotamq.core.json.JsonScanner;
 import io.rotamq.core.port.RoutingKey;
+import io.rotamq.mqtt.Internal;
+import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.topic.TopicName;
 import java.util.Arrays;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
@@ -48,17 +51,36 @@ public final class RoutingKeys {
         return of(message).text();
     }
 
+    /** The feature level from which all nodes take the same keys by a rule; 0 for any. */
+    @Internal
+    public static int featureLevel(@Nullable RoutingKey rule) {
+        if (rule instanceof RoutingKey.Json(String field)) {
+            return new JsonPath(field).hasIndex()
+                    ? JsonPath.INDEX_LEVEL
+                    : RoutingKey.Json.FEATURE_LEVEL;
+        }
+        return 0;
+    }
+
+    /** Whether the rule finds no key in a message, which then goes by its publisher. */
+    @Internal
+    public boolean isMissingIn(TopicName topic, byte[] properties, byte[] payload) {
+        return extract(topic, properties, payload) == null;
+    }
+
+    private @Nullable String extract(TopicName topic, byte[] properties, byte[] payload) {
+        return switch (rule) {
+            case RoutingKey.ClientId() -> null;
+            case RoutingKey.Topic() -> topic.toString();
+            case RoutingKey.TopicLevel(int level) -> level(topic.toString(), level);
+            case RoutingKey.UserProperty(var ignored) -> userProperty(properties);
+            case RoutingKey.Json _ -> jsonField(payload);
+        };
+    }
+
     private MessageKey find(Message message) {
-        String text =
-                switch (rule) {
-                    case RoutingKey.ClientId() -> null;
-                    case RoutingKey.Topic() -> message.topic().toString();
-                    case RoutingKey.TopicLevel(int level) ->
-                            level(message.topic().toString(), level);
-                    case RoutingKey.UserProperty(var ignored) ->
-                            userProperty(message.publish().properties());
-                    case RoutingKey.Json _ -> jsonField(message.publish().payload());
-                };
+        Publish publish = message.publish();
+        String text = extract(message.topic(), publish.properties(), publish.payload());
         Publisher publisher = message.publisher();
         return text == null
                 ? MessageKey.of(rule, publisher.clientId(), publisher.hash())

@@ -20,6 +20,7 @@ import io.rotamq.core.stream.gate.WaitingKey;
 import io.rotamq.core.stream.jobs.JobOperation;
 import io.rotamq.core.stream.jobs.JobReply;
 import io.rotamq.core.stream.jobs.JobRequest;
+import io.rotamq.core.stream.log.KeySampler;
 import io.rotamq.core.stream.log.OperationQueue;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.log.RetentionEnforcer;
@@ -68,6 +69,7 @@ public final class OwnedPartitions {
     private final RetentionEnforcer retention = new RetentionEnforcer(new Events());
     private final Map<Long, DurableSubscription> subscriptions = new LinkedHashMap<>();
     private final StreamGates gates;
+    private final KeySampler keys;
 
     private StreamDefinition definition;
     private @Nullable DelayedQueue delayed;
@@ -81,6 +83,7 @@ public final class OwnedPartitions {
         this.home = home;
         this.loop = home.loop();
         this.subject = LogSubject.of("stream", definition.name());
+        this.keys = new KeySampler(definition);
         this.operations = new OperationQueue(loop);
         this.deadLetters =
                 new DeadLetterQueues(
@@ -343,7 +346,8 @@ public final class OwnedPartitions {
                                                 .map(DurableSubscription::status)
                                                 .toList(),
                                         List.of(),
-                                        gates.figures())));
+                                        gates.figures(),
+                                        keys.sample(partitions.values()))));
     }
 
     public List<StreamStatus.PartitionStatus> sizes() {
@@ -400,6 +404,7 @@ public final class OwnedPartitions {
         if (now >= nextRetention || retention.isPassDue()) {
             nextRetention = now + RETENTION_MILLIS;
             enforceRetention();
+            keys.sample(partitions.values());
             subscriptions.values().forEach(DurableSubscription::refreshAges);
         }
     }

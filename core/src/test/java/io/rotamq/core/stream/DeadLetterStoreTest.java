@@ -119,7 +119,7 @@ class DeadLetterStoreTest {
     }
 
     @Test
-    void aPlainGroupThatEndsKeepsItsDeadJobUntilTheDiskHasRoom() {
+    void aPlainGroupThatEndsStoresItsDeadJobOnANearlyFullDisk() {
         world.node.deadLetterStore().enable(1 << 20);
         StreamClient worker = world.consumer("w", 10);
         world.publish(1, "k");
@@ -128,8 +128,23 @@ class DeadLetterStoreTest {
         worker.reject(worker.unanswered.getFirst(), "dead");
         worker.kill();
         world.pass(3_000);
-        assertThat(world.node.streams().catalog().streams()).isEmpty();
-        world.store.setFreeBytes(1_000);
+
+        assertThat(letters().count(StreamWorld.GROUP)).isOne();
+        assertThat(world.node.memoryUsed()).isZero();
+    }
+
+    @Test
+    void aPlainGroupThatEndsKeepsItsDeadJobUntilTheStreamTakesIt() {
+        world.node.deadLetterStore().enable(1 << 20);
+        world.change(catalog -> DefaultDeadLetters.addTo(catalog, 1 << 20));
+        StreamClient worker = world.consumer("w", 10);
+        world.publish(1, "k");
+        world.logs.values().forEach(log -> log.fail("no space"));
+
+        worker.reject(worker.unanswered.getFirst(), "dead");
+        worker.kill();
+        world.pass(3_000);
+        world.logs.values().forEach(log -> log.recover());
         world.pass(3_000);
 
         assertThat(letters().count(StreamWorld.GROUP)).isOne();

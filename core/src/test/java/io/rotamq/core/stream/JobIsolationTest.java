@@ -55,18 +55,18 @@ class JobIsolationTest {
     @Test
     void parkingOnAFullDiskStopsIfItFreesNothing() {
         declare(SubscriptionType.KEY_SHARED, Retention.FOREVER, PATIENT);
-        StreamClient slow = world.clients.getLast().work(_ -> Answer.NONE);
-        world.publish(1, "bad1", "good1", "bad2", "good2");
-        slow.answer(slow.seen.get(0), false);
-        slow.answer(slow.seen.get(1), true);
+        world.publish(1, "bad1", "good");
         fillDisk();
         world.pass(1_000);
-        long parked = world.status().failing().parked();
+        assertThat(world.status().failing().parked()).isOne();
 
-        slow.work(job -> job.key().startsWith("bad") ? Answer.REJECT : Answer.ACK);
+        world.store.setFreeBytes(1_000);
+        log().space(Log.Space.SHORT);
+        world.publish(1, "bad2", "good");
+        fillDisk();
         world.pass(3_000);
 
-        assertThat(world.status().failing().parked()).isEqualTo(parked).isEqualTo(1);
+        assertThat(world.status().failing().parked()).isOne();
     }
 
     @ParameterizedTest

@@ -11,6 +11,7 @@ import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.memory.DispatchBudget;
 import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.mqtt.UserProperty;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -176,6 +177,34 @@ class PaceTest {
 
         assertThat(seen().stream().map(Seen::partition).distinct()).hasSize(PARTITIONS);
         assertThat(workers).allMatch(each -> each.seen.size() >= 8);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SHARED", "KEY_SHARED"})
+    void noPlaceGoesToAJobThatItsWorkerCouldNotStart(SubscriptionType type) {
+        world.declare(type, PARTITIONS, running(2));
+        world.connectProperties = List.of(new UserProperty("rotamq-concurrency", "1"));
+        connect(3);
+        for (String key : StreamWorld.keys(12)) {
+            world.publish(10, key);
+        }
+
+        for (int i = 0; i < 12; i++) {
+            world.pass(1_000);
+            assertThat(workers)
+                    .map(each -> each.unanswered.size())
+                    .containsExactlyInAnyOrder(1, 1, 0);
+            StreamClient quick =
+                    workers.reversed().stream()
+                            .filter(each -> !each.unanswered.isEmpty())
+                            .findFirst()
+                            .orElseThrow();
+            quick.answer(quick.unanswered.getFirst(), true);
+        }
+
+        world.declare(type, PARTITIONS, PATIENT);
+        world.pass(1_000);
+        assertThat(unanswered()).isGreaterThan(3);
     }
 
     @Test

@@ -120,7 +120,15 @@ final class StreamClient implements Connection {
     void connect(int window, long expiry) {
         ConnectProperties properties =
                 new ConnectProperties(
-                        expiry, window, Long.MAX_VALUE, 0, false, true, null, null, List.of());
+                        expiry,
+                        window,
+                        Long.MAX_VALUE,
+                        0,
+                        false,
+                        true,
+                        null,
+                        null,
+                        world.connectProperties);
         client.receive(
                 new Connect(
                         ProtocolVersion.MQTT_5, id, expiry == 0, 0, properties, null, null, null));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupOptions;
+import io.rotamq.core.port.MemoryLog;
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.model.Retention;
@@ -164,12 +165,20 @@ class StreamRedeliveryTest {
     void aMessageStaysUntilItsDeadLetterIsStored() {
         world.declare(SubscriptionType.SHARED, 1, StreamWorld.policy(0, 1));
         world.publish(1, "k");
-        world.store.setFreeBytes(0);
+        MemoryLog letters =
+                world.logs.get(
+                        world.node
+                                .streams()
+                                .catalog()
+                                .find("orders-dead")
+                                .orElseThrow()
+                                .logName(0));
+        letters.fail("no space");
         world.consumer("a", 1).work(_ -> Answer.REJECT);
         world.pass(3_000);
         assertThat(world.status().lag()).isEqualTo(1);
 
-        world.store.setFreeBytes(1_000);
+        letters.recover();
         world.pass(1_100);
 
         assertThat(world.status().lag()).isZero();

@@ -31,6 +31,7 @@ import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.parking.ParkingPolicy;
+import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -65,6 +66,9 @@ class StreamWorld {
     private final long cacheBytes;
     private final Map<String, Integer> sequences = new HashMap<>();
     @Nullable StreamClient publisher;
+
+    /** The user properties of the next CONNECT packets. */
+    List<UserProperty> connectProperties = List.of();
 
     /** Those that a node starts with; null for the defaults. */
     GroupRules rules;

@@ -13,6 +13,7 @@ import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.formats.text.Durations;
 import io.rotamq.mqtt.topic.TopicName;
+import io.rotamq.server.stream.KeyProblems;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +63,11 @@ final class GroupProblems {
                             + argument
                             + " --state failing");
         }
+        return this;
+    }
+
+    GroupProblems unmatchedKeys() {
+        Optional.ofNullable(group.status()).flatMap(KeyProblems::unowned).ifPresent(found::add);
         return this;
     }
 

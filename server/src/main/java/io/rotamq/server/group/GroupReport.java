@@ -189,6 +189,7 @@ final class GroupReport {
                 new GroupProblems(group)
                         .partitions(durable == null ? 0 : statuses.unavailable(durable))
                         .ofStream(durable == null ? List.of() : statuses.problems(durable))
+                        .unmatchedKeys()
                         .failing()
                         .progress(view.path("connected").asInt(0))
                         .moving(groups.streams().importProgress(group.name().subscription()))

@@ -9,6 +9,7 @@ import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.OptionType;
 import io.rotamq.core.port.OrAuto;
 import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.strategy.RoutingKeys;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -69,8 +70,8 @@ final class RuleRecord {
     static int featureLevel(SharingRule rule, GroupOption<?> option) {
         if (option.equals(GroupOption.KEY)
                 && RoutingKeyText.parse(rule.texts().getOrDefault(option.key(), ""))
-                        instanceof RoutingKey.Json) {
-            return RoutingKey.Json.FEATURE_LEVEL;
+                        instanceof RoutingKey.Json key) {
+            return RoutingKeys.featureLevel(key);
         }
         String auto = AUTO.get(option.key());
         return auto != null && auto.equals(rule.texts().get(option.key()))

@@ -215,6 +215,7 @@ public final class StreamService {
     public List<Problem> problems(StreamStatus stream) {
         String name = stream.definition().name();
         List<Problem> found = new ArrayList<>(GateViews.problems(stream));
+        found.addAll(KeyProblems.of(stream));
         found.addAll(SlotViews.problems(name, slotStatus(name)));
         return found;
     }

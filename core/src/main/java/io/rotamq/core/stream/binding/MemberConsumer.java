@@ -71,8 +71,12 @@ public final class MemberConsumer implements StreamConsumer, JobHost {
         if (connection == null) {
             return 0;
         }
-        int limit = rules().maxInflight();
-        return Math.min(limit == 0 ? sessionLimit : limit, connection.receiveMaximum());
+        JobRules now = rules();
+        int limit = now.maxInflight() == 0 ? sessionLimit : now.maxInflight();
+        if (!now.prefetch() && connection.concurrency() > 0) {
+            limit = Math.min(limit, connection.concurrency());
+        }
+        return Math.min(limit, connection.receiveMaximum());
     }
 
     /** How many more it can take now. */

@@ -1,7 +1,10 @@
 package io.rotamq.core.stream.catalog;
 
+import io.rotamq.core.json.JsonPath;
 import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.strategy.RoutingKeys;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.FieldSource;
 import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
@@ -34,9 +37,15 @@ public record MixedCluster(IntFunction<List<String>> nodesBelow) {
     private void checkOptions(StreamDefinition next, @Nullable StreamDefinition old)
             throws StreamException {
         if (old == null && next.key() instanceof RoutingKey.Json) {
-            require(RoutingKey.Json.FEATURE_LEVEL, next, "a key of the form json:FIELD needs");
+            require(
+                    RoutingKeys.featureLevel(next.key()),
+                    next,
+                    "a key of the form json:FIELD needs");
         }
         if (next.gate().isOn() && (old == null || !old.gate().equals(next.gate()))) {
+            if (next.gate().sources().anyMatch(FieldSource::hasIndex)) {
+                require(JsonPath.INDEX_LEVEL, next, "an index into a JSON array needs");
+            }
             GateOptions.Sequence sequence = next.gate().sequence();
             if (sequence != null && sequence.modulus() > 0) {
                 require(GateOptions.Sequence.MODULUS_LEVEL, next, "sequence.modulus needs");

@@ -259,7 +259,8 @@ public final class ClusterStreams implements StreamBackend {
                                                                 .map(this::withLocalConsumers)
                                                                 .toList(),
                                                         List.of(),
-                                                        own.gate()))));
+                                                        own.gate(),
+                                                        own.keys()))));
     }
 
     private SubscriptionStatus withLocalConsumers(SubscriptionStatus status) {

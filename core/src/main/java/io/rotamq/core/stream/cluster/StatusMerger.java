@@ -2,6 +2,7 @@ package io.rotamq.core.stream.cluster;
 
 import io.rotamq.core.stream.model.GateFigure;
 import io.rotamq.core.stream.model.JobStatus;
+import io.rotamq.core.stream.model.KeySample;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionCounter;
@@ -47,7 +48,10 @@ record StatusMerger(StreamDefinition stream, StreamPeers peers, Map<String, Stre
                 List.copyOf(partitions.values()),
                 stream.subscriptions().stream().map(this::subscription).toList(),
                 List.copyOf(unreachable),
-                gate);
+                gate,
+                parts.values().stream()
+                        .map(StreamStatus::keys)
+                        .reduce(KeySample.NONE, KeySample::plus));
     }
 
     private SubscriptionStatus subscription(SubscriptionDefinition definition) {

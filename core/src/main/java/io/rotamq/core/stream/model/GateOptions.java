@@ -121,6 +121,15 @@ public record GateOptions(@Nullable Deduplicate deduplicate, @Nullable Sequence 
         }
     }
 
+    /** Where its messages have their ids, numbers and generations. */
+    public Stream<FieldSource> sources() {
+        return Stream.of(
+                        deduplicate == null ? null : deduplicate.id(),
+                        sequence == null ? null : sequence.number(),
+                        sequence == null ? null : sequence.generation())
+                .filter(Objects::nonNull);
+    }
+
     public boolean isOn() {
         return deduplicate != null || sequence != null;
     }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param partitions in a cluster, those whose leader replied
  * @param unreachable the nodes that did not reply
  * @param gate empty unless the stream has {@code deduplicate} or {@code sequence}
+ * @param keys whether recent messages have the stream's key
  */
 public record StreamStatus(
         StreamDefinition definition,
@@ -21,7 +22,18 @@ public record StreamStatus(
         List<PartitionStatus> partitions,
         List<SubscriptionStatus> subscriptions,
         List<String> unreachable,
-        Map<GateFigure, Long> gate) {
+        Map<GateFigure, Long> gate,
+        KeySample keys) {
+    public StreamStatus(
+            StreamDefinition definition,
+            long appended,
+            List<PartitionStatus> partitions,
+            List<SubscriptionStatus> subscriptions,
+            List<String> unreachable,
+            Map<GateFigure, Long> gate) {
+        this(definition, appended, partitions, subscriptions, unreachable, gate, KeySample.NONE);
+    }
+
     public StreamStatus(
             StreamDefinition definition,
             long appended,

@@ -97,14 +97,16 @@ public final class JobParker {
             oldest = first;
             oldestSince = now;
         }
-        boolean full = jobs.partition.log().space() != Log.Space.AMPLE;
-        mustBeTrimmed = full ? mustBeTrimmed : -1;
+        Log.Space space = jobs.partition.log().space();
+        mustBeTrimmed = space == Log.Space.AMPLE ? -1 : mustBeTrimmed;
+        boolean freed = jobs.partition.start() > mustBeTrimmed;
+        boolean full = space != Log.Space.AMPLE && freed;
         boolean stuck = first >= 0 && (failing || now - oldestSince >= STUCK_MILLIS);
         if (!stuck
                 || copying
                 || now < notBefore
                 || room <= 0
-                || jobs.partition.start() <= mustBeTrimmed
+                || (space == Log.Space.NEARLY_FULL && !freed)
                 || !policy.isAllowed()) {
             return;
         }

@@ -2,6 +2,7 @@ package io.rotamq.core.stream.peer;
 
 import io.rotamq.core.stream.model.GateFigure;
 import io.rotamq.core.stream.model.JobStatus;
+import io.rotamq.core.stream.model.KeySample;
 import io.rotamq.core.stream.model.RecordRange;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamStatus;
@@ -51,6 +52,7 @@ public final class StatusCodec {
                         out.list(
                                 each.partitions(),
                                 progress -> writeFailing(out, progress.failing())));
+        out.number(status.keys().messages()).number(status.keys().withoutKey());
     }
 
     /** Leaves out subscriptions that the definition does not have. */
@@ -75,6 +77,7 @@ public final class StatusCodec {
             Iterator<Optional<SubscriptionStatus>> each = subscriptions.iterator();
             subscriptions = in.list(() -> withFailing(each.next(), in.list(() -> readFailing(in))));
         }
+        KeySample keys = in.hasMore() ? new KeySample(in.integer(), in.integer()) : KeySample.NONE;
         return new StreamStatus(
                 stream,
                 appended,
@@ -88,7 +91,8 @@ public final class StatusCodec {
                                                         each.definition().id(), JobStatus.NONE)))
                         .toList(),
                 List.of(),
-                gate);
+                gate,
+                keys);
     }
 
     private static Optional<SubscriptionStatus> withFailing(

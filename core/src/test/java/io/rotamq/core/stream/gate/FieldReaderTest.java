@@ -57,6 +57,18 @@ class FieldReaderTest {
                     json:a.b.c          |{"b":{"c":1},"a":{"c":2,"b":{"c":3}}}      |3
                     json:a.n            |{"a":{},"n":1}                             |
                     json:a.n            |{"a":[{"n":1}]}                            |
+                    json:a[0].n         |{"a":[{"n":1}]}                            |1
+                    json:a.0.n          |{"a":[{"n":1}]}                            |1
+                    json:a[2]           |{"a":[ [1,2] , {"n":"]"} , "x" ]}          |x
+                    json:a[1][0]        |{"a":[[1],[2,3]]}                          |2
+                    json:[1].n          |[{"n":1},{"n":2}]                          |2
+                    json:a[1]           |{"a":[1],"b":2}                            |
+                    json:a[0]           |{"a":[]}                                   |
+                    json:a[1]           |[[],7]                                     |
+                    json:[0][1]         |[[],7]                                     |
+                    json:a[0]           |{"a":[1],"a[0]":2}                         |2
+                    json:a.0            |{"a":{"0":3}}                              |3
+                    json:a[*]           |{"a":[1]}                                  |
                     json:zähler         |{"z\\u00e4hler":1}                         |1
                     json:a/b            |{"a\\/b":1}                                |1
                     json:n              |\uFEFF{"n":1}                              |1
