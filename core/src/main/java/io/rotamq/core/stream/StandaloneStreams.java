@@ -5,6 +5,7 @@ import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Logs;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.stream.binding.GroupBinding;
+import io.rotamq.core.stream.change.RunningChanges;
 import io.rotamq.core.stream.conversion.BacklogImport;
 import io.rotamq.core.stream.conversion.Cutover;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
@@ -104,7 +105,8 @@ final class StandaloneStreams implements StreamBackend {
         // Groups get live messages again before capturing ends, and the reverse.
         for (StreamDefinition old : before.streams()) {
             Running stream = stream(old);
-            after.missing(old).forEach(each -> steps.add(done -> unsubscribe(stream, each, done)));
+            after.missing(old)
+                    .forEach(each -> steps.add(done -> unsubscribe(stream, each, after, done)));
         }
         Map<Long, Cutover> cutovers = beginCutovers(changed, before);
         steps.add(
@@ -194,9 +196,14 @@ final class StandaloneStreams implements StreamBackend {
     }
 
     private void unsubscribe(
-            Running stream, SubscriptionDefinition removed, Callback<List<Long>> then) {
+            Running stream,
+            SubscriptionDefinition removed,
+            Catalog after,
+            Callback<List<Long>> then) {
         streams.imports().remove(removed);
-        host.routes().sources().unbind(removed.group().toString());
+        if (!RunningChanges.continues(after, removed.group())) {
+            host.routes().sources().unbind(removed.group().toString());
+        }
         stream.owned().unsubscribe(removed, then);
     }
 
@@ -289,7 +296,15 @@ final class StandaloneStreams implements StreamBackend {
     }
 
     private void install(Catalog next) {
+        Runnable changes = streams.changes().prepare(streams.catalog(), next, this::local);
         streams.install(next, each -> stream(each).capture());
+        changes.run();
+    }
+
+    private RunningChanges.Local local(StreamDefinition definition) {
+        Running stream = stream(definition);
+        return new RunningChanges.Local(
+                stream.capture(), new OwnedSource(stream.capture(), stream.owned()), null);
     }
 
     private Running create(StreamDefinition definition) {

@@ -3,6 +3,8 @@ package io.rotamq.core.stream;
 import io.rotamq.core.index.TopicTrie;
 import io.rotamq.core.port.Logs;
 import io.rotamq.core.port.Store;
+import io.rotamq.core.stream.change.ChangePlan;
+import io.rotamq.core.stream.change.RunningChanges;
 import io.rotamq.core.stream.conversion.BacklogImports;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
@@ -50,6 +52,7 @@ public final class Streams {
     private final StreamHost host;
     private final long seed;
     private final BacklogImports imports;
+    private final RunningChanges changes;
     private final DelayedStore delayed = new DelayedStore(this);
     private final ParkingPolicy parking = new ParkingPolicy(level -> backend().allNodesHave(level));
 
@@ -75,6 +78,7 @@ public final class Streams {
         this.host = host;
         this.seed = seed;
         this.imports = new BacklogImports(host, (change, then) -> change(change::apply, then));
+        this.changes = new RunningChanges(host, this::takeStep);
     }
 
     /** What a store holds of streams. */
@@ -145,9 +149,18 @@ public final class Streams {
         backend()
                 .change(
                         current ->
-                                imports.mark(
-                                        change.apply(current).withStartsAt(now, current), current),
+                                ChangePlan.carry(
+                                        imports.mark(
+                                                change.apply(current).withStartsAt(now, current),
+                                                current),
+                                        current),
                         then);
+    }
+
+    /** The steps of a group's change are the edits that {@link #change} would undo or refuse. */
+    private synchronized void takeStep(RunningChanges.Step step, Callback<Catalog> then)
+            throws StreamException {
+        backend().change(step::apply, then);
     }
 
     /** Moves a subscription in one partition, or in all; the result is its position in each. */
@@ -301,6 +314,11 @@ public final class Streams {
     }
 
     @Internal
+    public RunningChanges changes() {
+        return changes;
+    }
+
+    @Internal
     public DelayedStore delayed() {
         return delayed;
     }
@@ -336,9 +354,11 @@ public final class Streams {
             Stream stream = captures.apply(definition);
             stream.declare(definition);
             byId.put(definition.id(), stream);
-            for (TopicFilter filter : definition.topics()) {
+            Stream entry = definition.leaving().map(stream::skippedBy).orElse(stream);
+            for (TopicFilter filter :
+                    definition.isRetiring() ? List.<TopicFilter>of() : definition.topics()) {
                 topics.update(
-                        filter, others -> others == null ? stream.alone() : stream.addTo(others));
+                        filter, others -> others == null ? entry.alone() : entry.addTo(others));
             }
         }
         running = byId;

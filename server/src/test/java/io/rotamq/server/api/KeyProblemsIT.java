@@ -59,7 +59,7 @@ class KeyProblemsIT {
 
     @Test
     void aKeyThatNoWorkerAcceptsIsAWarning() {
-        rotamq("groups create picky picky/# --key topic-level:2");
+        rotamq("groups create picky picky/# --key topic-level:2 --unmatched-keys hold");
         api.client("worker")
                 .trySubscribe(
                         SubscribePacket.id(1)

@@ -4,6 +4,7 @@ import io.rotamq.core.stream.CatalogRecord;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.binding.GroupBinding;
 import io.rotamq.core.stream.catalog.CatalogVersion;
+import io.rotamq.core.stream.change.RunningChanges;
 import io.rotamq.core.stream.conversion.Cutover;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
@@ -53,7 +54,7 @@ final class RunningStreams {
     void apply(CatalogVersion version, Callback<List<List<Long>>> then) {
         Catalog before = streams.catalog();
         Catalog after = version.catalog();
-        before.streams().forEach(old -> after.missing(old).forEach(this::unbind));
+        before.streams().forEach(old -> after.missing(old).forEach(each -> unbind(each, after)));
         Map<Long, CatalogRecord> previous = applied;
         applied = new HashMap<>();
         version.records().forEach(each -> applied.put(each.stream().id(), each));
@@ -79,11 +80,13 @@ final class RunningStreams {
                             .map(this::create)
                             .toList();
             Map<Long, Cutover> cutovers = beginCutovers(changed, before);
+            Runnable changes = streams.changes().prepare(before, after, each -> get(each).local());
             streams.install(after, each -> get(each).capture);
             Callback.all(
                     changed,
                     (each, done) -> update(each, before, cutovers.get(each.stream().id()), done),
                     then);
+            changes.run();
             created.forEach(introduce);
         }
     }
@@ -155,9 +158,11 @@ final class RunningStreams {
         }
     }
 
-    private void unbind(SubscriptionDefinition removed) {
+    private void unbind(SubscriptionDefinition removed, Catalog after) {
         subscriptions.remove(removed.id());
         streams.imports().remove(removed);
-        streams.host().routes().sources().unbind(removed.group().toString());
+        if (!RunningChanges.continues(after, removed.group())) {
+            streams.host().routes().sources().unbind(removed.group().toString());
+        }
     }
 }

@@ -99,7 +99,7 @@ final class JobStatistics {
 
         long runnable(PartitionDispatcher dispatcher, Set<String> read, long evicted) {
             long unread = dispatcher.reader.cursor.peek();
-            long end = Math.min(dispatcher.reader.partition.end(), unread + SAMPLED_RECORDS);
+            long end = Math.min(dispatcher.reader.end(), unread + SAMPLED_RECORDS);
             boolean fetching = unread < end && dispatcher.load(unread) == null;
             sampled = fetching ? sampled : unreadKeys(dispatcher, end, read);
             return Math.max(
