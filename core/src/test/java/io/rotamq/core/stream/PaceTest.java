@@ -1,5 +1,6 @@
 package io.rotamq.core.stream;
 
+import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -8,7 +9,9 @@ import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
+import io.rotamq.core.stream.memory.DispatchBudget;
 import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.mqtt.UserProperty;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -84,6 +87,49 @@ class PaceTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void backlogsBeyondTheReadAheadDoNotStarveANewKey(boolean interleaved) {
+        assumeTrue(!(world instanceof StreamCluster), "the dispatcher is the same");
+        world.node.streams().parking().budget(new DispatchBudget(1 << 20));
+        world.declare(SubscriptionType.KEY_SHARED, 1, rate(20));
+        connect(1).forEach(StreamClient::work);
+        world.publish(
+                1,
+                IntStream.range(0, 15_000)
+                        .mapToObj(i -> "k" + (interleaved ? i % 30 : i / 500))
+                        .toArray(String[]::new));
+        world.publish(1, "new");
+        world.pass(2_000);
+        assertThat(seen()).extracting(Seen::payload).contains("new:0");
+
+        world.pass(45_000);
+
+        assertThat(
+                        seen().stream()
+                                .filter(job -> !job.key().equals("new"))
+                                .collect(groupingBy(Seen::key)))
+                .hasSize(30)
+                .allSatisfy(
+                        (_, jobs) ->
+                                assertThat(jobs)
+                                        .hasSizeBetween(29, 33)
+                                        .allMatch(job -> job.sequence() == jobs.indexOf(job)));
+    }
+
+    @Test
+    void keysKeepTheirTurnsWhileWorkersComeAndGo() {
+        world.declare(SubscriptionType.KEY_SHARED, 1, rate(10));
+        connect(1).forEach(StreamClient::work);
+        world.publish(10, StreamWorld.keys(20));
+        for (int i = 0; i < 8; i++) {
+            world.consumer("visitor" + i, 1, "key-filter", "none").kill();
+            world.pass(300);
+        }
+
+        assertThat(workers.getFirst().keys()).hasSize(20);
+    }
+
+    @ParameterizedTest
     @EnumSource(names = {"SHARED", "KEY_SHARED"})
     void retriesCountButLeaveOtherJobsHalf(SubscriptionType type) {
         world.declare(type, 1, rate(10));
@@ -131,6 +177,34 @@ class PaceTest {
 
         assertThat(seen().stream().map(Seen::partition).distinct()).hasSize(PARTITIONS);
         assertThat(workers).allMatch(each -> each.seen.size() >= 8);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SHARED", "KEY_SHARED"})
+    void noPlaceGoesToAJobThatItsWorkerCouldNotStart(SubscriptionType type) {
+        world.declare(type, PARTITIONS, running(2));
+        world.connectProperties = List.of(new UserProperty("rotamq-concurrency", "1"));
+        connect(3);
+        for (String key : StreamWorld.keys(12)) {
+            world.publish(10, key);
+        }
+
+        for (int i = 0; i < 12; i++) {
+            world.pass(1_000);
+            assertThat(workers)
+                    .map(each -> each.unanswered.size())
+                    .containsExactlyInAnyOrder(1, 1, 0);
+            StreamClient quick =
+                    workers.reversed().stream()
+                            .filter(each -> !each.unanswered.isEmpty())
+                            .findFirst()
+                            .orElseThrow();
+            quick.answer(quick.unanswered.getFirst(), true);
+        }
+
+        world.declare(type, PARTITIONS, PATIENT);
+        world.pass(1_000);
+        assertThat(unanswered()).isGreaterThan(3);
     }
 
     @Test
