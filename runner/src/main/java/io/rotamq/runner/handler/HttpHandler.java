@@ -3,8 +3,11 @@ package io.rotamq.runner.handler;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpHeadersFactory;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.ssl.SslContext;
@@ -39,6 +42,10 @@ public final class HttpHandler implements JobHandler {
 
     /** Another connection may reach the right server. */
     private static final int MISDIRECTED = 421;
+
+    /** {@link JobHeaders} and {@link RequestHeaders} give only valid names and values. */
+    private static final HttpHeadersFactory UNCHECKED =
+            DefaultHttpHeadersFactory.headersFactory().withValidation(false);
 
     private final String authority;
     private final String target;
@@ -249,7 +256,9 @@ public final class HttpHandler implements JobHandler {
                         HttpVersion.HTTP_1_1,
                         HttpMethod.POST,
                         target,
-                        Unpooled.wrappedBuffer(job.payload()));
+                        Unpooled.wrappedBuffer(job.payload()),
+                        UNCHECKED.newHeaders(),
+                        EmptyHttpHeaders.INSTANCE);
         HttpHeaders fields =
                 request.headers()
                         .add("Host", authority)

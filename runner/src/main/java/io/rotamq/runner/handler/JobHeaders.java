@@ -3,6 +3,7 @@ package io.rotamq.runner.handler;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.util.AsciiString;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -10,6 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -24,13 +26,22 @@ final class JobHeaders {
     private static final Pattern MEDIA_TYPE =
             Pattern.compile("[\\w.+-]{1,127}/[\\w.+-]{1,127}(?: *;[ -~]{0,255})?");
 
+    /** So that no request builds, hashes and encodes them again. */
+    private static final Map<String, AsciiString> NAMES =
+            Job.METADATA.stream()
+                    .collect(
+                            Collectors.toMap(
+                                    name -> name, name -> AsciiString.cached("job-" + name)));
+
+    private static final AsciiString CONTENT_TYPE = AsciiString.cached("Content-Type");
+
     private JobHeaders() {}
 
     /** Returns the names of the metadata that did not fit into {@code maxBytes} whole. */
     static List<String> add(Job job, int maxBytes, HttpHeaders headers) {
         String type = job.metadata().get("content-type");
         headers.add(
-                "Content-Type",
+                CONTENT_TYPE,
                 type != null && MEDIA_TYPE.matcher(type).matches()
                         ? type
                         : "application/octet-stream");
@@ -44,7 +55,8 @@ final class JobHeaders {
         int bytes = 0;
         for (Map.Entry<String, String> field : job.metadata().entrySet()) {
             String value = percentEncoded(field.getValue());
-            headers.add("job-" + field.getKey(), value);
+            CharSequence name = NAMES.get(field.getKey());
+            headers.add(name != null ? name : "job-" + field.getKey(), value);
             bytes += value.length();
         }
         return bytes <= maxBytes ? List.of() : shorten(job.metadata(), maxBytes, headers);

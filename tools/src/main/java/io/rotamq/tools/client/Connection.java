@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Connection {
     private static final int MAX_PACKET_BYTES = 64 * 1024;
+    private static final int MAX_FIXED_HEADER_BYTES = 5;
     private static final int CONNECT_TIMEOUT_MILLIS = 10_000;
 
     private static final WriteBufferWaterMark WRITE_BUFFER =
@@ -96,25 +97,43 @@ public final class Connection {
      */
     public static Connection open(EventLoopGroup loop, Endpoint endpoint, Listener listener)
             throws IOException {
-        return open(loop, endpoint, MAX_PACKET_BYTES, listener);
+        return open(
+                loop,
+                endpoint,
+                listener,
+                pipeline -> pipeline.addLast(new MqttDecoder(MAX_PACKET_BYTES)));
     }
 
-    /** The same with another limit on the size of received packets. */
+    /** The same for a worker, which takes many jobs, and larger ones. */
     @Internal
     public static Connection open(
             EventLoopGroup loop, Endpoint endpoint, int maxPacketBytes, Listener listener)
             throws IOException {
+        return open(
+                loop,
+                endpoint,
+                listener,
+                pipeline ->
+                        pipeline.addLast(
+                                new PacketFramer(maxPacketBytes + MAX_FIXED_HEADER_BYTES, true),
+                                new PublishDecoder(),
+                                new MqttDecoder(maxPacketBytes)));
+    }
+
+    private static Connection open(
+            EventLoopGroup loop,
+            Endpoint endpoint,
+            Listener listener,
+            Consumer<ChannelPipeline> decoders)
+            throws IOException {
         BrokerAddress address = endpoint.address();
+        Consumer<ChannelPipeline> handlers =
+                decoders.andThen(
+                        pipeline ->
+                                pipeline.addLast(
+                                        MqttEncoder.INSTANCE, new Inbound(listener, "MQTT 5")));
         ChannelFuture connected =
-                bootstrap(
-                                loop,
-                                endpoint,
-                                listener,
-                                pipeline ->
-                                        pipeline.addLast(
-                                                new MqttDecoder(maxPacketBytes),
-                                                MqttEncoder.INSTANCE,
-                                                new Inbound(listener, "MQTT 5")))
+                bootstrap(loop, endpoint, listener, handlers)
                         .connect(address.host(), address.port())
                         .awaitUninterruptibly();
         if (!connected.isSuccess()) {
