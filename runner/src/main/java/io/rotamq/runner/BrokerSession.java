@@ -325,7 +325,7 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
             if (Packets.reasonCode(subAck) < Packets.FAILURE) {
                 end(Kind.REFUSED, Subscription.shortcoming(subAck));
             } else {
-                refused(subAck, AccessAdvice.toSubscribe(subAck, settings.source()));
+                refused(subAck, AccessRule.toSubscribe(settings.source()).advice(subAck));
             }
             return;
         }

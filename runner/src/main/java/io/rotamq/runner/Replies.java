@@ -85,7 +85,7 @@ final class Replies {
                         failed(
                                 delivery,
                                 Packets.reason(pubAck)
-                                        + AccessAdvice.toPublish(pubAck, to.topic()));
+                                        + AccessRule.toPublish(to.topic()).advice(pubAck));
                     }
                     settle.run();
                 });

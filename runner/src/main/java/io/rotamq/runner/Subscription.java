@@ -76,7 +76,7 @@ final class Subscription {
         if (whole == null) {
             return Objects.requireNonNullElse(
                             Packets.text(subAck, MqttProperties.REASON_STRING), "no such group")
-                    + AccessAdvice.toSubscribe(subAck, settings.source());
+                    + AccessRule.toSubscribe(settings.source()).advice(subAck);
         }
         filter = whole;
         request(offersExplicit);
