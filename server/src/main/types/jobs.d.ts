@@ -2,7 +2,7 @@
 declare namespace Api {
   interface Job {
     id: string;
-    state: "waiting" | "running" | "failing" | "done" | "dead";
+    state: "waiting" | "running" | "failing" | "done" | "dead" | "dropped";
     key: string | null;
     topic: string | null;
     publisher: string | null;

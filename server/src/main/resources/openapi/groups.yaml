@@ -60,6 +60,21 @@ paths:
         - $ref: "#/components/parameters/group-filter"
       x-body: {$ref: "#/components/schemas/GroupSeek"}
       x-answer: {$ref: "#/components/schemas/GroupDetails"}
+  /api/v1/group/replay:
+    post:
+      operationId: replayGroup
+      summary: Make the finished jobs since a time unfinished again, and pass over none
+      parameters:
+        - $ref: "#/components/parameters/group-share"
+        - $ref: "#/components/parameters/group-filter"
+      x-body:
+        type: object
+        required: [since]
+        properties:
+          since: {type: string, description: "An age, a time or earliest"}
+          partition: {type: integer}
+          dry-run: {type: boolean, description: Only count}
+      x-answer: {$ref: "#/components/schemas/GroupDetails"}
   /api/v1/group/make-durable:
     post:
       operationId: makeGroupDurable
@@ -181,7 +196,7 @@ paths:
   /api/v1/group/backlog:
     delete:
       operationId: purgeBacklog
-      summary: Drop a plain group's backlog on all nodes
+      summary: Drop a group's backlog on all nodes
       parameters:
         - $ref: "#/components/parameters/group-share"
         - $ref: "#/components/parameters/group-filter"
@@ -190,6 +205,7 @@ paths:
         required: [purged, unreachable]
         properties:
           purged: {type: integer}
+          exact: {type: boolean, description: False if the count may include messages outside a durable group's filter}
           unreachable: {$ref: "#/components/schemas/Unreachable"}
 components:
   parameters:
@@ -201,7 +217,7 @@ components:
         Text in an id, the topic, the key, a client, the error or the payload, in any case. A page of a search may be short or empty and
         still have a next-cursor.
       schema: {type: string}
-    letter-error: {name: error, in: query, description: Only the letters with this error, schema: {type: string}}
+    letter-error: {name: error, in: query, description: Only the letters with this error; one that ends with a colon is a prefix, schema: {type: string}}
     letter-id: {name: id, in: query, description: "Only this letter, or 404", schema: {type: string}}
     group-share: {name: share, in: query, required: true, schema: {type: string}}
     group-filter: {name: filter, in: query, description: Needed only if several groups have the share name, schema: {type: string}}
@@ -302,6 +318,15 @@ components:
       properties:
         to: {type: string, description: "earliest, latest, an offset, an age or a time"}
         partition: {type: integer}
+        dry-run: {type: boolean, description: Only count}
+    Moved:
+      type: object
+      description: Only in the answer to a seek or a replay
+      required: [dropped, replayed, exact]
+      properties:
+        dropped: {type: integer, description: The unfinished jobs that were passed}
+        replayed: {type: integer, description: The finished jobs that are unfinished again}
+        exact: {type: boolean, description: False if the counts may include messages outside the group's filter}
     GroupDetails:
       allOf: [{$ref: "#/components/schemas/GroupTotals"}, {$ref: "#/components/schemas/Page"}]
       type: object
@@ -318,7 +343,8 @@ components:
         jobs: {type: array, description: The oldest running jobs of a durable group, items: {$ref: "#/components/schemas/GroupJob"}}
         cursors: {type: array, items: {$ref: "#/components/schemas/PartitionCursor"}}
         command: {type: string, description: Starts a worker}
-        to: {type: string, description: After a seek}
+        to: {type: string, description: After a seek or a replay}
+        moved: {$ref: "#/components/schemas/Moved"}
         warnings: {type: array, description: After a change, items: {type: string}}
     GroupJob:
       type: object
@@ -336,7 +362,7 @@ components:
                  running-seconds, parked]
       properties:
         id: {type: string}
-        state: {type: string, enum: [waiting, running, failing, done, dead], description: "A job is failing from its first failed attempt on, also while it is tried again"}
+        state: {type: string, enum: [waiting, running, failing, done, dead, dropped], description: "A job is failing from its first failed attempt on, also while it is tried again"}
         partition: {type: integer}
         offset: {type: integer, description: "Where it is now, which a redrive changes"}
         key: {type: [string, "null"], description: "Like topic, publisher and time, null once the stream has removed a job that is done"}

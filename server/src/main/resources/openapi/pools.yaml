@@ -60,4 +60,5 @@ components:
       properties:
         deleted: {type: string}
         deleted-stream: {type: [string, "null"]}
+        dropped: {type: integer, description: The jobs that were unfinished}
         warnings: {type: array, items: {type: string}}

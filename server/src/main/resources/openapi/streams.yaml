@@ -51,6 +51,7 @@ paths:
         required: [deleted]
         properties:
           deleted: {type: string}
+          dropped: {type: integer, description: The jobs that were unfinished}
   /api/v1/streams/{stream}/messages:
     get:
       operationId: readStream
@@ -83,6 +84,29 @@ paths:
         - {name: max-scanned, in: query, schema: {type: integer, minimum: 1, maximum: 1000000, default: 100000}}
         - {$ref: "#/components/parameters/cursor"}
       x-answer: {$ref: "#/components/schemas/StreamSearch"}
+  /api/v1/streams/{stream}/purge:
+    post:
+      operationId: purgeKey
+      summary: Remove the messages of one key, finished or not, and their dead letters
+      description: >-
+        A request ends after about a second, and counts only what it has removed itself. Repeat it with the same key and `cursor` until
+        `next-cursor` is null.
+      x-body:
+        type: object
+        required: [key]
+        properties:
+          key: {type: string}
+          cursor: {type: string}
+      x-answer:
+        type: object
+        required: [messages, unfinished, dead-letters, remaining, next-cursor]
+        properties:
+          messages: {type: integer}
+          unfinished: {type: integer, description: "The unfinished jobs among them, over all groups"}
+          dead-letters: {type: integer, description: "Also those that were redriven, and the messages that a gate has rejected"}
+          remaining: {type: integer, description: The messages that are still to be scanned in the present partition}
+          warnings: {type: array, items: {type: string}}
+          next-cursor: {type: [string, "null"]}
   /api/v1/streams/{stream}/subscriptions:
     get:
       operationId: listSubscriptions
@@ -127,6 +151,7 @@ paths:
         required: [deleted]
         properties:
           deleted: {type: string}
+          dropped: {type: integer, description: The jobs that were unfinished}
   /api/v1/streams/{stream}/subscriptions/{share}/pause:
     post:
       operationId: pause
@@ -153,6 +178,7 @@ paths:
         properties:
           to: {type: string, description: "earliest, latest, an offset, an age such as 1h, or a past time (UTC if it has no zone)"}
           partition: {type: integer}
+          dry-run: {type: boolean, description: Only count}
       x-answer: {$ref: "#/components/schemas/DurableSubscription"}
   /api/v1/streams/{stream}/subscriptions/{share}/redrive:
     post:
@@ -324,8 +350,9 @@ components:
         dead-letters-complete: {type: boolean, description: False while a partition with dead letters is unreachable or still being scanned.}
         declared-in-file: {type: boolean, description: Then it cannot be updated or deleted here.}
         counts: {$ref: "#/components/schemas/Counts"}
-        warnings: {type: array, items: {type: string}, description: Only in the answer to a creation or change.}
+        warnings: {type: array, items: {type: string}, description: "Only in the answer to a creation, a change or a seek."}
         to: {type: string, description: Only in the answer to a seek. The position that was used; a time is in UTC.}
+        moved: {$ref: "#/components/schemas/Moved"}
         cursors: {type: array, items: {$ref: "#/components/schemas/PartitionCursor"}}
     PartitionCursor:
       type: object

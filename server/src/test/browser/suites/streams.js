@@ -61,8 +61,20 @@ test("creates a durable group; shows its backlog, blocked keys and dead letters;
   await confirm("Redrive all");
   await tab("Overview").click();
   await eventually(() => stat("Backlog"), "3");
-  await confirm("Seek", { Position: "latest" });
+  await confirm("Replay", { Since: "1h" });
+  await see("Replaying 1 finished job.");
+  await button("Seek").click();
+  const dialog = page.getByRole("dialog");
+  await dialog.getByLabel("Position").fill("latest");
+  await dialog.getByRole("button", { name: "Seek" }).click();
+  await see("This drops 4 unfinished jobs.");
+  await dialog.getByRole("button", { name: "Seek" }).click();
   await eventually(() => stat("Backlog"), "0");
+
+  await open("stream", { stream: "orders" });
+  await confirm("Purge a key", { Key: "invalid" }, { submit: "Purge" });
+  await see("Purged 2 messages, with 0 unfinished jobs and 1 dead letter.");
+  await eventually(() => column("Key"), ["stuck", "stuck"]);
 });
 
 test("lists the keys that wait for a number, and skips a gap", async () => {

@@ -49,14 +49,23 @@ export function openDialog(title, content) {
  * @param {() => Child} options.question what will happen
  * @param {() => Child} [options.fields]
  * @param {boolean} [options.destructive]
- * @param {(values: Record<string, string>, outcome: HTMLElement) => Promise<string>} options.run returns the message of success
+ * @param {(values: Record<string, string>, outcome: HTMLElement) => Promise<string | HTMLElement>} options.run returns
+ * the message of success, or a question that keeps the dialog open
  */
 export function actionButton({ label, confirm = label, refusal, question, fields, destructive, run }) {
   /** @param {() => void} close */
   function confirmation(close) {
     const actions = h("button", { type: "button", autofocus: !fields, onclick: close }, "Cancel");
+    /** @param {Record<string, string>} values @param {HTMLElement} outcome */
+    async function submit(values, outcome) {
+      const result = await run(values, outcome);
+      if (typeof result !== "string") return result;
+      toast(result);
+      close();
+      return null;
+    }
     const element = form(
-      { label: confirm, actions, submit: (values, outcome) => run(values, outcome).then(toast).then(close) },
+      { label: confirm, actions, submit },
       h("p", question()),
       fields?.(),
     );

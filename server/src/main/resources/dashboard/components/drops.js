@@ -28,7 +28,7 @@ const CAUSES = {
   peer_lost: "The subscriber's node was lost",
   max_attempts: "Out of attempts, with no dead-letter subscriber",
   retention: "Removed from a stream while unacknowledged",
-  purged: "An administrator purged the backlog",
+  purged: "An administrator dropped it by a purge, a seek or a deletion",
   retained_deleted: "An administrator deleted a retained message",
   unreadable: "Its page on disk could not be read",
   not_delayed: "A $delayed publish was malformed, or could not be stored",

@@ -6,15 +6,18 @@ import { plural } from "../lib/format.js";
 import { groupId, groupName } from "../lib/topics.js";
 import { navigate } from "../lib/url.js";
 import { actionButton, change } from "./dialogs.js";
-import { POSITION_HINT, field, input } from "./forms.js";
+
 import { DURABLE_TYPES, groupOptions, subscriptionOptions } from "./group-options.js";
+import { replayButton, seekButton } from "./group-replay.js";
 import { changedOptions, defaultValues, flatten, optionFields } from "./options.js";
 import { streamOptions } from "./stream-options.js";
 import { name } from "./widgets.js";
 
 /** @param {Api.Group} group @param {Page} page */
 export function groupActions(group, page) {
-  const actions = group.durable ? [seekButton, deleteButton] : [makeDurableButton, purgeButton];
+  const actions = group.durable
+    ? [replayButton, seekButton, purgeButton, deleteButton]
+    : [makeDurableButton, purgeButton];
   return [editButton, pauseButton, ...actions].map((button) => button(group, page));
 }
 
@@ -48,29 +51,11 @@ function pauseButton(group, page) {
     question: () =>
       paused ? "Deliver messages again?" : "Stop deliveries? Running jobs finish, and the backlog grows.",
     async run() {
-      await change("POST", paused ? "/group/resume" : "/group/pause", { query: groupId(group), body: {} });
+      const path = paused ? "/group/resume" : "/group/pause";
+      /** @type {{ "in-flight": number }} */
+      const { "in-flight": running } = await change("POST", path, { query: groupId(group), body: {} });
       page.refresh();
-      return paused ? "Group resumed." : "Group paused.";
-    },
-  });
-}
-
-/** @param {Api.Group} group @param {Page} page */
-function seekButton(group, page) {
-  return actionButton({
-    label: "Seek",
-    destructive: true,
-    question: () => "Seeking back delivers messages again. Seeking forward skips unacknowledged messages.",
-    fields: () => [
-      field("Position", input("to", { required: true }), `earliest, latest, an offset or a time. ${POSITION_HINT}`),
-      field("Partition", input("partition", { type: "number", min: 0, placeholder: "All" })),
-    ],
-    async run({ to, partition }) {
-      const body = { to: to.trim(), partition: partition ? Number(partition) : undefined };
-      /** @type {{ to: string }} */
-      const answer = await change("POST", "/group/seek", { query: groupId(group), body });
-      page.refresh();
-      return `Cursor moved to ${answer.to}.`;
+      return paused ? "Group resumed." : `Group paused.${running ? ` ${plural(running, "job")} still running.` : ""}`;
     },
   });
 }
@@ -150,6 +135,7 @@ export function createGroupButton(filter = "") {
       label: "Keep order by",
       hint: "topic, topic-level:N, client-id, user-property:NAME or json:FIELD. Empty: jobs run in any order.",
     },
+    keep: { label: "Keep finished jobs for", hint: "For replays, such as 7d. Empty: none are kept." },
     "retry-for": {
       label: "Retry a failing job for",
       hint: "Such as 6h, or forever. Empty: 24 hours, unless you limit the attempts under More options.",
@@ -158,6 +144,7 @@ export function createGroupButton(filter = "") {
   };
   const others = subscriptionOptions();
   delete others["retry-for"];
+  delete others.keep;
   // Left empty, so that the broker can tell whether the user has asked for a number of attempts.
   others["max-attempts"] = { ...others["max-attempts"], value: "" };
   /** @type {Options} */

@@ -21,6 +21,7 @@ const STATES = {
   waiting: ["Waiting", "neutral"],
   done: ["Done", "good"],
   dead: ["Dead", "warn"],
+  dropped: ["Dropped", "warn"],
 };
 
 const ACTIONS = {

@@ -1,11 +1,13 @@
 // Creating, editing and deleting streams.
 /** @import { Page } from "../lib/page.js" */
-import { plural } from "../lib/format.js";
+import { patch } from "../lib/dom.js";
+import { number, plural } from "../lib/format.js";
 import { navigate } from "../lib/url.js";
 import { actionButton, change } from "./dialogs.js";
+import { field, input } from "./forms.js";
 import { changedOptions, defaultValues, flatten, optionFields } from "./options.js";
 import { streamOptions } from "./stream-options.js";
-import { name } from "./widgets.js";
+import { name, notice } from "./widgets.js";
 
 export const DECLARED_IN_FILE = "Declared in the configuration file: change it there";
 
@@ -78,6 +80,35 @@ export function spreadStreamButton(stream, page) {
   );
 }
 
+/** @param {Api.Stream} stream @param {Page} page */
+export function purgeKeyButton(stream, page) {
+  return actionButton({
+    label: "Purge a key",
+    confirm: "Purge",
+    destructive: true,
+    question: () => "Removes the messages of one key, finished or not, and their dead letters. This cannot be undone.",
+    fields: () => [field("Key", input("key", { required: true }))],
+    async run({ key }, outcome) {
+      const total = { messages: 0, unfinished: 0, letters: 0 };
+      /** @type {string | undefined} */
+      let cursor;
+      // It goes on if the dialog is closed, since half a purge is of no use.
+      do {
+        /** @type {Api.Counts & { "next-cursor"?: string | null }} */
+        const step = await change("POST", `${streamPath(stream.name)}/purge`, { body: { key, cursor } });
+        total.messages += step.messages;
+        total.unfinished += step.unfinished;
+        total.letters += step["dead-letters"];
+        cursor = step["next-cursor"] ?? undefined;
+        patch(outcome, notice("info", `${number(total.messages)} so far, with ${number(step.remaining)} left to scan`));
+      } while (cursor);
+      page.refresh();
+      const others = `${plural(total.unfinished, "unfinished job")} and ${plural(total.letters, "dead letter")}`;
+      return `Purged ${plural(total.messages, "message")}, with ${others}.`;
+    },
+  });
+}
+
 /** @param {Api.Stream} stream */
 export function deleteStreamButton(stream) {
   const contents = `${plural(stream.messages, "message")} and ${plural(stream.subscriptions.length, "durable group")}`;
@@ -87,9 +118,10 @@ export function deleteStreamButton(stream) {
     refusal: stream["declared-in-file"] && DECLARED_IN_FILE,
     question: () => ["Delete ", name(stream.name), ` with its ${contents}? This cannot be undone.`],
     async run() {
-      await change("DELETE", streamPath(stream.name));
+      /** @type {{ dropped: number }} */
+      const { dropped } = await change("DELETE", streamPath(stream.name));
       navigate("streams");
-      return "Stream deleted.";
+      return `Stream deleted.${dropped ? ` Dropped ${plural(dropped, "unfinished job")}.` : ""}`;
     },
   });
 }

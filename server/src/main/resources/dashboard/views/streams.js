@@ -6,6 +6,7 @@ import {
   createStreamButton,
   deleteStreamButton,
   editStreamButton,
+  purgeKeyButton,
   spreadStreamButton,
   streamPath,
 } from "../components/stream-actions.js";
@@ -75,6 +76,7 @@ export function streamView(page) {
         createGroupButton(stream.topics[0]),
         editStreamButton(stream, page),
         spreadStreamButton(stream, page),
+        purgeKeyButton(stream, page),
         deleteStreamButton(stream),
       ),
       warnings(stream),

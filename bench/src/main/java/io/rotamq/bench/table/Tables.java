@@ -23,6 +23,7 @@ import io.rotamq.bench.table.stream.KafkaOutputTable;
 import io.rotamq.bench.table.stream.MakeDurableTable;
 import io.rotamq.bench.table.stream.PartitionsTable;
 import io.rotamq.bench.table.stream.ReplicatedFleetTable;
+import io.rotamq.bench.table.stream.RetentionTables;
 import io.rotamq.bench.table.stream.RunnerCostTable;
 import io.rotamq.bench.table.stream.RunnerTable;
 import io.rotamq.bench.table.stream.SettlementTable;
@@ -58,6 +59,10 @@ final class Tables implements Iterable<String> {
         add("failover", new FailoverTable(), Plan.of(9, 2));
         add("reconnect", new ReconnectTable(), new Plan(0, 1, 240, USUAL.rows()));
         manual = List.copyOf(tables.keySet());
+        addOthers();
+    }
+
+    private void addOthers() {
 
         add("speed", new SpeedTable(), USUAL);
         add("warm-up", new WarmUpTable(), Plan.of(21, 4));
@@ -74,6 +79,8 @@ final class Tables implements Iterable<String> {
         add("offline-grace", OfflineSessionTables::grace, USUAL);
         add("streams", new DurableTable(), USUAL.withRows("^(?!Three replicas)"));
         add("backlog", new BacklogTable(), USUAL);
+        add("keep", RetentionTables::keep, Plan.of(15, 6));
+        add("purge", RetentionTables::purge, USUAL);
         add("parked-jobs", FailingJobTables::parked, USUAL);
         add("outage", FailingJobTables::outage, USUAL);
         add("healthy-pool", FailingJobTables::healthy, new Plan(30, 7, 4, USUAL.rows()));

@@ -83,7 +83,8 @@ public final class DeadLettersCommand extends JsonApiCommand {
             names = "--error",
             paramLabel = "TEXT",
             description =
-                    "List only those with this error, as --errors shows it; or narrow all to them.")
+                    "List only those with this error, as --errors shows it or up to a colon in it;"
+                            + " or narrow all to them.")
     private @Nullable String error;
 
     @Option(
@@ -104,6 +105,7 @@ public final class DeadLettersCommand extends JsonApiCommand {
     @Override
     protected void execute(AdminClient broker) throws AdminClient.Failed {
         checkOptions();
+        error = error == null ? null : widened(broker, error);
         if (redrive != null) {
             print(decide(broker, "/redrive", "redriven", redrive));
         } else if (discard != null) {
@@ -123,6 +125,14 @@ public final class DeadLettersCommand extends JsonApiCommand {
             query.put("order", newestFirst ? "newest" : "oldest");
             print(ListOptions.fetch(broker, GroupsCommand.GROUP + PATH, query, "items", limit));
         }
+    }
+
+    /** An error that no letter has as a whole stands for those that go on after a colon. */
+    private String widened(AdminClient broker, String whole) throws AdminClient.Failed {
+        Map<String, String> query = new HashMap<>(group.query());
+        query.put("error", whole);
+        JsonNode found = ListOptions.fetch(broker, GroupsCommand.GROUP + PATH, query, "items", 1);
+        return found.path("items").isEmpty() && !whole.endsWith(":") ? whole + ":" : whole;
     }
 
     private void checkOptions() throws AdminClient.Failed {

@@ -7,6 +7,7 @@ import io.rotamq.commands.remote.OptionFlags;
 import io.rotamq.commands.remote.RemoteCommand;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.GroupTables;
+import io.rotamq.commands.terminal.JobCounts;
 import io.rotamq.commands.terminal.OptionSections;
 import io.rotamq.commands.terminal.WidthOption;
 import io.rotamq.core.port.GroupOption;
@@ -56,8 +57,9 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
                                         "--limit")
                                 .applyTo(CommandSpec.forAnnotatedObject(new Show(context))));
         all.put("set", () -> set(context));
-        all.put("pause", () -> "pause");
+        all.put("pause", () -> new PauseCommand(context));
         all.put("resume", () -> "resume");
+        all.put("replay", () -> new ReplayCommand(context));
         all.put("seek", () -> "seek");
         all.put(
                 "jobs",
@@ -215,11 +217,6 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
         }
     }
 
-    @Command(name = "pause", description = "Stops a group's deliveries; its messages wait.")
-    int pause(@Mixin JsonOptions api, @Mixin GroupArguments group) {
-        return run(api, broker -> broker.post(group.path("/pause"), Map.of()), this::printState);
-    }
-
     @Command(name = "resume", description = "Lets a paused group deliver again.")
     int resume(@Mixin JsonOptions api, @Mixin GroupArguments group) {
         return run(api, broker -> broker.post(group.path("/resume"), Map.of()), this::printState);
@@ -228,7 +225,8 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
     @Command(
             name = "seek",
             description = {
-                "Moves a group, to replay or to skip messages.",
+                "Moves a group to a position, and drops the unfinished jobs before it. To run"
+                        + " finished jobs again, use replay.",
                 "A plain group can only move to latest, which drops its backlog."
             })
     int seek(
@@ -242,8 +240,7 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
                             paramLabel = "[FILTER] POSITION",
                             description = Position.ALLOWED + ".")
                     List<String> rest,
-            @Option(names = "--partition", paramLabel = "N", description = "Default: all.")
-                    @Nullable String partition) {
+            @Mixin SeekOptions seek) {
         return run(
                 api,
                 broker -> {
@@ -254,30 +251,31 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
                                             GroupArguments.query(
                                                     share,
                                                     rest.size() > 1 ? rest.getFirst() : null));
-                    return broker.post(path, seekRequest(rest.getLast(), partition));
+                    return seek.send(broker, path, rest.getLast());
                 },
                 answer -> {
                     printLine("Moved to " + answer.path("to").asString("") + ".");
+                    JobCounts.ofSeek(answer).forEach(this::printLine);
                     printState(answer);
                 });
-    }
-
-    public static Map<String, String> seekRequest(String position, @Nullable String partition) {
-        return partition == null
-                ? Map.of("to", position)
-                : Map.of("to", position, "partition", partition);
     }
 
     private void printState(JsonNode answer) {
         printLine(GroupTables.state(answer));
     }
 
-    @Command(name = "purge", description = "Drops a plain group's backlog, on all nodes.")
+    @Command(
+            name = "purge",
+            description = "Drops a group's backlog, on all nodes, and says how large it was.")
     int purge(@Mixin JsonOptions api, @Mixin GroupArguments group) {
         return run(
                 api,
                 broker -> broker.delete(GROUP + "/backlog", group.query()),
-                answer -> printLine("Messages purged: " + answer.path("purged").asLong(0)));
+                answer ->
+                        printLine(
+                                "Messages purged: "
+                                        + (answer.path("exact").asBoolean(true) ? "" : "up to ")
+                                        + answer.path("purged").asLong(0)));
     }
 
     @Command(
@@ -305,7 +303,8 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
                     printLine(
                             "Deleted "
                                     + answer.path("deleted").asString("")
-                                    + (stream.isEmpty() ? "." : " and the stream " + stream + "."));
+                                    + (stream.isEmpty() ? "." : " and the stream " + stream + ".")
+                                    + JobCounts.ofDeletion(answer));
                 });
     }
 

@@ -1,6 +1,6 @@
 package io.rotamq.commands.stream;
 
-import io.rotamq.commands.group.GroupsCommand;
+import io.rotamq.commands.group.SeekOptions;
 import io.rotamq.commands.remote.AdminClient;
 import io.rotamq.commands.remote.JsonApiCommand;
 import io.rotamq.commands.remote.ListOptions;
@@ -8,6 +8,7 @@ import io.rotamq.commands.remote.OptionFlags;
 import io.rotamq.commands.remote.RemoteCommand;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
+import io.rotamq.commands.terminal.JobCounts;
 import io.rotamq.commands.terminal.StreamTables;
 import io.rotamq.commands.terminal.Table;
 import io.rotamq.config.settings.StreamOption;
@@ -68,6 +69,7 @@ public final class StreamsCommand extends RemoteCommand.WithUsage {
         all.put("delete", () -> "delete");
         all.put("read", () -> new Read(context));
         all.put("find", () -> new StreamFindCommand(context));
+        all.put("purge", () -> new PurgeCommand(context));
         all.put("gaps", () -> new GapsCommand(context));
         all.put(
                 "subscribe",
@@ -204,7 +206,12 @@ public final class StreamsCommand extends RemoteCommand.WithUsage {
         return run(
                 api,
                 broker -> broker.delete(stream.path(), Map.of()),
-                _ -> printLine("Deleted stream " + stream.name + "."));
+                answer ->
+                        printLine(
+                                "Deleted stream "
+                                        + stream.name
+                                        + "."
+                                        + JobCounts.ofDeletion(answer)));
     }
 
     @Command(
@@ -337,7 +344,8 @@ public final class StreamsCommand extends RemoteCommand.WithUsage {
                         printLine(
                                 "Deleted the durable group "
                                         + answer.path("deleted").asString()
-                                        + "."));
+                                        + "."
+                                        + JobCounts.ofDeletion(answer)));
     }
 
     @Command(
@@ -349,17 +357,17 @@ public final class StreamsCommand extends RemoteCommand.WithUsage {
             @Mixin StreamArguments.OfSubscription subscription,
             @Parameters(index = "2", paramLabel = "POSITION", description = Position.ALLOWED + ".")
                     String position,
-            @Option(names = "--partition", paramLabel = "N", description = "Default: all.")
-                    @Nullable String partition) {
+            @Mixin SeekOptions seek) {
         return run(
                 api,
                 broker -> {
                     explainTime(context, position);
-                    return broker.post(
-                            subscription.path("/seek"),
-                            GroupsCommand.seekRequest(position, partition));
+                    return seek.send(broker, subscription.path("/seek"), position);
                 },
-                this::printSummary);
+                answer -> {
+                    printSummary(answer);
+                    JobCounts.ofSeek(answer).forEach(this::printLine);
+                });
     }
 
     @Command(

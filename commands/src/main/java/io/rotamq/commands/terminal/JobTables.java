@@ -158,6 +158,9 @@ public final class JobTables {
     }
 
     private static String state(JsonNode job, Instant now) {
+        if (text(job, "state").equals("dropped")) {
+            return "dropped: a seek has passed it while it was unfinished, or it has been purged";
+        }
         if (text(job, "state").equals("done")) {
             return "done: the group has finished or passed it"
                     + (job.path("dead-letter").isObject()

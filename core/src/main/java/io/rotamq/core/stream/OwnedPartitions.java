@@ -24,15 +24,18 @@ import io.rotamq.core.stream.log.OperationQueue;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.log.RetentionEnforcer;
 import io.rotamq.core.stream.model.Callback;
-import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.DelayedStream;
 import io.rotamq.core.stream.model.Position;
-import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.purge.PurgeReply;
+import io.rotamq.core.stream.purge.PurgeRequest;
+import io.rotamq.core.stream.purge.Purges;
+import io.rotamq.core.stream.seek.SeekRequest;
+import io.rotamq.core.stream.seek.SeekResult;
 import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -55,9 +58,7 @@ public final class OwnedPartitions {
     /** Bounds the acknowledgements that a crash can forget, and the precision of timeouts. */
     private static final long TICK_MILLIS = 150;
 
-    private static final long RETENTION_MILLIS = 1_000;
     private static final EventType STORAGE_FAILED = EventType.warning("stream_storage_failed");
-    private static final EventType KEPT_EVICTED = EventType.warning("stream_kept_jobs_removed");
 
     private final StreamShard home;
     private final EventLoop loop;
@@ -65,14 +66,14 @@ public final class OwnedPartitions {
     private final OperationQueue operations;
     private final DeadLetterQueues deadLetters;
     private final Map<Integer, Partition> partitions = new TreeMap<>();
-    private final RetentionEnforcer retention = new RetentionEnforcer(new Events());
+    private final StreamRetention retention;
+    private final Purges purges;
     private final Map<Long, DurableSubscription> subscriptions = new LinkedHashMap<>();
     private final StreamGates gates;
 
     private StreamDefinition definition;
     private @Nullable DelayedQueue delayed;
     private long appended;
-    private long nextRetention;
 
     private boolean stopped;
 
@@ -82,11 +83,21 @@ public final class OwnedPartitions {
         this.loop = home.loop();
         this.subject = LogSubject.of("stream", definition.name());
         this.operations = new OperationQueue(loop);
+        this.purges = new Purges(loop, subscriptions.values(), home.streams()::allNodesHave);
         this.deadLetters =
                 new DeadLetterQueues(
                         definition.name(),
                         home.loop(),
-                        new Redrive(home.streams(), home.loop().index()));
+                        new Redrive(home.streams(), home.loop().index()),
+                        purges);
+        this.retention =
+                new StreamRetention(
+                        loop,
+                        () -> this.definition,
+                        this::partitions,
+                        subscriptions.values(),
+                        deadLetters,
+                        new Events()::failed);
         this.gates =
                 new StreamGates(
                         definition,
@@ -102,7 +113,7 @@ public final class OwnedPartitions {
 
     void add(Partition partition) {
         partitions.put(partition.index(), partition);
-        retention.add(partition);
+        retention.enforcer.add(partition);
         if (DelayedStream.isIt(definition)) {
             delayed = home.streams().delayed().lead(partition, loop, new Events()::failed);
         } else {
@@ -125,7 +136,7 @@ public final class OwnedPartitions {
         deadLetters.remove(partition);
         gates.remove(partition);
         if (partitions.remove(partition.index(), partition)) {
-            retention.remove(partition);
+            retention.enforcer.remove(partition);
             subscriptions.values().forEach(each -> each.detach(partition));
         }
     }
@@ -158,7 +169,7 @@ public final class OwnedPartitions {
     }
 
     public RetentionEnforcer retention() {
-        return retention;
+        return retention.enforcer;
     }
 
     List<Partition> partitions() {
@@ -265,9 +276,13 @@ public final class OwnedPartitions {
     public void seek(
             SubscriptionDefinition subscription,
             List<Partition> chosen,
-            Position position,
-            Callback<List<Long>> then) {
-        operations.submit(moved -> running(subscription).seek(chosen, position, moved), then);
+            SeekRequest request,
+            Callback<SeekResult> then) {
+        operations.submit(moved -> running(subscription).seek(chosen, request, moved), then);
+    }
+
+    public void purge(Partition partition, PurgeRequest request, Callback<PurgeReply> then) {
+        operations.submit(done -> purges.purgeKey(partition, request, done), then);
     }
 
     public void deadLetters(
@@ -319,7 +334,8 @@ public final class OwnedPartitions {
         loop.execute(
                 () ->
                         partition.resolve(
-                                from, then.after(offset -> partition.read(offset, max, then))));
+                                from,
+                                then.after(offset -> partition.readUnpurged(offset, max, then))));
     }
 
     void preview(int partition, String key, Consumer<List<DispatchPreview>> then) {
@@ -354,7 +370,7 @@ public final class OwnedPartitions {
                                         each.index(),
                                         each.start(),
                                         each.end(),
-                                        retention.bytes(each)))
+                                        retention.enforcer.bytes(each)))
                 .toList();
     }
 
@@ -363,6 +379,7 @@ public final class OwnedPartitions {
         loop.execute(
                 () -> {
                     stopped = true;
+                    retention.stop();
                     subscriptions.values().forEach(DurableSubscription::stop);
                 });
     }
@@ -371,6 +388,7 @@ public final class OwnedPartitions {
         operations.submit(
                 deleted -> {
                     stopped = true;
+                    retention.stop();
                     subscriptions.values().forEach(DurableSubscription::close);
                     partitions().forEach(Partition::close);
                     partitions().forEach(gates::remove);
@@ -397,30 +415,10 @@ public final class OwnedPartitions {
         if (delayed != null) {
             delayed.start();
         }
-        if (now >= nextRetention || retention.isPassDue()) {
-            nextRetention = now + RETENTION_MILLIS;
-            enforceRetention();
-            subscriptions.values().forEach(DurableSubscription::refreshAges);
-        }
+        retention.tick();
     }
 
-    private void enforceRetention() {
-        Retention limits = definition.retention();
-        if (!definition.key().equals(DefaultDeadLetters.KEY) || limits.equals(Retention.FOREVER)) {
-            retention.enforce(limits, loop.clock());
-        } else {
-            deadLetters.beforeRetention(
-                    this::partitions,
-                    limits,
-                    () -> {
-                        if (!stopped) {
-                            retention.enforce(definition.retention(), loop.clock());
-                        }
-                    });
-        }
-    }
-
-    private final class Events implements Partition.Listener, RetentionEnforcer.Readers {
+    private final class Events implements Partition.Listener {
         @Override
         public void committed(int records) {
             appended += records;
@@ -444,37 +442,8 @@ public final class OwnedPartitions {
             failed(problem);
         }
 
-        @Override
-        public void failed(StreamException problem) {
+        void failed(StreamException problem) {
             loop.meter().event(STORAGE_FAILED, subject, problem.getMessage());
-        }
-
-        /** A stream without subscriptions keeps everything for the first one. */
-        @Override
-        public long acknowledged(Partition partition) {
-            return subscriptions.values().stream()
-                    .mapToLong(each -> each.acknowledged(partition))
-                    .min()
-                    .orElse(0);
-        }
-
-        @Override
-        public long keep() {
-            return definition.keep();
-        }
-
-        @Override
-        public void evicted(long records) {
-            loop.meter()
-                    .event(
-                            KEPT_EVICTED,
-                            subject,
-                            records + " finished jobs, since the disk is short of space");
-        }
-
-        @Override
-        public void trimmed(Partition partition) {
-            subscriptions.values().forEach(each -> each.trimmed(partition));
         }
     }
 }

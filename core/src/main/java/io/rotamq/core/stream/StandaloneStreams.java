@@ -24,6 +24,10 @@ import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.purge.PurgeReply;
+import io.rotamq.core.stream.purge.PurgeRequest;
+import io.rotamq.core.stream.seek.SeekRequest;
+import io.rotamq.core.stream.seek.SeekResult;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -202,13 +206,23 @@ final class StandaloneStreams implements StreamBackend {
             StreamDefinition stream,
             SubscriptionDefinition subscription,
             List<Integer> partitions,
-            Position position,
-            Callback<List<Long>> then)
+            SeekRequest request,
+            Callback<SeekResult> then)
             throws StreamException {
         OwnedPartitions owned = stream(stream).owned();
         List<Partition> chosen = owned.partitions(partitions);
-        checkRange(chosen, position);
-        owned.seek(subscription, chosen, position, then);
+        checkRange(chosen, request.position());
+        owned.seek(subscription, chosen, request, then);
+    }
+
+    @Override
+    public void purge(
+            StreamDefinition stream,
+            int partition,
+            PurgeRequest request,
+            Callback<PurgeReply> then) {
+        OwnedPartitions owned = stream(stream).owned();
+        owned.purge(owned.partitions().get(partition), request, then);
     }
 
     @Override

@@ -17,6 +17,10 @@ import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.purge.PurgeReply;
+import io.rotamq.core.stream.purge.PurgeRequest;
+import io.rotamq.core.stream.seek.SeekRequest;
+import io.rotamq.core.stream.seek.SeekResult;
 import io.rotamq.mqtt.Internal;
 import java.util.List;
 
@@ -32,9 +36,15 @@ public interface StreamBackend {
             StreamDefinition stream,
             SubscriptionDefinition subscription,
             List<Integer> partitions,
-            Position position,
-            Callback<List<Long>> then)
+            SeekRequest request,
+            Callback<SeekResult> then)
             throws StreamException;
+
+    void purge(
+            StreamDefinition stream,
+            int partition,
+            PurgeRequest request,
+            Callback<PurgeReply> then);
 
     void read(
             StreamDefinition stream,

@@ -23,7 +23,12 @@ import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.parking.ParkingPolicy;
+import io.rotamq.core.stream.purge.PurgeReply;
+import io.rotamq.core.stream.purge.PurgeRequest;
+import io.rotamq.core.stream.seek.SeekRequest;
+import io.rotamq.core.stream.seek.SeekResult;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
@@ -156,13 +161,66 @@ public final class Streams {
             Callback<List<Long>> then)
             throws StreamException {
         StreamDefinition stream = catalog.get(name);
+        long id = subscription(name, group).id();
+        Callback<StreamStatus> positions = then.after(status -> then.done(positions(status, id)));
+        move(
+                name,
+                group,
+                partition,
+                SeekRequest.seek(position),
+                then.after(_ -> status(stream, positions)));
+    }
+
+    private synchronized void status(StreamDefinition stream, Callback<StreamStatus> then) {
+        if (running.containsKey(stream.id())) {
+            backend().status(stream, then);
+        } else {
+            then.failed(StreamException.notFound("the stream has been deleted"));
+        }
+    }
+
+    private static List<Long> positions(StreamStatus status, long subscription) {
+        return status.subscriptions().stream()
+                .filter(each -> each.definition().id() == subscription)
+                .flatMap(each -> each.partitions().stream())
+                .map(SubscriptionStatus.Progress::position)
+                .toList();
+    }
+
+    /** Seeks or replays in one partition, or in all. */
+    @Internal
+    public synchronized void move(
+            String name,
+            SubscriptionFilter group,
+            @Nullable Integer partition,
+            SeekRequest request,
+            Callback<SeekResult> then)
+            throws StreamException {
+        StreamDefinition stream = catalog.get(name);
+        boolean understood = allNodesHave(SeekRequest.FEATURE_LEVEL);
+        if (!understood && (request.replay() || request.dryRun())) {
+            throw StreamException.conflict("a replay needs a newer RotaMQ on every node");
+        }
+        Position position = Position.forCursor(request.position(), wallMillis());
         backend()
                 .seek(
                         stream,
                         subscription(name, group),
                         stream.select(partition),
-                        Position.forCursor(position, wallMillis()),
+                        new SeekRequest(position, request.replay(), request.dryRun(), understood),
                         then);
+    }
+
+    /** Takes one step of a purge in one partition, at its leader. */
+    @Internal
+    public synchronized void purge(
+            String name, int partition, PurgeRequest request, Callback<PurgeReply> then)
+            throws StreamException {
+        StreamDefinition stream = catalog.get(name);
+        if (!allNodesHave(PurgeRequest.FEATURE_LEVEL)) {
+            throw StreamException.conflict("a purge needs a newer RotaMQ on every node");
+        }
+        backend().purge(stream, stream.select(partition).getFirst(), request, then);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.rotamq.core.replica;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.port.MemoryLog;
 import io.rotamq.core.port.MemoryStore;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
@@ -179,6 +180,9 @@ public final class MemorySlots {
                         (self, method, arguments) -> {
                             if (method.getName().equals("untiered")) {
                                 return self;
+                            }
+                            if (arguments == null && method.isDefault()) {
+                                return InvocationHandler.invokeDefault(self, method);
                             }
                             handler.accept(method, arguments);
                             return null;

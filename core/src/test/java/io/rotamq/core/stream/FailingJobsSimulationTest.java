@@ -22,6 +22,8 @@ import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.parking.ParkingPolicy;
+import io.rotamq.core.stream.purge.PurgeRequest;
+import io.rotamq.core.stream.seek.SeekRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,9 +37,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Seeded runs that mix outages, poison jobs, skips, redrives, seeks, crashes, elections and moves,
- * with thresholds so low that jobs are parked and keys evicted all the time. Repeat one run with
- * {@code -Dstream.seed=N}.
+ * Seeded runs that mix outages, poison jobs, skips, redrives, seeks, replays, purges, crashes,
+ * elections and moves, with thresholds so low that jobs are parked and keys evicted all the time.
+ * Repeat one run with {@code -Dstream.seed=N}.
  */
 class FailingJobsSimulationTest {
     private static final int SEEDS =
@@ -104,6 +106,11 @@ class FailingJobsSimulationTest {
         private final List<StreamClient> workers = new ArrayList<>();
         private final Set<String> poison = new HashSet<>();
         private final List<Place> failed = new ArrayList<>();
+
+        /** The keys that get no new job, since their purge has not been confirmed. */
+        private final Set<String> purging = new HashSet<>();
+
+        private final List<String> published = new ArrayList<>();
         private final Map<String, List<Log.RowChange>> oldRows = new HashMap<>();
         private long subscription;
         private long outageEnd;
@@ -158,6 +165,7 @@ class FailingJobsSimulationTest {
                                     planted == Planted.LITTLE_PATIENCE ? RETRY_FOR / 2 : RETRY_FOR)
                             .with(GroupOption.RETRY_DELAY, pick(List.of(100L, 1_200L)))
                             .with(GroupOption.MAX_RUNNING, maxRunning)
+                            .with(GroupOption.KEEP, pick(List.of(0L, 3_000L)))
                             .with(
                                     GroupOption.MAX_RATE,
                                     new DeliveryRate(pick(List.of(0, 0, 40)), 1_000));
@@ -185,7 +193,7 @@ class FailingJobsSimulationTest {
                 world.settle();
                 join();
             } else if (lot < 970) {
-                operate(random.nextInt(30));
+                operate(random.nextInt(35));
             } else if (lot < 980 && !open(workers).isEmpty()) {
                 pick(open(workers)).cut();
             } else if (lot < 982) {
@@ -208,9 +216,12 @@ class FailingJobsSimulationTest {
                 publishers.add(connect("p" + publishers.size(), 1));
             }
             StreamClient publisher = open(publishers).getFirst();
-            if (publisher.connected && publisher.unconfirmed.size() < 30) {
-                String key = "k" + random.nextInt(keys);
+            String key = "k" + random.nextInt(keys);
+            if (publisher.connected
+                    && publisher.unconfirmed.size() < 30
+                    && !purging.contains(key)) {
                 String job = world.next(key);
+                published.add(job);
                 if (random.nextInt(40) == 0) {
                     poison.add(job);
                 }
@@ -267,6 +278,17 @@ class FailingJobsSimulationTest {
                             null,
                             to,
                             Callback.of(_ -> confirmed.run(), _ -> {}));
+                } else if (lot >= 33) {
+                    purge(streams, "k" + random.nextInt(keys));
+                } else if (lot >= 30) {
+                    Position since = new Position.Time(world.wall() - random.nextInt(5_000));
+                    Runnable confirmed = checker.askedToSeek(world.wall());
+                    streams.move(
+                            StreamWorld.STREAM,
+                            StreamWorld.group(),
+                            null,
+                            SeekRequest.replay(since),
+                            Callback.of(_ -> confirmed.run(), _ -> {}));
                 } else if (lot < 8) {
                     poison.removeIf(_ -> random.nextInt(4) == 0);
                     streams.redrive(StreamWorld.STREAM, StreamWorld.group(), 3, ignored());
@@ -294,6 +316,25 @@ class FailingJobsSimulationTest {
             } catch (StreamException _) {
                 // Its node has just started.
             }
+        }
+
+        private void purge(Streams streams, String key) throws StreamException {
+            if (!purging.add(key)) {
+                return;
+            }
+            checker.askedToPurge(
+                    published.stream().filter(job -> job.startsWith(key + ":")).toList());
+            streams.purge(
+                    StreamWorld.STREAM,
+                    io.rotamq.core.stream.Stream.partitionOf(key, partitions),
+                    new PurgeRequest(key, "", 0, Long.MAX_VALUE),
+                    Callback.of(
+                            reply -> {
+                                purging.remove(key);
+                                checker.purged(
+                                        key, Math.min(reply.next(), reply.end()), world.wall());
+                            },
+                            _ -> {}));
         }
 
         private void fail(StreamCluster cluster, String node, int slot) {

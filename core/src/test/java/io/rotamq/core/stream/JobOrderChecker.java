@@ -31,6 +31,9 @@ final class JobOrderChecker {
 
     private record Seek(long time, boolean confirmed) {}
 
+    /** No job of its key before that offset may start after that time. */
+    private record Purge(long end, long time) {}
+
     private static final class Attempt {
         final Seen job;
         final int step;
@@ -66,9 +69,21 @@ final class JobOrderChecker {
     private final Set<Place> skipped = new HashSet<>();
     private final Set<String> done = new HashSet<>();
     private final List<Seek> seeks = new ArrayList<>();
+    private final Map<String, Purge> purges = new HashMap<>();
+
+    /** The jobs that a purge may have taken. */
+    private final Set<String> purgeable = new HashSet<>();
+
     private int step;
 
     void started(Seen job, long time) {
+        Purge purge = purges.get(job.key());
+        require(
+                purge == null
+                        || job.offset() >= purge.end()
+                        || time <= purge.time() + TRANSIT_MILLIS,
+                "purged",
+                job.payload());
         Attempt attempt = new Attempt(job, step++, time);
         bySeen.put(job, attempt);
         byKey.computeIfAbsent(job.key(), _ -> new ArrayList<>()).add(attempt);
@@ -93,12 +108,21 @@ final class JobOrderChecker {
         return () -> seeks.set(index, new Seek(time, true));
     }
 
+    void askedToPurge(Collection<String> jobs) {
+        purgeable.addAll(jobs);
+    }
+
+    void purged(String key, long end, long time) {
+        purges.put(key, new Purge(end, time));
+    }
+
     void askedToSkip(Place job) {
         skipped.add(job);
     }
 
     void checkNoneLost(Collection<String> confirmed) {
-        confirmed.forEach(job -> require(done.contains(job), "lost", job));
+        confirmed.forEach(
+                job -> require(done.contains(job) || purgeable.contains(job), "lost", job));
     }
 
     void checkNoneGivenUpEarly(List<StreamRecord> letters, int attempts, long retryFor) {
@@ -130,7 +154,8 @@ final class JobOrderChecker {
      * {@link #checkNoneGivenUpEarly}.
      */
     void checkOrder() {
-        byKey.values().forEach(this::checkOrder);
+        byKey.values().forEach(all -> all.removeIf(each -> purgeable.contains(each.job.payload())));
+        byKey.values().stream().filter(all -> !all.isEmpty()).forEach(this::checkOrder);
     }
 
     private void checkOrder(List<Attempt> attempts) {

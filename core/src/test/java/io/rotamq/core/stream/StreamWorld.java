@@ -18,6 +18,12 @@ import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.port.SharingSettings.GroupRules;
 import io.rotamq.core.port.Store;
+import io.rotamq.core.stream.dispatch.JobSnapshot;
+import io.rotamq.core.stream.dispatch.PartitionJobs;
+import io.rotamq.core.stream.failure.JobId;
+import io.rotamq.core.stream.jobs.JobFilter;
+import io.rotamq.core.stream.jobs.JobReply;
+import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.Position;
@@ -31,6 +37,10 @@ import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.parking.ParkingPolicy;
+import io.rotamq.core.stream.purge.PurgeReply;
+import io.rotamq.core.stream.purge.PurgeRequest;
+import io.rotamq.core.stream.seek.SeekRequest;
+import io.rotamq.core.stream.seek.SeekResult;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -231,6 +241,32 @@ class StreamWorld {
 
     void seek(Position position) {
         this.<List<Long>>call(then -> node.streams().seek(STREAM, group(), null, position, then));
+    }
+
+    SeekResult move(SeekRequest request) {
+        return call(then -> node.streams().move(STREAM, group(), null, request, then));
+    }
+
+    /** Purges a key from one partition in one step. */
+    PurgeReply purge(String stream, int partition, String key, String origin) {
+        PurgeRequest request = new PurgeRequest(key, origin, 0, Long.MAX_VALUE);
+        PurgeReply reply = call(then -> node.streams().purge(stream, partition, request, then));
+        assertThat(reply.next()).isGreaterThanOrEqualTo(reply.end());
+        return reply;
+    }
+
+    /** What has become of the job at an offset of the first partition. */
+    JobSnapshot.State stateAt(long offset) {
+        JobFilter place =
+                new JobFilter(
+                        null, null, List.of(new JobId(PartitionJobs.ANY_STREAM_ID, 0, offset)));
+        JobRequest request =
+                new JobRequest(
+                        JobRequest.Action.FIND, status().definition().id(), place, List.of(), 0, 1);
+        return this.<JobReply>call(then -> node.streams().jobs(STREAM, 0, request, then))
+                .jobs()
+                .getFirst()
+                .state();
     }
 
     /** Runs an operation to its end; a refusal is thrown as an {@link IllegalStateException}. */

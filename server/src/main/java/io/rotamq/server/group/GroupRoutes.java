@@ -17,10 +17,12 @@ import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
 import io.rotamq.core.stream.conversion.ImportProgress;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.seek.SeekRequest;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.jobs.JobRequests;
+import io.rotamq.server.stream.Seeks;
 import io.rotamq.server.stream.StreamViews;
 import io.rotamq.server.stream.conversion.GroupConversion;
 import java.io.IOException;
@@ -29,6 +31,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -48,7 +51,7 @@ public final class GroupRoutes implements ApiModule {
     private final NodeQuery<Boolean, JsonNode> backlogs;
     private final NodeQuery<GroupName, Long> purge;
 
-    record Purged(long purged, List<String> unreachable) {}
+    record Purged(long purged, boolean exact, List<String> unreachable) {}
 
     /** Handles a request for one existing group. */
     @FunctionalInterface
@@ -91,8 +94,9 @@ public final class GroupRoutes implements ApiModule {
                 on("POST", GROUP + "/pause", (name, request) -> pause(name, request, true)),
                 on("POST", GROUP + "/resume", (name, request) -> pause(name, request, false)),
                 on("POST", GROUP + "/seek", this::seek),
+                on("POST", GROUP + "/replay", this::replay),
                 on("POST", GROUP + "/make-durable", this::makeDurable),
-                on("DELETE", GROUP + "/backlog", (name, _) -> purgePlain(name)),
+                on("DELETE", GROUP + "/backlog", (name, _) -> purgeAll(name)),
                 of("GET", JOBS, jobs::list),
                 of("GET", GROUP + "/job", jobs::show),
                 of("POST", JOBS + "/retry", jobs::retry),
@@ -159,21 +163,47 @@ public final class GroupRoutes implements ApiModule {
 
     private ObjectNode seek(GroupName name, ApiRequest request)
             throws ApiException, StreamException, IOException {
-        Map<String, String> body = request.fields("to", "partition");
-        String text = body.getOrDefault("to", "");
-        // An age becomes a time here, so that the answer can name it.
-        Position to =
-                Position.absolute(
-                        Position.parse(text)
-                                .orElseThrow(
-                                        () -> ApiRequest.invalid("to", text, Position.ALLOWED)),
-                        SteadyClock.SYSTEM.wallMillis());
+        Map<String, String> body = request.fields("to", "partition", "dry-run");
+        Position to = position("to", body, _ -> true, Position.ALLOWED);
+        SeekRequest seek = SeekRequest.seek(to).withDryRun(Seeks.isDryRun(body));
         Integer partition = partition(body.get("partition"));
         boolean skipsAll = to.equals(Position.LATEST) && partition == null;
+        if (skipsAll && !seek.dryRun()) {
+            Purged purged = purgeAll(name);
+            ObjectNode view = moved(name, request, to, dropping(purged.purged(), purged.exact()));
+            return purged.unreachable().isEmpty()
+                    ? view
+                    : view.putPOJO("unreachable", purged.unreachable());
+        }
+        if (skipsAll && !groups.durable().containsKey(name)) {
+            long backlog = show(name, request).at("/waiting/messages").asLong(0);
+            return moved(name, request, to, dropping(backlog, true));
+        }
+        return moved(name, request, to, move(name, partition, seek));
+    }
+
+    private static Seeks.Moved dropping(long jobs, boolean exact) {
+        return new Seeks.Moved(jobs, 0, exact, List.of());
+    }
+
+    private ObjectNode replay(GroupName name, ApiRequest request)
+            throws ApiException, StreamException, IOException {
+        Map<String, String> body = request.fields("since", "partition", "dry-run");
+        Position since =
+                position(
+                        "since",
+                        body,
+                        each -> each instanceof Position.Time || each.equals(Position.EARLIEST),
+                        "an age such as 2h, a time such as 2026-01-31 08:00 (UTC if it has no"
+                                + " zone), or earliest");
+        SeekRequest replay = SeekRequest.replay(since).withDryRun(Seeks.isDryRun(body));
+        return moved(name, request, since, move(name, partition(body.get("partition")), replay));
+    }
+
+    private Seeks.Moved move(GroupName name, @Nullable Integer partition, SeekRequest request)
+            throws ApiException, StreamException {
         GroupDirectory.Durable durable = groups.durable().get(name);
-        if (durable != null) {
-            groups.streams().seek(durable.stream().name(), name.subscription(), partition, to);
-        } else if (!skipsAll) {
+        if (durable == null) {
             throw ApiException.conflict(
                     name
                             + " is a plain group, which has no partitions and keeps no history, so"
@@ -181,11 +211,27 @@ public final class GroupRoutes implements ApiModule {
                             + " make-durable "
                             + name.argument());
         }
-        Purged purged = skipsAll ? purge(name) : new Purged(0, List.of());
+        return groups.streams()
+                .seeks()
+                .move(durable.stream().name(), name.subscription(), partition, request);
+    }
+
+    private ObjectNode moved(GroupName name, ApiRequest request, Position to, Seeks.Moved moved)
+            throws ApiException {
         ObjectNode view = show(name, request).put("to", to.toString());
-        return purged.unreachable().isEmpty()
-                ? view
-                : view.putPOJO("unreachable", purged.unreachable());
+        moved.fields().forEach(view::putPOJO);
+        return view;
+    }
+
+    /** An age becomes a time here, so that the answer can name it. */
+    private static Position position(
+            String field, Map<String, String> body, Predicate<Position> fits, String allowed)
+            throws ApiException {
+        String text = body.getOrDefault(field, "");
+        return Position.parse(text)
+                .map(each -> Position.absolute(each, SteadyClock.SYSTEM.wallMillis()))
+                .filter(fits)
+                .orElseThrow(() -> ApiRequest.invalid(field, text, allowed));
     }
 
     private static @Nullable Integer partition(@Nullable String text) throws ApiException {
@@ -250,23 +296,15 @@ public final class GroupRoutes implements ApiModule {
         return options.isEmpty() ? show(name, request) : set(name, request, options);
     }
 
-    /** A durable group has a backlog only from the time when it was plain. */
-    private Purged purgePlain(GroupName name) throws ApiException {
-        Purged purged = purge(name);
-        if (purged.purged() == 0 && groups.durable().containsKey(name)) {
-            throw ApiException.conflict(
-                    name
-                            + " is durable; skip its backlog with rotamq groups seek "
-                            + name.argument()
-                            + " latest");
-        }
-        return purged;
-    }
-
-    private Purged purge(GroupName name) throws ApiException {
+    /** A durable group may also have a backlog from the time when it was plain. */
+    private Purged purgeAll(GroupName name) throws ApiException, StreamException {
+        Seeks.Moved inStream =
+                groups.durable().containsKey(name)
+                        ? move(name, null, SeekRequest.seek(Position.LATEST))
+                        : dropping(0, true);
         Answers<Long> answers = purge.askAll(name, PURGE_TIMEOUT);
-        return new Purged(
-                answers.byNode().values().stream().mapToLong(count -> Math.max(0, count)).sum(),
-                answers.unreachable());
+        long queued =
+                answers.byNode().values().stream().mapToLong(count -> Math.max(0, count)).sum();
+        return new Purged(inStream.dropped() + queued, inStream.exact(), answers.unreachable());
     }
 }

@@ -127,7 +127,8 @@ record GroupState(
                         SubscriptionCounter.DISCARDED,
                         SubscriptionCounter.SKIPPED,
                         SubscriptionCounter.EXPIRED,
-                        SubscriptionCounter.REMOVED)) {
+                        SubscriptionCounter.REMOVED,
+                        SubscriptionCounter.PURGED)) {
             if (status != null && status.count(counter) > 0) {
                 drops.put(counter.label(), status.count(counter));
             }

@@ -32,8 +32,8 @@ final class PlainGroupDeletion {
         this.end = nodes.register("end-group", GroupName.class, Long.class, this::endHere);
     }
 
-    /** Returns how many members it had. */
-    long delete(GroupName name, boolean discard) throws ApiException {
+    /** Returns the members and the unfinished jobs that it had. */
+    Use delete(GroupName name, boolean discard) throws ApiException {
         List<Use> parts = all(use.askAll(name, TIMEOUT), "nothing was deleted");
         long jobs = parts.stream().mapToLong(Use::jobs).sum();
         if (parts.stream().anyMatch(each -> each.connected() > 0)) {
@@ -52,9 +52,8 @@ final class PlainGroupDeletion {
                     "%s has unfinished jobs (%d); let its workers finish, or give the jobs up with --discard"
                             .formatted(name, jobs));
         }
-        return all(end.askAll(name, TIMEOUT), "the group may still exist").stream()
-                .mapToLong(Long::longValue)
-                .sum();
+        List<Long> ended = all(end.askAll(name, TIMEOUT), "the group may still exist");
+        return new Use(ended.stream().mapToLong(Long::longValue).sum(), 0, jobs);
     }
 
     private static <T> List<T> all(Answers<T> answers, String otherwise) throws ApiException {

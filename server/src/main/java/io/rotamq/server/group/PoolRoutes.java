@@ -36,7 +36,8 @@ public final class PoolRoutes implements ApiModule {
     private final PlainGroupDeletion plain;
     private final WorkerCommand worker;
 
-    record Deleted(String deleted, @Nullable String deletedStream, List<String> warnings) {}
+    record Deleted(
+            String deleted, @Nullable String deletedStream, long dropped, List<String> warnings) {}
 
     public PoolRoutes(GroupDirectory groups, Nodes nodes, WorkerCommand worker) {
         this.plain = new PlainGroupDeletion(groups, nodes);
@@ -110,24 +111,26 @@ public final class PoolRoutes implements ApiModule {
     private Deleted delete(ApiRequest request) throws ApiException {
         GroupName name = groups.resolve(request);
         if (!groups.durable().containsKey(name)) {
-            long members = plain.delete(name, request.flag("discard"));
+            PlainGroupDeletion.Use last = plain.delete(name, request.flag("discard"));
             return new Deleted(
                     name.toString(),
                     null,
+                    last.jobs(),
                     List.of(
                             "Offline clients that have lost this subscription, and are not told so:"
                                     + " "
-                                    + members));
+                                    + last.members()));
         }
-        String stream;
+        Pools.Deletion deletion;
         try {
-            stream = pools.delete(name.subscription(), request.flag("discard")).orElse(null);
+            deletion = pools.delete(name.subscription(), request.flag("discard"));
         } catch (StreamException e) {
             throw Refusals.of(e);
         }
         return new Deleted(
                 name.toString(),
-                stream,
+                deletion.stream(),
+                deletion.dropped(),
                 groups.find(name) == null
                         ? List.of()
                         : List.of("Its workers stay subscribed, as a plain group"));

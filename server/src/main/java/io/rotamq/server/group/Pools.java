@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,6 +43,9 @@ public record Pools(Streams streams, StreamService service) {
             boolean created,
             boolean streamCreated,
             List<String> warnings) {}
+
+    /** The name of the stream if that was deleted too, and the jobs that were unfinished. */
+    record Deletion(@Nullable String stream, long dropped) {}
 
     /**
      * Repeating it changes nothing. A plain group of that name is converted, and keeps its backlog,
@@ -229,10 +231,8 @@ public record Pools(Streams streams, StreamService service) {
      * since it would fill the disk.
      *
      * @param discard whether unfinished jobs may be given up
-     * @return the name of the stream, if it was deleted too
      */
-    public Optional<String> delete(SubscriptionFilter group, boolean discard)
-            throws StreamException {
+    Deletion delete(SubscriptionFilter group, boolean discard) throws StreamException {
         String name = serving(group).name();
         service.refuseIfInFile(name, group);
         long lag = service.status(name, group).lag();
@@ -256,7 +256,8 @@ public record Pools(Streams streams, StreamService service) {
                 };
         Catalog after = BlockingCall.of(then -> streams.change(change, then));
         LOG.info("Deleted {} with {} unfinished jobs", group, lag);
-        return after.find(name).isEmpty() ? Optional.of(name) : Optional.empty();
+        return new Deletion(
+                after.find(name).isEmpty() ? name : null, service.countDeleted(group, lag));
     }
 
     private StreamDefinition serving(SubscriptionFilter group) throws StreamException {

@@ -199,7 +199,9 @@ final class JobDecision {
             JobSnapshot now = jobs.at(GroupJobs.placeOf(job), Action.FIND);
             leaveOut(
                     job.id(),
-                    now == null || now.state() == State.FINISHED ? State.FINISHED : State.RUNNING);
+                    now == null || now.state() == State.FINISHED || now.state() == State.DROPPED
+                            ? State.FINISHED
+                            : State.RUNNING);
         }
     }
 

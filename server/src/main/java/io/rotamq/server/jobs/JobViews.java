@@ -3,6 +3,7 @@ package io.rotamq.server.jobs;
 import io.rotamq.api.deadletter.DeadLetterSearch;
 import io.rotamq.api.deadletter.DeadLetterViews;
 import io.rotamq.core.retry.JobHistory;
+import io.rotamq.core.stream.deadletter.Findings.Decision;
 import io.rotamq.core.stream.dispatch.JobSnapshot;
 import io.rotamq.core.stream.failure.JobId;
 import io.rotamq.core.stream.failure.RedrivenJob;
@@ -83,7 +84,7 @@ final class JobViews {
         view.put("dead-letter", summary);
         if (fate.job().record() == null) {
             copy(letter, List.of("key", "topic", "publisher"), view);
-            copy(letter, CONTENT, view);
+            copy(letter, found.decision() == Decision.DISCARDED ? List.of() : CONTENT, view);
             view.put("time", letter.get("job-time"));
         }
         if (fate.state().equals("dead")) {

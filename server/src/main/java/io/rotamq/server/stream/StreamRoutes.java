@@ -20,6 +20,7 @@ import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionStatus;
+import io.rotamq.core.stream.seek.SeekRequest;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.server.clock.SteadyClock;
@@ -70,6 +71,7 @@ public final class StreamRoutes implements ApiModule {
         on("DELETE", STREAM, this::delete);
         on("GET", STREAM + "/messages", this::read);
         on("GET", STREAM + "/search", this::search);
+        on("POST", STREAM + "/purge", this::purge);
         on("GET", SUBSCRIPTIONS, this::listSubscriptions);
         on("POST", SUBSCRIPTIONS, r -> saved(name(r), streams.subscribe(name(r), body(r))));
         on("GET", SUBSCRIPTION, r -> view(name(r), streams.status(name(r), group(r))));
@@ -190,14 +192,23 @@ public final class StreamRoutes implements ApiModule {
     }
 
     private Map<String, ?> delete(ApiRequest request) throws StreamException {
-        streams.delete(name(request));
-        return Map.of("deleted", name(request));
+        return Map.of("deleted", name(request), "dropped", streams.delete(name(request)));
     }
 
     private Map<String, ?> unsubscribe(ApiRequest request) throws StreamException {
         SubscriptionFilter group = group(request);
-        streams.unsubscribe(name(request), group);
-        return Map.of("deleted", group.toString());
+        return Map.of(
+                "deleted", group.toString(), "dropped", streams.unsubscribe(name(request), group));
+    }
+
+    private Map<String, ?> purge(ApiRequest request)
+            throws StreamException, ApiException, IOException {
+        Map<String, String> body = request.fields("key", "cursor");
+        String key = body.getOrDefault("key", "");
+        if (key.isEmpty()) {
+            throw StreamException.invalid("key: name the key whose messages are to be purged");
+        }
+        return streams.purge(name(request), key).run(body.get("cursor")).view();
     }
 
     private Map<String, ?> read(ApiRequest request) throws StreamException {
@@ -285,13 +296,14 @@ public final class StreamRoutes implements ApiModule {
     private Map<String, ?> seek(ApiRequest request)
             throws StreamException, ApiException, IOException {
         Map<String, String> body = request.flatBody();
-        allowOnly(body, "to", "partition");
+        allowOnly(body, "to", "partition", "dry-run");
         SubscriptionFilter group = group(request);
         Position to = position("to", body.getOrDefault("to", ""));
-        Map<String, Object> view =
-                view(
-                        name(request),
-                        streams.seek(name(request), group, partition(body).orElse(null), to));
+        SeekRequest seek = SeekRequest.seek(to).withDryRun(Seeks.isDryRun(body));
+        Seeks.Moved moved =
+                streams.seeks().move(name(request), group, partition(body).orElse(null), seek);
+        Map<String, Object> view = view(name(request), streams.status(name(request), group));
+        view.putAll(moved.fields());
         view.put("to", to.toString());
         return view;
     }

@@ -89,7 +89,7 @@ final class StreamSearch {
         this.key = query.key() == null ? null : storedKey(query.key());
     }
 
-    private static String storedKey(String key) {
+    static String storedKey(String key) {
         Publish empty =
                 new Publish(
                         TopicName.of("key"),
@@ -196,20 +196,34 @@ final class StreamSearch {
         for (int i = 0; i < open.size(); i++) {
             Range range = open.get(i);
             List<StreamRecord> records = within(range, reads.get(i));
-            // A read is bounded in bytes too, so it may have ended before the newest.
-            while (query.newestFirst()
-                    && !records.isEmpty()
-                    && records.getLast().offset() + 1 < range.end) {
-                long unread = range.end - records.getLast().offset() - 1;
-                records = within(range, readPage(range, Math.min(records.size(), unread)));
-            }
-            range.buffer.addAll(query.newestFirst() ? records.reversed() : records);
+            range.buffer.addAll(
+                    query.newestFirst() ? newest(range, records, page).reversed() : records);
             if (range.buffer.isEmpty()) {
                 range.next = range.end;
             } else {
                 queue.add(range);
             }
         }
+    }
+
+    /**
+     * Reads on until it has the last records of the range. A read is bounded in bytes too, so it
+     * may have ended before those, and the range may end with purged ones.
+     */
+    private List<StreamRecord> newest(Range range, List<StreamRecord> first, int page)
+            throws StreamException {
+        List<StreamRecord> records = first;
+        long asked = Math.min(page, range.end - range.next);
+        while (asked > 0 && (records.isEmpty() || records.getLast().offset() + 1 < range.end)) {
+            if (records.isEmpty()) {
+                range.end -= asked;
+                asked = Math.min(page, range.end - range.next);
+            } else {
+                asked = Math.min(records.size(), range.end - records.getLast().offset() - 1);
+            }
+            records = asked == 0 ? List.of() : within(range, readPage(range, asked));
+        }
+        return records;
     }
 
     private BlockingCall<List<StreamRecord>> readPage(Range range, long page) {

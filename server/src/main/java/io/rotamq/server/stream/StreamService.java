@@ -6,6 +6,9 @@ import io.rotamq.config.lint.Problem;
 import io.rotamq.config.parser.Suggestions;
 import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.config.settings.StreamSettings;
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.Redrive;
@@ -37,7 +40,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -246,14 +248,18 @@ public final class StreamService {
         return next;
     }
 
-    public void delete(String name) throws StreamException {
+    /** Returns the unfinished jobs of its groups. */
+    public long delete(String name) throws StreamException {
         refuseIfInFile(isInFile(name), "stream " + name);
         if (DelayedStream.isIt(definition(name))) {
             refuseIfDelaying(name);
         }
-        long messages = status(name).messages();
+        StreamStatus last = status(name);
         change(current -> current.without(name));
-        LOG.info("Deleted stream {} with {} messages", name, messages);
+        LOG.info("Deleted stream {} with {} messages", name, last.messages());
+        return last.subscriptions().stream()
+                .mapToLong(each -> countDeleted(each.definition().group(), each.lag()))
+                .sum();
     }
 
     /** Its log is empty, so nothing else shows what a deletion would lose. */
@@ -305,9 +311,12 @@ public final class StreamService {
         return status(name, group);
     }
 
-    public void unsubscribe(String name, SubscriptionFilter group) throws StreamException {
+    /** Returns its unfinished jobs. */
+    public long unsubscribe(String name, SubscriptionFilter group) throws StreamException {
         refuseIfInFile(name, group);
+        long lag = status(name, group).lag();
         change(current -> current.with(named(current, name).without(group)));
+        return countDeleted(group, lag);
     }
 
     public SubscriptionStatus pause(String name, SubscriptionFilter group, boolean paused)
@@ -322,12 +331,22 @@ public final class StreamService {
         return status(name, group);
     }
 
-    public SubscriptionStatus seek(
-            String name, SubscriptionFilter group, @Nullable Integer partition, Position to)
-            throws StreamException {
-        String known = definition(name).name();
-        BlockingCall.<List<Long>>of(then -> streams.seek(known, group, partition, to, then));
-        return status(name, group);
+    @Internal
+    public Seeks seeks() {
+        return new Seeks(streams, this);
+    }
+
+    KeyPurge purge(String name, String key) throws StreamException {
+        return new KeyPurge(streams, definition(name), key);
+    }
+
+    /** Counts the unfinished jobs that went with a group, and returns their number. */
+    @Internal
+    public long countDeleted(SubscriptionFilter group, long jobs) {
+        EventLoop loop = streams.host().loop(0);
+        LogSubject subject = LogSubject.of("group", group.toString());
+        loop.execute(() -> loop.meter().drop(DropReason.PURGED, jobs, subject, "group deleted"));
+        return jobs;
     }
 
     public List<StreamRecord> read(String name, int partition, Position from, int max)

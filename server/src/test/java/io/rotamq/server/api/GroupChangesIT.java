@@ -73,7 +73,8 @@ class GroupChangesIT {
                     durable | groups set --share NAME --max-attempts 3 --max-messages 5 | backlog
                     durable | groups set NAME --max-members 3 --strategy nonsense       | key_shared
                     durable | sharing set NAME --key client-id                          | key
-                    durable | groups purge NAME                                         | groups seek
+                    durable | groups replay NAME --since 5                              | an age
+                    plain   | groups replay NAME --since 1h                             | make-durable
                     durable | groups seek NAME tomorrow                                 | earliest
                     durable | groups make-durable NAME                                  | durable
                     plain   | groups set NAME --max-attempts 3 --settle explicit        | make-durable

@@ -28,6 +28,10 @@ import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.peer.StreamPeer;
+import io.rotamq.core.stream.purge.PurgeReply;
+import io.rotamq.core.stream.purge.PurgeRequest;
+import io.rotamq.core.stream.seek.SeekRequest;
+import io.rotamq.core.stream.seek.SeekResult;
 import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.List;
@@ -172,9 +176,18 @@ public final class ClusterStreams implements StreamBackend {
             StreamDefinition stream,
             SubscriptionDefinition subscription,
             List<Integer> partitions,
-            Position position,
-            Callback<List<Long>> then) {
-        operate(stream, each -> each.seek(stream, subscription.id(), partitions, position, then));
+            SeekRequest request,
+            Callback<SeekResult> then) {
+        operate(stream, each -> each.seek(stream, subscription.id(), partitions, request, then));
+    }
+
+    @Override
+    public void purge(
+            StreamDefinition stream,
+            int partition,
+            PurgeRequest request,
+            Callback<PurgeReply> then) {
+        operate(stream, each -> each.purge(partition, request, then));
     }
 
     @Override

@@ -15,12 +15,15 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
 import io.rotamq.core.stream.peer.StatusCodec;
 import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.core.stream.peer.StreamPeers;
+import io.rotamq.core.stream.purge.PurgeReply;
+import io.rotamq.core.stream.purge.PurgeRequest;
+import io.rotamq.core.stream.seek.SeekRequest;
+import io.rotamq.core.stream.seek.SeekResult;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -139,29 +142,32 @@ final class RemoteOperations {
             StreamDefinition stream,
             long subscription,
             List<Integer> partitions,
-            Position position,
-            Callback<List<Long>> then) {
-        BiConsumer<Map.Entry<StreamPeer, List<Integer>>, Callback<Decoder>> move =
+            SeekRequest seek,
+            Callback<SeekResult> then) {
+        BiConsumer<Map.Entry<StreamPeer, List<Integer>>, Callback<SeekResult>> move =
                 (leader, done) -> {
                     Encoder out = request(RequestHandler.SEEK).number(subscription);
-                    out.integers(leader.getValue()).text(position.toString());
-                    requests.ask(leader.getKey(), out, OPERATION_MILLIS, done);
+                    requests.ask(
+                            leader.getKey(),
+                            seek.writeTo(out.integers(leader.getValue())),
+                            OPERATION_MILLIS,
+                            done.after(in -> done.done(SeekResult.read(in))));
                 };
-        Callback<StreamStatus> report =
-                then.after(status -> then.done(positions(status, subscription)));
-        Callback<List<Decoder>> moved = then.after(_ -> status(stream, report));
+        Callback<List<SeekResult>> moved = then.after(parts -> then.done(SeekResult.sum(parts)));
         Callback<Map<StreamPeer, List<Integer>>> moveAll =
                 then.after(leaders -> Callback.all(List.copyOf(leaders.entrySet()), move, moved));
         checkRange(
-                stream, partitions, position, then.after(_ -> awaitLeaders(partitions, moveAll)));
+                stream,
+                partitions,
+                seek.position(),
+                then.after(_ -> awaitLeaders(partitions, moveAll)));
     }
 
-    private static List<Long> positions(StreamStatus status, long subscription) {
-        return status.subscriptions().stream()
-                .filter(each -> each.definition().id() == subscription)
-                .flatMap(each -> each.partitions().stream())
-                .map(SubscriptionStatus.Progress::position)
-                .toList();
+    void purge(int partition, PurgeRequest request, Callback<PurgeReply> then) {
+        askLeader(
+                partition,
+                request.writeTo(request(RequestHandler.PURGE).integers(List.of(partition))),
+                then.after(in -> then.done(PurgeReply.read(in))));
     }
 
     void read(int partition, Position from, int max, Callback<List<StreamRecord>> then) {

@@ -16,6 +16,8 @@ import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
 import io.rotamq.core.stream.peer.StatusCodec;
+import io.rotamq.core.stream.purge.PurgeRequest;
+import io.rotamq.core.stream.seek.SeekRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -36,6 +38,7 @@ final class RequestHandler {
     static final int GAPS = 20;
     static final int DELAYED = 30;
     static final int JOBS = 40;
+    static final int PURGE = 50;
 
     private final OwnedPartitions owned;
     private final Supplier<StreamDefinition> definition;
@@ -67,8 +70,13 @@ final class RequestHandler {
                         owned.seek(
                                 subscription(definition.get(), in),
                                 partitions(in),
-                                position(in),
-                                reply.after(_ -> reply.done(new Encoder())));
+                                SeekRequest.read(position(in), in),
+                                reply.after(result -> reply.done(result.writeTo(new Encoder()))));
+                case PURGE ->
+                        owned.purge(
+                                partitions(in).getFirst(),
+                                PurgeRequest.read(in),
+                                reply.after(result -> reply.done(result.writeTo(new Encoder()))));
                 case READ -> read(in, reply);
                 case REDRIVE -> redrive(in, reply);
                 case DEAD_LETTERS ->

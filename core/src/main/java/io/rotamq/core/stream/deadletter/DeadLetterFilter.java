@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * Which dead letters are meant. An empty part admits all.
  *
  * @param text in any case, in the letter's ids, topic, key, publisher, worker, error or payload
- * @param cause as {@link DeadLetterCause#of} gives it
+ * @param cause as {@link DeadLetterCause#of} gives it; one that ends with a colon is a prefix
  * @param job the id of the job
  * @param origin the job's place as {@code STREAM/PARTITION/OFFSET}, for letters that an earlier
  *     release wrote without its id
@@ -30,8 +30,12 @@ public record DeadLetterFilter(String text, String cause, String job, String ori
 
     boolean matches(StoredDeadLetter letter, String id) {
         return (job.isEmpty() || isOfJob(letter))
-                && (cause.isEmpty() || cause.equals(DeadLetterCause.of(letter.error())))
+                && (cause.isEmpty() || hasCause(DeadLetterCause.of(letter.error())))
                 && (text.isEmpty() || hasText(letter, id));
+    }
+
+    private boolean hasCause(String actual) {
+        return cause.endsWith(":") ? actual.startsWith(cause) : actual.equals(cause);
     }
 
     private boolean isOfJob(StoredDeadLetter letter) {

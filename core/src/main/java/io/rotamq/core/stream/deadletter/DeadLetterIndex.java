@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.port.Log;
 import io.rotamq.core.stream.log.OffsetSet;
+import io.rotamq.core.stream.log.PurgedRecords;
 import io.rotamq.mqtt.Internal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -97,6 +98,27 @@ public final class DeadLetterIndex {
                 groups.remove(group);
             }
         }
+    }
+
+    /** Whether the letter of any group awaits a decision there, or has not been scanned. */
+    boolean isUndecided(long offset) {
+        return offset >= scanned
+                || groups.values().stream().anyMatch(each -> each.contains(offset));
+    }
+
+    /** Removes the purged letters; the result is their number by group. */
+    Map<String, Long> removeAll(PurgedRecords purged) {
+        Map<String, Long> removed = new TreeMap<>();
+        for (String group : List.copyOf(groups.keySet())) {
+            long at = ceiling(group, purged.ceiling(0));
+            for (; at >= 0; at = ceiling(group, purged.ceiling(at + 1))) {
+                if (purged.contains(at)) {
+                    remove(group, at);
+                    removed.merge(group, 1L, Long::sum);
+                }
+            }
+        }
+        return removed;
     }
 
     public void removeBefore(String group, long end) {

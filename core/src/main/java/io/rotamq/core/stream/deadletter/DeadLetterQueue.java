@@ -10,6 +10,7 @@ import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.core.stream.purge.Purges;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
@@ -51,6 +52,9 @@ public final class DeadLetterQueue {
     private long saved;
     private long deadline;
 
+    /** The revision of the partition's purged records that the index has followed. */
+    private long purgesSeen;
+
     /** The groups that letters come from. */
     public interface Groups {
         /** By group, the name of the cursor in which earlier releases recorded its redrives. */
@@ -63,13 +67,14 @@ public final class DeadLetterQueue {
         void sendBack(StoredDeadLetter letter, String id, Callback<Boolean> then);
     }
 
-    public DeadLetterQueue(String stream, Partition partition, EventLoop loop, Groups groups) {
+    public DeadLetterQueue(
+            String stream, Partition partition, EventLoop loop, Groups groups, Purges purges) {
         this.stream = stream;
         this.partition = partition;
         this.loop = loop;
         this.groups = groups;
         this.warning = new RetentionWarning(stream, partition, loop);
-        this.discarded = new DiscardedLetters(partition);
+        this.discarded = new DiscardedLetters(partition, purges);
     }
 
     /** Call before retention is enforced, so that it removes no letter unseen or unannounced. */
@@ -90,7 +95,14 @@ public final class DeadLetterQueue {
         deadline =
                 (request.action() == DeadLetterRequest.Action.COUNT ? askedAt : loop.now())
                         + WORK_MILLIS;
-        load(then.after(_ -> scan(end, then.after(_ -> act(request, end, then)))));
+        Runnable answer = () -> scan(end, then.after(_ -> act(request, end, then)));
+        // What cannot be purged now is tried again with the next request.
+        load(
+                then.after(
+                        _ ->
+                                discarded.purge(
+                                        index::isUndecided,
+                                        Callback.of(_ -> answer.run(), _ -> answer.run()))));
     }
 
     private void load(Callback<Boolean> then) {
@@ -111,6 +123,7 @@ public final class DeadLetterQueue {
                                     index =
                                             found.map(DeadLetterIndex::decode)
                                                     .orElseGet(DeadLetterIndex::new);
+                                    purgesSeen = -1;
                                     saved = index.scanned();
                                     Callback.all(
                                             List.copyOf(groups.earlierCursors().entrySet()),
@@ -138,6 +151,7 @@ public final class DeadLetterQueue {
     }
 
     private void scan(long end, Callback<Boolean> then) {
+        forgetPurged();
         forgetRemoved();
         if (index.scanned() >= end) {
             then.done(true);
@@ -174,13 +188,34 @@ public final class DeadLetterQueue {
         index.scannedTo(partition.start());
     }
 
+    private void forgetPurged() {
+        if (purgesSeen != partition.purged().revision()) {
+            purgesSeen = partition.purged().revision();
+            index.removeAll(partition.purged()).forEach(this::countPurged);
+        }
+    }
+
+    private void countPurged(String group, long letters) {
+        loop.meter()
+                .drop(
+                        DropReason.PURGED,
+                        letters,
+                        LogSubject.of("group", group),
+                        "dead letters purged");
+        saved = -MAX_UNSAVED; // or a restart would count them again
+    }
+
     private void index(StreamRecord record) {
         // A client may connect under the broker's name.
         StoredDeadLetter letter = record.hasBorrowedName() ? null : StoredDeadLetter.of(record);
         if (letter != null
                 && !groups.areKeptElsewhere(stream, record.topic())
                 && record.offset() >= redrivenBefore.getOrDefault(letter.group(), 0L)) {
-            index.add(letter.group(), record.offset());
+            if (partition.purged().contains(record.offset())) {
+                countPurged(letter.group(), 1);
+            } else {
+                index.add(letter.group(), record.offset());
+            }
         }
     }
 
@@ -222,7 +257,7 @@ public final class DeadLetterQueue {
                                     _ -> {
                                         decided.addAll(chosen);
                                         countDiscarded(group, chosen.size());
-                                        reply.done(true);
+                                        discarded.purge(index::isUndecided, reply);
                                     }));
         }
     }
@@ -240,7 +275,8 @@ public final class DeadLetterQueue {
 
     /** Finds nothing until the index is complete, or it would take old letters for the latest. */
     private void search(DeadLetterRequest request, long end, Callback<DeadLetterReply> then) {
-        DeadLetterScan scan = new DeadLetterScan(stream, partition, index, request, loop);
+        DeadLetterScan scan =
+                new DeadLetterScan(stream, partition, index, discarded, request, loop);
         Callback<Long> found =
                 then.after(
                         next ->

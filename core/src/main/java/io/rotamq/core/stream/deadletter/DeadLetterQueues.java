@@ -6,6 +6,7 @@ import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.purge.Purges;
 import io.rotamq.mqtt.Internal;
 import java.util.HashMap;
 import java.util.List;
@@ -20,12 +21,15 @@ import java.util.function.Supplier;
 public final class DeadLetterQueues {
     private final String stream;
     private final DeadLetterQueue.Groups groups;
+    private final Purges purges;
     private final EventLoop loop;
     private final OperationQueue operations;
     private final Map<Partition, DeadLetterQueue> queues = new HashMap<>();
     private boolean checking;
 
-    public DeadLetterQueues(String stream, EventLoop loop, DeadLetterQueue.Groups groups) {
+    public DeadLetterQueues(
+            String stream, EventLoop loop, DeadLetterQueue.Groups groups, Purges purges) {
+        this.purges = purges;
         this.stream = stream;
         this.groups = groups;
         this.loop = loop;
@@ -77,6 +81,6 @@ public final class DeadLetterQueues {
 
     private DeadLetterQueue of(Partition partition) {
         return queues.computeIfAbsent(
-                partition, _ -> new DeadLetterQueue(stream, partition, loop, groups));
+                partition, _ -> new DeadLetterQueue(stream, partition, loop, groups, purges));
     }
 }

@@ -27,6 +27,7 @@ final class DeadLetterScan {
     private final String stream;
     private final Partition partition;
     private final DeadLetterIndex index;
+    private final DiscardedLetters discarded;
     private final DeadLetterRequest request;
     private final EventLoop loop;
     private final long deadline;
@@ -42,8 +43,10 @@ final class DeadLetterScan {
             String stream,
             Partition partition,
             DeadLetterIndex index,
+            DiscardedLetters discarded,
             DeadLetterRequest request,
             EventLoop loop) {
+        this.discarded = discarded;
         this.stream = stream;
         this.partition = partition;
         this.index = index;
@@ -186,10 +189,15 @@ final class DeadLetterScan {
         }
     }
 
+    /** A discarded letter is purged too, but still shows that its job is not done. */
+    private boolean tellsFate(long offset) {
+        return !partition.purged().contains(offset) || discarded.contains(offset);
+    }
+
     private @Nullable StoredDeadLetter matching(StreamRecord record) {
         boolean candidate =
                 request.action() == Action.FIND
-                        ? !record.hasBorrowedName()
+                        ? !record.hasBorrowedName() && tellsFate(record.offset())
                         : index.contains(request.group(), record.offset());
         StoredDeadLetter letter = candidate ? StoredDeadLetter.of(record) : null;
         return letter != null

@@ -3,8 +3,10 @@ package io.rotamq.core.stream.deadletter;
 import io.rotamq.core.stream.log.OffsetSet;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.purge.Purges;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.LongPredicate;
 
 /**
  * The dead letters of a partition that were discarded, so that their jobs do not look redriven and
@@ -13,11 +15,18 @@ import java.util.List;
 final class DiscardedLetters {
 
     private static final byte VERSION = 1;
+    private static final int PAGE = 512;
+    private static final long NONE = Long.MAX_VALUE;
 
     private final Partition partition;
+    private final Purges purges;
     private OffsetSet offsets = new OffsetSet();
 
-    DiscardedLetters(Partition partition) {
+    /** Every discarded letter before this offset has been purged. */
+    private long unpurged;
+
+    DiscardedLetters(Partition partition, Purges purges) {
+        this.purges = purges;
         this.partition = partition;
     }
 
@@ -41,6 +50,55 @@ final class DiscardedLetters {
                                 }));
     }
 
+    /**
+     * Makes the discarded letters unreadable, also those that an earlier release discarded.
+     *
+     * @param undecided tells the letters whose discard has not been saved
+     */
+    void purge(LongPredicate undecided, Callback<Boolean> then) {
+        if (unpurged == NONE || !purges.isAllowed()) {
+            then.done(true);
+            return;
+        }
+        LongPredicate due =
+                offset ->
+                        contains(offset)
+                                && !partition.purged().contains(offset)
+                                && !undecided.test(offset);
+        purgeFrom(
+                unpurged,
+                due,
+                then.after(
+                        _ -> {
+                            unpurged = NONE;
+                            then.done(true);
+                        }));
+    }
+
+    private void purgeFrom(long from, LongPredicate due, Callback<Long> then) {
+        long first = offsets.ceiling(Math.max(from, partition.start()), NONE);
+        while (first != NONE && !due.test(first)) {
+            first = offsets.ceiling(first + 1, NONE);
+        }
+        if (first == NONE) {
+            partition.purged().save(then);
+            return;
+        }
+        partition.read(
+                first,
+                PAGE,
+                then.after(
+                        page -> {
+                            purges.purge(
+                                    partition,
+                                    page.stream().filter(each -> due.test(each.offset())).toList());
+                            purgeFrom(
+                                    page.isEmpty() ? partition.end() : page.getLast().offset() + 1,
+                                    due,
+                                    then);
+                        }));
+    }
+
     boolean contains(long offset) {
         return offsets.contains(offset);
     }
@@ -50,6 +108,9 @@ final class DiscardedLetters {
      * redrive removes.
      */
     void mark(List<Long> decided, boolean discarded, Callback<Boolean> then) {
+        if (discarded) {
+            unpurged = decided.stream().reduce(unpurged, Math::min);
+        }
         List<Long> changed = decided.stream().filter(each -> contains(each) != discarded).toList();
         if (changed.isEmpty()) {
             then.done(true);

@@ -1,6 +1,7 @@
 package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.port.Log;
+import io.rotamq.core.stream.log.PurgedRecords;
 import io.rotamq.core.stream.log.SparseOffsets;
 import io.rotamq.core.stream.parking.UnfinishedOffsets;
 import java.nio.ByteBuffer;
@@ -90,6 +91,35 @@ final class Cursor {
         scan = 0;
         withheld.forEach(delayed::remove);
         withheld.clear();
+    }
+
+    /** Makes everything from this offset on unread, to be stored and loaded again. */
+    void unreadFrom(long offset) {
+        unacknowledged.removeFromLog(offset);
+        next = offset;
+    }
+
+    /** Finishes the purged offsets that have been read or are delayed; none may be in flight. */
+    void finish(PurgedRecords purged) {
+        long none = PurgedRecords.NONE;
+        for (long at = purged.ceiling(position()); at != none; ) {
+            if (isUnacknowledged(at) || isDelayed(at)) {
+                acknowledge(at);
+            }
+            long open =
+                    Math.min(unacknowledged.ceiling(at + 1, none), delayed.ceiling(at + 1, none));
+            at = open == none ? none : purged.ceiling(open);
+        }
+    }
+
+    /** Moves past the purged offsets that would be read next. */
+    void pass(PurgedRecords purged) {
+        long to = purged.skip(next);
+        if (to > next) {
+            attempts.subMap(next, to).clear();
+            next = to;
+            revision++;
+        }
     }
 
     void acknowledge(long offset) {

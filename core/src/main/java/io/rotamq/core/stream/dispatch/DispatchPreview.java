@@ -52,7 +52,7 @@ public record DispatchPreview(
                 definition,
                 next == null ? null : entry.apply(next),
                 held || dispatcher.blocks(key),
-                dispatcher.reader.cursor.lag(dispatcher.reader.partition.end()),
+                dispatcher.reader.lag(),
                 consumers.all().stream().map(entry).toList());
     }
 }

@@ -2,6 +2,7 @@ package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.job.JobRules;
 import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.stream.log.Partition;
@@ -9,11 +10,15 @@ import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.parking.ParkedJobs;
 import io.rotamq.core.stream.parking.ParkingPolicy;
+import io.rotamq.core.stream.seek.DroppedJobs;
+import io.rotamq.core.stream.seek.SeekRequest;
+import io.rotamq.core.stream.seek.SeekResult;
 import io.rotamq.mqtt.Internal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,6 +29,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -163,6 +169,7 @@ public final class DurableSubscription {
         dispatchers.add(dispatcher);
         dispatchers.sort(Comparator.comparingInt(each -> each.reader.partition.index()));
         reader.delays.deliverTo(dispatcher);
+        reader.followPurges();
         reader.followTrim();
         dispatcher.rebalance();
         wake();
@@ -185,41 +192,75 @@ public final class DurableSubscription {
         wake();
     }
 
-    /**
-     * Moves the cursors of some partitions; the result is the saved position in every partition.
-     */
-    public void seek(List<Partition> chosen, Position position, Callback<List<Long>> then) {
+    /** Moves the cursors of some partitions; the result follows their commit. */
+    public void seek(List<Partition> chosen, SeekRequest request, Callback<SeekResult> then) {
         StreamException stopped = StreamException.unavailable("the subscription is not running");
         if (chosen.stream().anyMatch(each -> find(each) == null)) {
             then.failed(stopped);
             return;
         }
-        Callback.<Partition, Long>all(
+        Callback<List<SeekResult>> moved = then.after(parts -> then.done(SeekResult.sum(parts)));
+        Callback.<Partition, CursorMove>all(
                 chosen,
-                (partition, resolved) -> readerOf(partition).resolve(position, resolved),
+                (each, resolved) ->
+                        CursorMove.resolve(readerOf(each), request.position(), resolved),
                 then.after(
-                        offsets -> {
+                        moves -> {
                             if (chosen.stream().anyMatch(each -> find(each) == null)) {
                                 then.failed(stopped);
-                                return;
+                            } else {
+                                Callback.all(
+                                        moves, (each, done) -> move(each, request, done), moved);
                             }
-                            for (int i = 0; i < chosen.size(); i++) {
-                                restart(readerOf(chosen.get(i)), offsets.get(i));
-                            }
-                            save(then);
                         }));
+    }
+
+    private void move(CursorMove move, SeekRequest request, Callback<SeekResult> then) {
+        SeekResult result = move.count(request);
+        Callback<Long> done = then.after(_ -> then.done(result));
+        long next = move.next();
+        if (request.dryRun() || (request.replay() && result.replayed() == 0)) {
+            then.done(result);
+        } else if (request.replay()) {
+            replay(
+                    move.reader(),
+                    next,
+                    done.after(_ -> move.reader().dropped.removeFrom(next, done)));
+        } else {
+            context.drop(SubscriptionCounter.PURGED, DropReason.PURGED, result.dropped());
+            restart(move.reader(), move.offset())
+                    .save(request.remembered() ? done.after(_ -> move.remember(next, done)) : done);
+        }
+    }
+
+    /** Retention waits while the partition is detached. It is opened again whatever happens. */
+    private void replay(PartitionReader reader, long from, Callback<Long> then) {
+        deliveries.stream()
+                .filter(each -> each.dispatcher.equals(find(reader.partition)))
+                .forEach(context.beforeReplay::add);
+        detach(reader.partition);
+        Consumer<Callback<Long>> reopen =
+                opened -> {
+                    reader.parked.close();
+                    open(reader.partition, Position.EARLIEST, opened);
+                };
+        reader.saveUnreadFrom(
+                from,
+                Callback.of(
+                        _ -> reopen.accept(then),
+                        problem -> reopen.accept(then.after(_ -> then.failed(problem)))));
     }
 
     private PartitionReader readerOf(Partition partition) {
         return Objects.requireNonNull(find(partition)).reader;
     }
 
-    private void restart(PartitionReader earlier, long from) {
+    private PartitionReader restart(PartitionReader earlier, long from) {
         long next = Math.max(from, earlier.partition.start());
         PartitionReader reader = new PartitionReader(context, earlier.partition, new Cursor(next));
         reader.parked.replace(earlier.parked, from, next);
         reader.delays.replace(earlier.delays);
-        install(reader);
+        return install(reader).reader;
     }
 
     /** Asks for a round of dispatching; any thread. */
@@ -277,6 +318,10 @@ public final class DurableSubscription {
     public void tick() {
         context.readClocks();
         dispatchers.forEach(each -> each.retries.sweep());
+        if (context.beforeReplay.removeIf(each -> each.ended)) {
+            dispatchers.forEach(PartitionDispatcher::rebalance);
+            wake();
+        }
         dispatchers.forEach(each -> each.reader.tick());
         long room = context.parking.limits().parkedJobs();
         for (PartitionDispatcher each : dispatchers) {
@@ -313,6 +358,12 @@ public final class DurableSubscription {
     public long acknowledged(Partition partition) {
         PartitionDispatcher dispatcher = find(partition);
         return dispatcher == null ? 0 : dispatcher.reader.savedPosition();
+    }
+
+    /** Everything before this offset is durably acknowledged. */
+    public long firstUnfinished(Partition partition) {
+        PartitionDispatcher dispatcher = find(partition);
+        return dispatcher == null ? 0 : dispatcher.reader.savedFirst();
     }
 
     public boolean hasInFlight(Partition partition) {
@@ -375,6 +426,7 @@ public final class DurableSubscription {
         long id = context.definition().id();
         List<Log.RowChange> rows = new ArrayList<>(ParkedJobs.deletion(id));
         rows.addAll(DelayedJobs.deletions(id));
+        rows.add(DroppedJobs.deletion(id));
         Callback.<Partition, Long>all(
                 partitions,
                 (partition, deleted) -> {

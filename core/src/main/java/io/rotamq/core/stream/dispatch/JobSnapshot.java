@@ -37,7 +37,9 @@ public record JobSnapshot(
         /** From its first failed attempt on, also while it is tried again. */
         FAILING,
         /** Done or given up; only its dead letters can tell which. */
-        FINISHED
+        FINISHED,
+        /** A seek has passed it while it was unfinished, or its record has been purged. */
+        DROPPED
     }
 
     /**
@@ -51,6 +53,11 @@ public record JobSnapshot(
             JobId id, int partition, long offset, @Nullable StreamRecord record) {
         return new JobSnapshot(
                 id, partition, offset, State.FINISHED, record, 0, null, null, -1, false);
+    }
+
+    JobSnapshot dropped() {
+        return new JobSnapshot(
+                id, partition, offset, State.DROPPED, record, 0, null, null, -1, false);
     }
 
     /** For lists, which must stay small. */

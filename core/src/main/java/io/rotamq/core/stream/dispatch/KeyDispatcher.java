@@ -320,7 +320,7 @@ final class KeyDispatcher extends PartitionDispatcher {
         if (orphaned >= 0) {
             deferred.deferAll(owners.size(), orphaned);
         }
-        held = context.group.heldKeys(reader.partition.index());
+        held = context.heldKeys(reader.partition.index());
         available.clear();
         owners.forEach(_ -> available.add(new AvailableKeys()));
         for (KeyQueue queue : List.copyOf(keys.values())) {

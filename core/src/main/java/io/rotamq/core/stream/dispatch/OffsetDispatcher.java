@@ -186,7 +186,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
 
     @Override
     void rebalance() {
-        held = !context.group.heldKeys(reader.partition.index()).isEmpty();
+        held = !context.heldKeys(reader.partition.index()).isEmpty();
         int before = retrying();
         failed.removeIf(each -> !isRetained(each.offset));
         rotation.removeIf(offset -> !isRetained(offset));
@@ -254,16 +254,12 @@ final class OffsetDispatcher extends PartitionDispatcher {
     long behind(StreamRecord record) {
         return context.definition().type() == SubscriptionType.SHARED
                 ? -1
-                : Math.max(
-                        0,
-                        reader.cursor.lag(reader.partition.end())
-                                - inFlight()
-                                - Math.max(1, suspended()));
+                : Math.max(0, reader.lag() - inFlight() - Math.max(1, suspended()));
     }
 
     @Override
     long runnable() {
-        long unfinished = reader.cursor.lag(reader.partition.end()) - suspended();
+        long unfinished = reader.lag() - suspended();
         if (context.definition().type() == SubscriptionType.SHARED) {
             return Math.max(0, unfinished);
         }

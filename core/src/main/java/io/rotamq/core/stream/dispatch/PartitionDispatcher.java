@@ -262,7 +262,8 @@ abstract class PartitionDispatcher {
     }
 
     final boolean isRetained(long offset) {
-        return offset >= reader.partition.start() || reader.cursor.isParked(offset);
+        return (offset >= reader.partition.start() || reader.cursor.isParked(offset))
+                && !reader.partition.purged().contains(offset);
     }
 
     final int inFlight() {
@@ -290,7 +291,7 @@ abstract class PartitionDispatcher {
         return new SubscriptionStatus.Progress(
                 reader.partition.index(),
                 reader.cursor.position(),
-                reader.cursor.lag(reader.partition.end()),
+                reader.lag(),
                 inFlight,
                 reader.oldestAge(),
                 active == null ? null : active.consumer.clientId(),

@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.dispatch;
 
+import io.rotamq.core.port.DropReason;
 import io.rotamq.core.retry.Failure;
 import io.rotamq.core.retry.FailureReason;
 import io.rotamq.core.retry.JobHistory;
@@ -9,8 +10,10 @@ import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
+import io.rotamq.core.stream.parking.ParkedJobs;
 import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -134,7 +138,13 @@ public final class PartitionJobs {
                                                     each ->
                                                             ceiling.applyAsLong(each.offset())
                                                                     == each.offset())
-                                            .filter(this::isJob)
+                                            .filter(
+                                                    each ->
+                                                            isJob(each)
+                                                                    && !partition
+                                                                            .purged()
+                                                                            .contains(
+                                                                                    each.offset()))
                                             .toList();
                             whileOpen(then).done(new Batch(jobs, ceiling.applyAsLong(read + 1)));
                         }));
@@ -163,6 +173,36 @@ public final class PartitionJobs {
 
     /** The job at the place that an id names; empty if the subscription never had one there. */
     public void find(JobId place, Callback<Optional<JobSnapshot>> then) {
+        long offset = place.offset();
+        Consumer<Optional<JobSnapshot>> orDropped =
+                found -> {
+                    if (found.isPresent() && partition.purged().contains(offset)) {
+                        then.done(
+                                found.map(
+                                        job ->
+                                                JobSnapshot.finished(
+                                                                job.id(),
+                                                                job.partition(),
+                                                                offset,
+                                                                null)
+                                                        .dropped()));
+                    } else if (found.filter(job -> job.state() == State.FINISHED).isPresent()) {
+                        reader.dropped.contains(
+                                offset,
+                                then.after(
+                                        dropped ->
+                                                then.done(
+                                                        dropped
+                                                                ? found.map(JobSnapshot::dropped)
+                                                                : found)));
+                    } else {
+                        then.done(found);
+                    }
+                };
+        lookUp(place, then.after(orDropped));
+    }
+
+    private void lookUp(JobId place, Callback<Optional<JobSnapshot>> then) {
         long offset = place.offset();
         if (offset >= partition.end()
                 || (place.stream() != ANY_STREAM_ID && place.stream() != streamId(offset))) {
@@ -330,6 +370,36 @@ public final class PartitionJobs {
         } else {
             reader.save(then.after(_ -> then.done(skipped)));
         }
+    }
+
+    /** As {@link ParkedJobs#read}. */
+    public void readParked(long from, int max, Callback<List<StreamRecord>> then) {
+        reader.parked.read(from, max, whileOpen(then));
+    }
+
+    /**
+     * Ends the jobs of records that have just been purged, and returns how many were unfinished.
+     * One that is running ends with its attempt.
+     */
+    public long purged(List<StreamRecord> records) {
+        Cursor cursor = reader.cursor;
+        long dropped = 0;
+        // Backwards, so that a key's queue is rearranged once, when its head goes.
+        for (StreamRecord record : records.reversed()) {
+            if (cursor.isFinished(record.offset())) {
+                continue;
+            }
+            dropped += isJob(record) ? 1 : 0;
+            if (record.offset() >= cursor.next()) {
+                cursor.acknowledge(record.offset()); // It may have a delay from before a restart.
+            } else if (dispatcher.takeOut(record)) {
+                dispatcher.finishTakenOut(record);
+            }
+        }
+        cursor.pass(partition.purged());
+        context.drop(SubscriptionCounter.PURGED, DropReason.PURGED, dropped);
+        context.wake.run();
+        return dropped;
     }
 
     /** What a replaced dispatcher knows is no longer true. */

@@ -11,6 +11,7 @@ import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.parking.JobParker;
 import io.rotamq.core.stream.parking.ParkedJobs;
+import io.rotamq.core.stream.seek.DroppedJobs;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -31,6 +32,7 @@ final class PartitionReader {
     final DelayedJobs delays;
     final FailingJobs failing;
     final ParkedJobs parked;
+    final DroppedJobs dropped;
     private final JobParker parker;
     private final SubscriptionContext context;
 
@@ -39,6 +41,7 @@ final class PartitionReader {
     private long savedRevision = -1;
     private long savedPosition;
     private long savedNext;
+    private long savedFirst;
     private long nextSave = Long.MIN_VALUE;
     private long firstUndelayed;
     private boolean dating;
@@ -52,6 +55,7 @@ final class PartitionReader {
         this.failing = new FailingJobs(context, partition.log(), cursor::isFinished);
         this.delays = new DelayedJobs(context, partition, cursor, failing);
         cursor.onFinished(failing::finished);
+        this.dropped = new DroppedJobs(partition.log(), context.definition().id());
         this.parked = new ParkedJobs(partition, context.definition().id(), cursor.unacknowledged);
         this.parker = new JobParker(parked, context.parking, context.loop, context::storageFailed);
     }
@@ -66,6 +70,10 @@ final class PartitionReader {
         SubscriptionDefinition definition = context.definition();
         for (int skipped = 0; skipped < MAX_SKIPPED; skipped++) {
             long offset = cursor.peek();
+            if (partition.purged().contains(offset)) {
+                cursor.skip();
+                continue;
+            }
             StreamRecord record = offset < partition.end() ? load(offset, fetched) : null;
             if (record == null) {
                 return null;
@@ -207,11 +215,24 @@ final class PartitionReader {
 
     /** Follows retention; true if that removed unacknowledged records. */
     boolean followTrim() {
-        long removed = cursor.advanceTo(partition.start());
+        long purged = partition.purged().count(cursor.next(), partition.start());
+        long removed = cursor.advanceTo(partition.start()) - purged;
         if (removed > 0) {
             context.drop(SubscriptionCounter.REMOVED, DropReason.RETENTION, removed);
         }
         return removed > 0;
+    }
+
+    /** Before a dispatcher begins. A crash or an election may have interrupted a purge. */
+    void followPurges() {
+        cursor.finish(partition.purged());
+        cursor.pass(partition.purged());
+    }
+
+    /** The unfinished records. Those not read yet count whether or not the filter matches. */
+    long lag() {
+        return cursor.lag(partition.end())
+                - partition.purged().count(cursor.next(), partition.end());
     }
 
     /** The first offset that may be read soon. */
@@ -282,9 +303,37 @@ final class PartitionReader {
                             savedRevision = revision;
                             savedPosition = logPosition;
                             savedNext = next;
+                            savedFirst = position;
                             then.done(position);
                         }));
         failing.removeFinished();
+    }
+
+    /**
+     * Saves the cursor as if nothing from an offset on had been read, and ends this reader. What a
+     * new one loads is then like the state after a crash, so failing jobs keep their history.
+     */
+    void saveUnreadFrom(long offset, Callback<Long> then) {
+        // The second write follows whatever was still being parked during the first.
+        Callback<Long> rewind =
+                then.after(
+                        _ -> {
+                            parked.close();
+                            cursor.unreadFrom(offset);
+                            partition
+                                    .log()
+                                    .saveCursor(
+                                            context.definition().cursorName(),
+                                            cursor.logPosition(),
+                                            cursor.encode(),
+                                            then);
+                        });
+        save(rewind);
+    }
+
+    /** No job before this offset is unfinished, not even a parked one. */
+    long savedFirst() {
+        return savedFirst;
     }
 
     /** The log is not needed before this offset. */

@@ -16,9 +16,13 @@ import io.rotamq.core.stream.pace.LocalPace;
 import io.rotamq.core.stream.pace.Pace;
 import io.rotamq.core.stream.parking.ParkingPolicy;
 import io.rotamq.core.trace.EventBuilder;
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -51,6 +55,9 @@ final class SubscriptionContext implements FailingJobs.Host {
 
     /** Asks for a round of dispatching. */
     final Runnable wake;
+
+    /** The deliveries that were running when a replay began; their keys wait for them. */
+    final List<RecordDelivery> beforeReplay = new ArrayList<>();
 
     /** In queued offsets, over all partitions. */
     int readAhead;
@@ -143,6 +150,17 @@ final class SubscriptionContext implements FailingJobs.Host {
         return !consumers.all().isEmpty()
                 && !definition.paused()
                 && options().get(GroupOption.UNMATCHED_KEYS) == UnmatchedKeys.SKIP;
+    }
+
+    /** The keys that a worker still has a job of, from an earlier leader or before a replay. */
+    Set<String> heldKeys(int partition) {
+        Set<String> held = new HashSet<>(group.heldKeys(partition));
+        for (RecordDelivery running : beforeReplay) {
+            if (running.dispatcher.reader.partition.index() == partition) {
+                held.add(running.key == null ? "" : running.key.key);
+            }
+        }
+        return held;
     }
 
     void readClocks() {

@@ -39,6 +39,7 @@ public final class Partition implements PartitionWriter {
     private final RecordCache cache;
     private final Listener listener;
     private final StreamIds streamIds = new StreamIds();
+    private final PurgedRecords purged;
 
     private List<byte[]> batch = new ArrayList<>();
     private AppendListeners waiting = new AppendListeners();
@@ -51,6 +52,10 @@ public final class Partition implements PartitionWriter {
     private long nextPosition;
     private long endPosition;
     private long evictedBefore;
+
+    /** The start as far as it is committed. */
+    private long trimmedBefore;
+
     private int pendingAppends;
     private @Nullable AppendFilter filter;
 
@@ -80,6 +85,7 @@ public final class Partition implements PartitionWriter {
     public Partition(int index, Log log, EventLoop loop, RecordCache cache, Listener listener) {
         this.index = index;
         this.log = new OwnedLog(log, loop);
+        this.purged = new PurgedRecords(this.log);
         this.loop = loop;
         this.cache = cache;
         this.listener = listener;
@@ -110,8 +116,13 @@ public final class Partition implements PartitionWriter {
                                             _ ->
                                                     streamIds.load(
                                                             log,
-                                                            opened.after(_ -> readLast(opened)))));
+                                                            opened.after(
+                                                                    _ -> loadPurged(opened)))));
                         }));
+    }
+
+    private void loadPurged(Callback<Long> then) {
+        purged.load(then.after(_ -> readLast(then)));
     }
 
     private void readLast(Callback<Long> then) {
@@ -370,6 +381,38 @@ public final class Partition implements PartitionWriter {
                                                 .toList())));
     }
 
+    /** As {@link #read}, without the purged records; none only at the end. */
+    @Internal
+    public void readUnpurged(long from, int max, Callback<List<StreamRecord>> then) {
+        read(
+                purged.skip(Math.max(from, start)),
+                max,
+                then.after(
+                        records -> {
+                            List<StreamRecord> left =
+                                    records.stream()
+                                            .filter(each -> !purged.contains(each.offset()))
+                                            .toList();
+                            if (left.isEmpty() && !records.isEmpty()) {
+                                readUnpurged(records.getLast().offset() + 1, max, then);
+                            } else {
+                                then.done(left);
+                            }
+                        }));
+    }
+
+    /** The other reads return purged records too. */
+    @Internal
+    public PurgedRecords purged() {
+        return purged;
+    }
+
+    /** Frees the marks of purged records that are trimmed, and lie before every parked job. */
+    @Internal
+    public void forgetPurged(long firstUnfinished) {
+        purged.forgetBefore(Math.min(trimmedBefore, firstUnfinished));
+    }
+
     /** The first retained record at or after an offset; at once if it is cached. */
     public void recordAt(long offset, Callback<Optional<StreamRecord>> then) {
         StreamRecord known = cached(offset);
@@ -388,6 +431,7 @@ public final class Partition implements PartitionWriter {
                 then.after(
                         first -> {
                             start = Math.max(start, first);
+                            trimmedBefore = first;
                             then.done(first);
                         }));
     }

@@ -26,7 +26,11 @@ public enum RowTable {
     /** The attempts of failing jobs, by subscription and offset. */
     FAILING_JOB('f'),
     /** The keys whose latest job was given up, by subscription. */
-    GIVEN_UP_KEY('k');
+    GIVEN_UP_KEY('k'),
+    /** The offsets of the records that have been purged. */
+    PURGED('r'),
+    /** The runs of unfinished jobs that a seek has passed, by subscription. */
+    DROPPED_JOBS('x');
 
     private final byte code;
 

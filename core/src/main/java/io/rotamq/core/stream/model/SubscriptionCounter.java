@@ -14,7 +14,8 @@ public enum SubscriptionCounter {
     DISCARDED("Messages given up without a dead letter"),
     SKIPPED("Messages whose key no connected worker's filter matched"),
     EXPIRED("Messages that expired before delivery"),
-    REMOVED("Unacknowledged messages removed by retention");
+    REMOVED("Unacknowledged messages removed by retention"),
+    PURGED("Unacknowledged messages that an operator dropped by a seek or a purge");
 
     private final String description;
 

@@ -10,7 +10,7 @@ public final class TopicFilters {
     private TopicFilters() {}
 
     /** Whether {@code outer} matches every topic that {@code inner} matches. */
-    static boolean covers(TopicFilter outer, TopicFilter inner) {
+    public static boolean covers(TopicFilter outer, TopicFilter inner) {
         List<String> wide = outer.levels();
         // Every topic has a first level.
         List<String> narrow = inner.toString().equals("#") ? List.of("+", "#") : inner.levels();

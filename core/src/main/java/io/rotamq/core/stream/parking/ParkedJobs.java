@@ -66,22 +66,21 @@ public final class ParkedJobs {
         Callback<List<Log.Row>> loaded =
                 then.after(
                         page -> {
-                            page.forEach(row -> found(ParkedRows.offset(row), next));
+                            page.stream()
+                                    .map(ParkedRows::offset)
+                                    .filter(offset -> offset < next)
+                                    .forEach(unfinished::park);
                             if (page.isEmpty()) {
+                                then.done(true);
+                            } else if (ParkedRows.offset(page.getLast()) >= next) {
+                                deletions.addAll(
+                                        rows.delete(next, END)); // They will be read from the log.
                                 then.done(true);
                             } else {
                                 load(rest.after(page.getLast()), next, then);
                             }
                         });
         partition.log().scanRows(rest, PAGE_ROWS, PAGE_BYTES, loaded);
-    }
-
-    private void found(long offset, long next) {
-        if (offset < next) {
-            unfinished.park(offset);
-        } else {
-            deletions.addAll(rows.delete(offset)); // It will be read from the log.
-        }
     }
 
     /**

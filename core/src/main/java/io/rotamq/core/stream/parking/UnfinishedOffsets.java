@@ -37,6 +37,13 @@ public final class UnfinishedOffsets {
         inLog.remove(offset);
     }
 
+    /** Leaves out the offsets from this one on that are not parked, without finishing them. */
+    public void removeFromLog(long from) {
+        for (long at = inLog.ceiling(from, NONE); at != NONE; at = inLog.ceiling(at, NONE)) {
+            inLog.remove(at);
+        }
+    }
+
     void park(long offset) {
         inLog.remove(offset);
         parked.add(offset);

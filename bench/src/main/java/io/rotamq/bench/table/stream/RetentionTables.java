@@ -1,0 +1,115 @@
+package io.rotamq.bench.table.stream;
+
+import io.rotamq.bench.measure.Build;
+import io.rotamq.bench.measure.Harness;
+import io.rotamq.bench.measure.Sample;
+import io.rotamq.bench.process.Node;
+import io.rotamq.bench.process.Target;
+import io.rotamq.mqtt.Internal;
+import io.rotamq.testkit.process.Wait;
+import io.rotamq.tools.bench.load.ProcessUsage;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import tools.jackson.databind.JsonNode;
+
+/** What keeping finished jobs and purging a key cost, under a heap of 256 MiB. */
+@Internal
+public final class RetentionTables {
+    private RetentionTables() {}
+
+    /** Two brokers take turns, so that neither pays for the other's compactions. */
+    public static void keep(Harness harness) throws IOException {
+        harness.header("CPU", "CPU, `--keep`", "Ratio", "Rate", "Rate, `--keep`");
+        String load = "stream --topic-prefix t --type key_shared";
+        Node plain = pool(harness.build().withHeap("256m").node(), "0s");
+        Node keeping = pool(harness.build().withHeap("256m").node(), "7d");
+        harness.warmUp(plain, load);
+        harness.warmUp(keeping, load);
+        List<Sample> without = new ArrayList<>();
+        List<Sample> with = new ArrayList<>();
+        for (int run = 0; run < harness.runs(); run++) {
+            without.add(harness.sample(plain, load));
+            with.add(harness.sample(keeping, load));
+        }
+        harness.row(
+                Sample.median(without, Sample::cpu),
+                Sample.median(with, Sample::cpu),
+                1 + Sample.cpuChange(without, with) / 100,
+                Sample.median(without, Sample::rate),
+                Sample.median(with, Sample::rate));
+    }
+
+    public static void purge(Harness harness) throws IOException {
+        harness.header(
+                "Broker",
+                "Backlog",
+                "Purged",
+                "Time, s",
+                "Longest time without progress, s",
+                "Peak resident, MiB");
+        Build build = harness.build().withHeap("256m");
+        if (harness.wants("Standalone")) {
+            addPurge(harness, "Standalone", build.node());
+        }
+        if (harness.wants("Three replicas")) {
+            addPurge(harness, "Three replicas", build.cluster("cluster.replicas=3"));
+        }
+    }
+
+    /** Purges one of ten keys. The command prints its progress after each of these requests. */
+    private static void addPurge(Harness harness, String label, Target broker) throws IOException {
+        int jobs = harness.scaled(10_000_000);
+        Node node = pool(broker.nodes().getFirst(), "0s");
+        harness.fill(broker, 10, jobs);
+        long begun = System.nanoTime();
+        long purged = 0;
+        double longest = 0;
+        String cursor = "";
+        do {
+            long asked = System.nanoTime();
+            JsonNode step =
+                    node.request(
+                            "POST",
+                            "/api/v1/streams/bench/purge",
+                            cursor.isEmpty()
+                                    ? "{\"key\": \"0\"}"
+                                    : "{\"key\": \"0\", \"cursor\": \"" + cursor + "\"}");
+            longest = Math.max(longest, Wait.secondsSince(asked));
+            purged += step.path("unfinished").asLong();
+            cursor = step.path("next-cursor").asString("");
+            harness.progress("purged " + purged + ", " + step.path("remaining") + " left to scan");
+        } while (!cursor.isEmpty());
+        double seconds = Wait.secondsSince(begun);
+
+        long left =
+                node.request("GET", "/api/v1/group?share=bench", null)
+                        .at("/waiting/messages")
+                        .asLong();
+        if (purged == 0 || left + purged != jobs) {
+            harness.fail(
+                    "%s: of %d jobs, %d are purged and %d left"
+                            .formatted(label, jobs, purged, left));
+        }
+        long peakKibibytes = 0;
+        for (Node each : broker.nodes()) {
+            peakKibibytes =
+                    Math.max(
+                            peakKibibytes,
+                            ProcessUsage.procField(each.process().pid(), "status", "VmHWM"));
+            each.wipe();
+        }
+        harness.row(label, jobs, purged, seconds, longest, peakKibibytes >> 10);
+    }
+
+    private static Node pool(Node node, String keep) throws IOException {
+        node.request(
+                "POST",
+                "/api/v1/groups",
+                """
+                {"share": "bench", "filter": "t/#", "key": "topic-level:2", "keep": "%s"}
+                """
+                        .formatted(keep));
+        return node;
+    }
+}

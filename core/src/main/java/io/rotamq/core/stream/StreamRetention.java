@@ -1,0 +1,119 @@
+package io.rotamq.core.stream;
+
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.EventType;
+import io.rotamq.core.port.LogSubject;
+import io.rotamq.core.stream.deadletter.DeadLetterQueues;
+import io.rotamq.core.stream.dispatch.DurableSubscription;
+import io.rotamq.core.stream.log.Partition;
+import io.rotamq.core.stream.log.RetentionEnforcer;
+import io.rotamq.core.stream.model.DefaultDeadLetters;
+import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.StreamException;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+/**
+ * Applies a stream's retention to this node's partitions, as far as its subscriptions and its dead
+ * letters allow. Owned by the stream's shard.
+ */
+final class StreamRetention implements RetentionEnforcer.Readers {
+    private static final long PASS_MILLIS = 1_000;
+    private static final EventType KEPT_EVICTED = EventType.warning("stream_kept_jobs_removed");
+
+    final RetentionEnforcer enforcer = new RetentionEnforcer(this);
+    private final EventLoop loop;
+    private final Supplier<StreamDefinition> definition;
+    private final Supplier<List<Partition>> partitions;
+    private final Collection<DurableSubscription> subscriptions;
+    private final DeadLetterQueues deadLetters;
+    private final Consumer<StreamException> failed;
+    private long nextPass;
+    private boolean stopped;
+
+    /**
+     * @param subscriptions a view of those that are running
+     */
+    StreamRetention(
+            EventLoop loop,
+            Supplier<StreamDefinition> definition,
+            Supplier<List<Partition>> partitions,
+            Collection<DurableSubscription> subscriptions,
+            DeadLetterQueues deadLetters,
+            Consumer<StreamException> failed) {
+        this.loop = loop;
+        this.definition = definition;
+        this.partitions = partitions;
+        this.subscriptions = subscriptions;
+        this.deadLetters = deadLetters;
+        this.failed = failed;
+    }
+
+    /** Begins a pass if one is due. */
+    void tick() {
+        if (loop.now() < nextPass && !enforcer.isPassDue()) {
+            return;
+        }
+        nextPass = loop.now() + PASS_MILLIS;
+        Retention limits = definition.get().retention();
+        if (!definition.get().key().equals(DefaultDeadLetters.KEY)
+                || limits.equals(Retention.FOREVER)) {
+            enforce();
+        } else {
+            deadLetters.beforeRetention(partitions, limits, this::enforce);
+        }
+        subscriptions.forEach(DurableSubscription::refreshAges);
+    }
+
+    private void enforce() {
+        if (!stopped) {
+            for (Partition partition : partitions.get()) {
+                partition.forgetPurged(
+                        lowest(each -> each.firstUnfinished(partition), Long.MAX_VALUE));
+            }
+            enforcer.enforce(definition.get().retention(), loop.clock());
+        }
+    }
+
+    void stop() {
+        stopped = true;
+    }
+
+    /** A stream without subscriptions keeps everything for the first one. */
+    @Override
+    public long acknowledged(Partition partition) {
+        return lowest(each -> each.acknowledged(partition), 0);
+    }
+
+    @Override
+    public void trimmed(Partition partition) {
+        subscriptions.forEach(each -> each.trimmed(partition));
+    }
+
+    private long lowest(ToLongFunction<DurableSubscription> offset, long none) {
+        return subscriptions.stream().mapToLong(offset).min().orElse(none);
+    }
+
+    @Override
+    public long keep() {
+        return definition.get().keep();
+    }
+
+    @Override
+    public void evicted(long records) {
+        loop.meter()
+                .event(
+                        KEPT_EVICTED,
+                        LogSubject.of("stream", definition.get().name()),
+                        records + " finished jobs, since the disk is short of space");
+    }
+
+    @Override
+    public void failed(StreamException problem) {
+        failed.accept(problem);
+    }
+}

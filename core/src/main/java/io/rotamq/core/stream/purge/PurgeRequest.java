@@ -1,0 +1,26 @@
+package io.rotamq.core.stream.purge;
+
+import io.rotamq.core.stream.peer.Decoder;
+import io.rotamq.core.stream.peer.Encoder;
+import io.rotamq.mqtt.Internal;
+
+/**
+ * One step of purging a key from a partition.
+ *
+ * @param origin empty for the records of the key; otherwise the stream whose dead letters and
+ *     rejected messages of that key are meant
+ * @param end the offset before which it ends; a later one stands for the end of the partition
+ */
+@Internal
+public record PurgeRequest(String key, String origin, long from, long end) {
+    /** An older node would deliver purged records. */
+    public static final int FEATURE_LEVEL = 4;
+
+    public Encoder writeTo(Encoder out) {
+        return out.text(key).text(origin).number(from).number(end);
+    }
+
+    public static PurgeRequest read(Decoder in) {
+        return new PurgeRequest(in.text(), in.text(), in.number(), in.number());
+    }
+}

@@ -1,0 +1,56 @@
+package io.rotamq.core.stream.purge;
+
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.stream.dispatch.DurableSubscription;
+import io.rotamq.core.stream.dispatch.PartitionJobs;
+import io.rotamq.core.stream.log.Partition;
+import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.mqtt.Internal;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.IntPredicate;
+
+/**
+ * Purges records from this node's partitions of one stream. Owned by the stream's shard.
+ *
+ * @param subscriptions a view of those that are running
+ * @param allNodesHave tests a feature level
+ */
+@Internal
+public record Purges(
+        EventLoop loop, Collection<DurableSubscription> subscriptions, IntPredicate allNodesHave) {
+    public boolean isAllowed() {
+        return allNodesHave.test(PurgeRequest.FEATURE_LEVEL);
+    }
+
+    /** No seek may run meanwhile, since it would move jobs between the log and their rows. */
+    public void purgeKey(Partition partition, PurgeRequest request, Callback<PurgeReply> then) {
+        new KeyScan(this, partition, request, then).start();
+    }
+
+    /**
+     * Marks records, in the order of their offsets, and returns how many unfinished jobs that has
+     * dropped. The caller saves the marks. A subscription that is opening finds them by itself.
+     */
+    public long purge(Partition partition, List<StreamRecord> records) {
+        if (records.isEmpty()) {
+            return 0;
+        }
+        records.forEach(each -> partition.purged().add(each.offset()));
+        long dropped = 0;
+        for (PartitionJobs jobs : jobs(partition)) {
+            dropped += jobs.purged(records);
+        }
+        return dropped;
+    }
+
+    /** Of the subscriptions that have opened the partition. */
+    List<PartitionJobs> jobs(Partition partition) {
+        return subscriptions.stream()
+                .map(each -> each.jobs(partition))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+}

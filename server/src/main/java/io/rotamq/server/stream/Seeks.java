@@ -1,0 +1,99 @@
+package io.rotamq.server.stream;
+
+import io.rotamq.api.BlockingCall;
+import io.rotamq.core.stream.Streams;
+import io.rotamq.core.stream.model.Position;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.TopicFilters;
+import io.rotamq.core.stream.seek.SeekRequest;
+import io.rotamq.core.stream.seek.SeekResult;
+import io.rotamq.formats.text.Tokens;
+import io.rotamq.mqtt.Internal;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.server.clock.SteadyClock;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Seeks and replays of durable groups, with what operators are told of them. Blocks. */
+@Internal
+public record Seeks(Streams streams, StreamService service) {
+    /**
+     * What a request has done, or would do.
+     *
+     * @param exact false if the counts may include messages that are not the group's
+     */
+    @Internal
+    public record Moved(long dropped, long replayed, boolean exact, List<String> warnings) {
+        /** The fields that an answer gains. */
+        public Map<String, Object> fields() {
+            Map<String, Object> counts = new LinkedHashMap<>();
+            counts.put("dropped", dropped);
+            counts.put("replayed", replayed);
+            counts.put("exact", exact);
+            return Map.of("moved", counts, "warnings", warnings);
+        }
+    }
+
+    public Moved move(
+            String name, SubscriptionFilter group, @Nullable Integer partition, SeekRequest request)
+            throws StreamException {
+        StreamDefinition stream = service.definition(name);
+        boolean counted = streams.allNodesHave(SeekRequest.FEATURE_LEVEL);
+        if (!counted && request.dryRun() && !request.replay()) {
+            return new Moved(service.status(name, group).lag(), 0, false, List.of());
+        }
+        SeekResult result =
+                BlockingCall.of(
+                        then -> streams.move(stream.name(), group, partition, request, then));
+        List<String> warnings =
+                new ArrayList<>(missingJobs(stream, group, request.position(), result));
+        if (!counted) {
+            warnings.add("the counts lack the partitions that an older RotaMQ leads");
+        }
+        return new Moved(result.dropped(), result.replayed(), isOwn(stream, group), warnings);
+    }
+
+    public static boolean isDryRun(Map<String, String> body) throws StreamException {
+        return Tokens.bool(body.getOrDefault("dry-run", "false"))
+                .orElseThrow(() -> StreamException.invalid("dry-run: allowed: true or false"));
+    }
+
+    /** Whether every message of the stream is a job of the group. */
+    private static boolean isOwn(StreamDefinition stream, SubscriptionFilter group) {
+        return stream.topics().stream().allMatch(each -> TopicFilters.covers(group.filter(), each));
+    }
+
+    private static List<String> missingJobs(
+            StreamDefinition stream, SubscriptionFilter group, Position to, SeekResult result) {
+        boolean removesFinished = stream.retention().untilAcknowledged();
+        boolean back = to instanceof Position.Time || to instanceof Position.Earliest;
+        if (back && removesFinished && stream.keep() == 0) {
+            return List.of(
+                    "stream %s keeps no finished jobs, so they cannot be replayed; to keep them from now on: rotamq groups set %s --keep 7d"
+                            .formatted(stream.name(), group.shareName()));
+        }
+        if (!result.truncated() || !(to instanceof Position.Time(long since))) {
+            return List.of();
+        }
+        boolean beyondKeep =
+                removesFinished && SteadyClock.SYSTEM.wallMillis() - since > stream.keep();
+        // A partition without recent jobs is empty too.
+        if (result.reach() == 0 && result.replayed() > 0 && !beyondKeep) {
+            return List.of();
+        }
+        return List.of(
+                "stream %s does not reach back to %s: it has removed %s%s"
+                        .formatted(
+                                stream.name(),
+                                to,
+                                result.reach() == 0
+                                        ? "its earlier messages"
+                                        : "messages from before "
+                                                + new Position.Time(result.reach()),
+                                beyondKeep ? "; a longer --keep would keep more" : ""));
+    }
+}
