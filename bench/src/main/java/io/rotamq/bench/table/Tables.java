@@ -14,6 +14,7 @@ import io.rotamq.bench.table.jobs.FailingJobTables;
 import io.rotamq.bench.table.reconnect.ReconnectTable;
 import io.rotamq.bench.table.stream.ApplyTable;
 import io.rotamq.bench.table.stream.BacklogTable;
+import io.rotamq.bench.table.stream.ChangeTable;
 import io.rotamq.bench.table.stream.DelayedTable;
 import io.rotamq.bench.table.stream.DurableTable;
 import io.rotamq.bench.table.stream.FailoverTable;
@@ -89,6 +90,7 @@ final class Tables implements Iterable<String> {
         add("delayed", new DelayedTable(), USUAL);
         add("kafka-output", new KafkaOutputTable(), USUAL);
         add("make-durable", new MakeDurableTable(), USUAL);
+        add("change", new ChangeTable(), USUAL);
         add("apply", new ApplyTable(), USUAL);
         add("database", new DatabaseTable(), USUAL);
         add("slow-member", new SlowMemberTable(), USUAL);

@@ -52,7 +52,7 @@ class KeyPurgeTest {
     }
 
     private PurgeReply purge(String key) {
-        return world.purge(StreamWorld.STREAM, 0, key, "");
+        return world.purge(StreamWorld.STREAM, 0, key);
     }
 
     private StreamClient rejecting(Predicate<Seen> fails) {

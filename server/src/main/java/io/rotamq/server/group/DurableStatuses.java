@@ -1,6 +1,7 @@
 package io.rotamq.server.group;
 
 import io.rotamq.config.lint.Problem;
+import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionStatus;
@@ -55,6 +56,13 @@ final class DurableStatuses {
             return group.stream().partitions();
         }
         return local ? 0 : stream.unavailablePartitions().size();
+    }
+
+    /** 0 if the stream did not answer. */
+    long messages(StreamDefinition stream) {
+        read(stream.name());
+        StreamStatus status = streams.get(stream.name());
+        return status == null ? 0 : status.messages();
     }
 
     /** Those of the group's stream. */

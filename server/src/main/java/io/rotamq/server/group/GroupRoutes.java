@@ -51,7 +51,7 @@ public final class GroupRoutes implements ApiModule {
     private final NodeQuery<Boolean, JsonNode> backlogs;
     private final NodeQuery<GroupName, Long> purge;
 
-    record Purged(long purged, boolean exact, List<String> unreachable) {}
+    record Purged(long purged, boolean exact, List<String> unreachable, List<String> warnings) {}
 
     /** Handles a request for one existing group. */
     @FunctionalInterface
@@ -151,7 +151,7 @@ public final class GroupRoutes implements ApiModule {
     private ObjectNode set(GroupName name, ApiRequest request, Map<String, String> options)
             throws ApiException {
         List<String> warnings = changes.set(name, options);
-        return show(name, request).putPOJO("warnings", warnings);
+        return show(groups.current(name), request).putPOJO("warnings", warnings);
     }
 
     private ObjectNode pause(GroupName name, ApiRequest request, boolean paused)
@@ -170,20 +170,19 @@ public final class GroupRoutes implements ApiModule {
         boolean skipsAll = to.equals(Position.LATEST) && partition == null;
         if (skipsAll && !seek.dryRun()) {
             Purged purged = purgeAll(name);
-            ObjectNode view = moved(name, request, to, dropping(purged.purged(), purged.exact()));
+            ObjectNode view = moved(name, request, to, new Seeks.Moved(purged.purged(), 0, purged.exact(), purged.warnings()));
             return purged.unreachable().isEmpty()
                     ? view
                     : view.putPOJO("unreachable", purged.unreachable());
         }
         if (skipsAll && !groups.durable().containsKey(name)) {
             long backlog = show(name, request).at("/waiting/messages").asLong(0);
-            return moved(name, request, to, dropping(backlog, true));
+            return moved(name, request, to, dropping(backlog));
         }
         return moved(name, request, to, move(name, partition, seek));
     }
 
-    private static Seeks.Moved dropping(long jobs, boolean exact) {
-        return new Seeks.Moved(jobs, 0, exact, List.of());
+    private static Seeks.Moved dropping(long jobs) { return new Seeks.Moved(jobs, 0, true, List.of());
     }
 
     private ObjectNode replay(GroupName name, ApiRequest request)
@@ -301,10 +300,10 @@ public final class GroupRoutes implements ApiModule {
         Seeks.Moved inStream =
                 groups.durable().containsKey(name)
                         ? move(name, null, SeekRequest.seek(Position.LATEST))
-                        : dropping(0, true);
+                        : dropping(0);
         Answers<Long> answers = purge.askAll(name, PURGE_TIMEOUT);
         long queued =
                 answers.byNode().values().stream().mapToLong(count -> Math.max(0, count)).sum();
-        return new Purged(inStream.dropped() + queued, inStream.exact(), answers.unreachable());
+        return new Purged(inStream.dropped() + queued, inStream.exact(), answers.unreachable(), inStream.warnings());
     }
 }

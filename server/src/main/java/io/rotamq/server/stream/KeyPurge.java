@@ -9,6 +9,7 @@ import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
 import io.rotamq.core.stream.purge.PurgeReply;
@@ -78,6 +79,16 @@ final class KeyPurge {
                                         .forEach(each -> places.add(new Place(other, each))));
     }
 
+    /** A group that has changed its stream has kept its earlier letters. */
+    private List<String> origins() {
+        List<String> names = new ArrayList<>(List.of(stream.name()));
+        for (SubscriptionDefinition group : stream.subscriptions()) {
+            names.add(group.group().toString());
+            group.otherNames().forEach(each -> names.add(each.toString()));
+        }
+        return names;
+    }
+
     private boolean mayHaveLetters(StreamDefinition other) {
         List<TopicName> topics = new ArrayList<>(Catalog.deadLetterTopics(stream));
         topics.addAll(stream.gate().rejectedTopics());
@@ -98,7 +109,7 @@ final class KeyPurge {
         do {
             Place place = places.get(current);
             boolean own = current == 0;
-            PurgeRequest request = new PurgeRequest(key, own ? "" : stream.name(), from, end);
+            PurgeRequest request = new PurgeRequest(key, own ? List.of() : origins(), from, end);
             PurgeReply reply =
                     BlockingCall.of(
                             then ->
@@ -118,7 +129,16 @@ final class KeyPurge {
                 letters,
                 end == Long.MAX_VALUE ? 0 : end - from,
                 current < places.size() ? cursor() : null,
-                current < places.size() ? List.of() : waitingAtGate());
+                current < places.size() ? List.of() : warnings()); }
+
+    private List<String> warnings() throws StreamException {
+        List<String> warnings = new ArrayList<>(waitingAtGate());
+        for (SubscriptionDefinition group : stream.subscriptions()) {
+            if (group.change() != null) {
+                warnings.add("%s is changing, and its later jobs are in stream %s; purge that too".formatted(group.group(), group.change().stream()));
+            }
+        }
+        return warnings;
     }
 
     /** Messages that wait for a missing number are not in the stream yet. */

@@ -5,6 +5,7 @@ import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.TopicFilters;
 import io.rotamq.core.stream.seek.SeekRequest;
 import io.rotamq.core.stream.seek.SeekResult;
@@ -50,7 +51,10 @@ public record Seeks(Streams streams, StreamService service) {
                 BlockingCall.of(
                         then -> streams.move(stream.name(), group, partition, request, then));
         List<String> warnings =
-                new ArrayList<>(missingJobs(stream, group, request.position(), result));
+                new ArrayList<>(missingJobs(stream, group, request, result));
+        if (request.position().equals(Position.LATEST) && stream.subscription(group).map(SubscriptionDefinition::change).isPresent()) {
+            warnings.add("the group is changing, and keeps the jobs from after the change; to drop those too, repeat this when the change has ended");
+        }
         if (!counted) {
             warnings.add("the counts lack the partitions that an older RotaMQ leads");
         }
@@ -68,7 +72,8 @@ public record Seeks(Streams streams, StreamService service) {
     }
 
     private static List<String> missingJobs(
-            StreamDefinition stream, SubscriptionFilter group, Position to, SeekResult result) {
+            StreamDefinition stream, SubscriptionFilter group, SeekRequest request, SeekResult result) {
+Position to = request.position();
         boolean removesFinished = stream.retention().untilAcknowledged();
         boolean back = to instanceof Position.Time || to instanceof Position.Earliest;
         if (back && removesFinished && stream.keep() == 0) {
@@ -76,9 +81,11 @@ public record Seeks(Streams streams, StreamService service) {
                     "stream %s keeps no finished jobs, so they cannot be replayed; to keep them from now on: rotamq groups set %s --keep 7d"
                             .formatted(stream.name(), group.shareName()));
         }
-        if (!result.truncated() || !(to instanceof Position.Time(long since))) {
-            return List.of();
-        }
+        if (!(to instanceof Position.Time(long since))) { return List.of(); }
+ if (!result.truncated()) {
+ // A stream's id is the time of its creation, which may be that of a change of the group.
+ return request.replay() && since < stream.id() ? List.of("stream %s reaches back only to its creation at %s".formatted(stream.name(), new Position.Time(stream.id()))) : List.of();
+ }
         boolean beyondKeep =
                 removesFinished && SteadyClock.SYSTEM.wallMillis() - since > stream.keep();
         // A partition without recent jobs is empty too.

@@ -60,7 +60,7 @@ class ReplayAndPurgeIT {
         Cli replay = group.cli("groups replay NAME --since 2h");
 
         assertThat(replay.out()).startsWith("Replaying 3 finished jobs since ");
-        assertThat(replay.err()).isEmpty();
+        assertThat(replay.err()).contains("only to its creation").doesNotContain("--keep");
         assertThat(worker.delivery().text()).isEqualTo("job 0");
         assertThat(
                         api.call(

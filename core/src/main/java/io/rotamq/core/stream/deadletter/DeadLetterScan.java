@@ -30,6 +30,7 @@ final class DeadLetterScan {
     private final DiscardedLetters discarded;
     private final DeadLetterRequest request;
     private final EventLoop loop;
+    private final Map<String, String> currentNames;
     private final long deadline;
     private final List<StreamRecord> listed = new ArrayList<>();
     private final List<Long> offsets = new ArrayList<>();
@@ -45,8 +46,10 @@ final class DeadLetterScan {
             DeadLetterIndex index,
             DiscardedLetters discarded,
             DeadLetterRequest request,
-            EventLoop loop) {
-        this.discarded = discarded;
+            EventLoop loop,
+            Map<String, String> currentNames) {
+        this.currentNames = currentNames;
+this.discarded = discarded;
         this.stream = stream;
         this.partition = partition;
         this.index = index;
@@ -201,7 +204,9 @@ final class DeadLetterScan {
                         : index.contains(request.group(), record.offset());
         StoredDeadLetter letter = candidate ? StoredDeadLetter.of(record) : null;
         return letter != null
-                        && letter.group().equals(request.group())
+                        && currentNames
+                                .getOrDefault(letter.group(), letter.group())
+                                .equals(request.group())
                         && request.filter()
                                 .matches(
                                         letter,

@@ -49,15 +49,13 @@ public record JobSnapshot(
      */
     public record Run(String worker, long age) {}
 
-    static JobSnapshot finished(
+    public static JobSnapshot finished(
             JobId id, int partition, long offset, @Nullable StreamRecord record) {
         return new JobSnapshot(
                 id, partition, offset, State.FINISHED, record, 0, null, null, -1, false);
     }
 
-    JobSnapshot dropped() {
-        return new JobSnapshot(
-                id, partition, offset, State.DROPPED, record, 0, null, null, -1, false);
+    JobSnapshot dropped(@Nullable StreamRecord shown) { return new JobSnapshot(id, partition, offset, State.DROPPED, shown, 0, null, null, -1, false);
     }
 
     /** For lists, which must stay small. */

@@ -268,6 +268,6 @@ final class OffsetDispatcher extends PartitionDispatcher {
 
     @Override
     boolean blocks(String key) {
-        return retrying() > 0 || reader.cursor.peek() < reader.partition.end() || !canSend(null);
+        return retrying() > 0 || reader.cursor.peek() < reader.end() || !canSend(null);
     }
 }

@@ -153,7 +153,7 @@ public final class PartitionJobs {
     /** Unread records count, whether or not they are for this subscription. */
     private long nextUnfinished(long from) {
         long next = reader.cursor.nextUnacknowledged(from, Math.max(from, reader.cursor.next()));
-        return next < partition.end() ? next : -1;
+        return next < reader.end() ? next : -1;
     }
 
     private boolean isJob(StreamRecord record) {
@@ -174,37 +174,25 @@ public final class PartitionJobs {
     /** The job at the place that an id names; empty if the subscription never had one there. */
     public void find(JobId place, Callback<Optional<JobSnapshot>> then) {
         long offset = place.offset();
-        Consumer<Optional<JobSnapshot>> orDropped =
-                found -> {
-                    if (found.isPresent() && partition.purged().contains(offset)) {
-                        then.done(
-                                found.map(
-                                        job ->
-                                                JobSnapshot.finished(
-                                                                job.id(),
-                                                                job.partition(),
-                                                                offset,
-                                                                null)
-                                                        .dropped()));
-                    } else if (found.filter(job -> job.state() == State.FINISHED).isPresent()) {
-                        reader.dropped.contains(
-                                offset,
-                                then.after(
-                                        dropped ->
-                                                then.done(
-                                                        dropped
-                                                                ? found.map(JobSnapshot::dropped)
-                                                                : found)));
-                    } else {
-                        then.done(found);
-                    }
-                };
-        lookUp(place, then.after(orDropped));
-    }
+if (partition.purged().contains(offset)) {
+ lookUp(place, then.after(found -> then.done(found.map(job -> job.dropped(null)))));
+ } else {
+ lookUp(place, then.after(found -> checkDropped(found, then)));
+ }
+ }
+
+ private void checkDropped(Optional<JobSnapshot> found, Callback<Optional<JobSnapshot>> then) {
+ JobSnapshot job = found.orElse(null);
+ if (job == null || job.state() != State.FINISHED) {
+ then.done(found);
+ } else {
+ reader.dropped.contains(job.offset(), then.after(dropped -> then.done(Optional.of(dropped ? job.dropped(job.record()) : job))));
+ }
+ }
 
     private void lookUp(JobId place, Callback<Optional<JobSnapshot>> then) {
         long offset = place.offset();
-        if (offset >= partition.end()
+        if (offset >= reader.end()
                 || (place.stream() != ANY_STREAM_ID && place.stream() != streamId(offset))) {
             then.done(Optional.empty());
             return;
@@ -389,7 +377,7 @@ public final class PartitionJobs {
             if (cursor.isFinished(record.offset())) {
                 continue;
             }
-            dropped += isJob(record) ? 1 : 0;
+            dropped += isJob(record) && record.offset() < reader.end() ? 1 : 0;
             if (record.offset() >= cursor.next()) {
                 cursor.acknowledge(record.offset()); // It may have a delay from before a restart.
             } else if (dispatcher.takeOut(record)) {

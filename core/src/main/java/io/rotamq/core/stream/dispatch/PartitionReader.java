@@ -70,11 +70,11 @@ final class PartitionReader {
         SubscriptionDefinition definition = context.definition();
         for (int skipped = 0; skipped < MAX_SKIPPED; skipped++) {
             long offset = cursor.peek();
-            if (partition.purged().contains(offset)) {
+            if (offset < end() && partition.purged().contains(offset)) {
                 cursor.skip();
                 continue;
             }
-            StreamRecord record = offset < partition.end() ? load(offset, fetched) : null;
+                        StreamRecord record = offset < end() ? load(offset, fetched) : null;
             if (record == null) {
                 return null;
             }
@@ -87,6 +87,15 @@ final class PartitionReader {
         }
         context.wake.run();
         return null;
+    }
+
+    /** Where the subscription's jobs end. Those after a change are in another stream. */
+    long end() {
+        long end = partition.end();
+        SubscriptionDefinition definition = context.definition();
+        return definition.change() == null
+                ? end
+                : Math.max(cursor.next(), definition.endIn(partition.index(), end));
     }
 
     /** The record, or null while it is being fetched. */
@@ -231,8 +240,8 @@ final class PartitionReader {
 
     /** The unfinished records. Those not read yet count whether or not the filter matches. */
     long lag() {
-        return cursor.lag(partition.end())
-                - partition.purged().count(cursor.next(), partition.end());
+        long end = end();
+return cursor.lag(end) - partition.purged().count(cursor.next(), end);
     }
 
     /** The first offset that may be read soon. */
@@ -347,7 +356,7 @@ final class PartitionReader {
      */
     long oldestAge() {
         long position = cursor.position();
-        if (position >= partition.end()) {
+        if (position >= end()) {
             datedTime = Long.MAX_VALUE;
             return 0;
         }

@@ -105,7 +105,7 @@ final class KeyScan {
     }
 
     private boolean matches(StreamRecord record) {
-        if (request.origin().isEmpty()) {
+        if (request.origins().isEmpty()) {
             return record.key().equals(request.key());
         }
         String publisher = record.publisher();
@@ -118,7 +118,7 @@ final class KeyScan {
         Map<String, String> added = new HashMap<>();
         UserProperties.decode(record.properties())
                 .forEach(each -> added.put(each.name(), each.value()));
-        return request.origin().equals(added.get(DeadLetters.ORIGINAL_STREAM))
+        return (request.origins().contains(added.getOrDefault(DeadLetters.ORIGINAL_STREAM, "")) || request.origins().contains(added.getOrDefault("dead-letter-subscription", "")))
                 && request.key().equals(added.get(Catalog.ORIGINAL_KEY));
     }
 }

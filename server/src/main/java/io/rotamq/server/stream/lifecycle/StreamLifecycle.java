@@ -14,6 +14,8 @@ import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.server.stream.conversion.Namesakes;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
@@ -103,7 +105,21 @@ public final class StreamLifecycle {
             }
             LOG.warn("Streams of the configuration file: {}", e.getMessage());
         }
+        warnOfNamesakes(settings);
         streams.delayed().releasing(true);
+    }
+
+    private void warnOfNamesakes(StreamSettings settings) throws StreamException {
+        for (StreamDefinition declared : settings.declared()) {
+            StreamDefinition stored = streams.catalog().get(declared.name());
+            for (SubscriptionDefinition each : declared.subscriptions()) {
+                Namesakes.leftBehind(
+                                each.group(),
+                                stored,
+                                other -> declared.subscription(other).isPresent())
+                        .forEach(problem -> LOG.warn("{}", problem.line()));
+            }
+        }
     }
 
     /**

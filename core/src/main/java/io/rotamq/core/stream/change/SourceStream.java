@@ -1,0 +1,22 @@
+package io.rotamq.core.stream.change;
+
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.StreamStatus;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** This node's part of the stream that a group leaves. Used on the stream's shard. */
+public interface SourceStream {
+    EventLoop loop();
+
+    /** As {@link PartitionWriter#barrier}, for all partitions; null while records are held back. */
+    @Nullable BooleanSupplier barrier();
+
+    /** Of the partitions that this node leads. */
+    void status(Callback<StreamStatus> then);
+
+    /** Fails unless this node still leads the partition. */
+    void saveCursors(int partition, Callback<List<Long>> then);
+}
