@@ -248,7 +248,8 @@ class StreamWorld {
     }
 
     /** Purges a key from one partition in one step. */
-    PurgeReply purge(String stream, int partition, String key, String... origins) { PurgeRequest request = new PurgeRequest(key, List.of(origins), 0, Long.MAX_VALUE);
+    PurgeReply purge(String stream, int partition, String key, String... origins) {
+        PurgeRequest request = new PurgeRequest(key, List.of(origins), 0, Long.MAX_VALUE);
         PurgeReply reply = call(then -> node.streams().purge(stream, partition, request, then));
         assertThat(reply.next()).isGreaterThanOrEqualTo(reply.end());
         return reply;

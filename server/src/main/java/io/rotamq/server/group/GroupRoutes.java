@@ -170,7 +170,12 @@ public final class GroupRoutes implements ApiModule {
         boolean skipsAll = to.equals(Position.LATEST) && partition == null;
         if (skipsAll && !seek.dryRun()) {
             Purged purged = purgeAll(name);
-            ObjectNode view = moved(name, request, to, new Seeks.Moved(purged.purged(), 0, purged.exact(), purged.warnings()));
+            ObjectNode view =
+                    moved(
+                            name,
+                            request,
+                            to,
+                            new Seeks.Moved(purged.purged(), 0, purged.exact(), purged.warnings()));
             return purged.unreachable().isEmpty()
                     ? view
                     : view.putPOJO("unreachable", purged.unreachable());
@@ -182,7 +187,8 @@ public final class GroupRoutes implements ApiModule {
         return moved(name, request, to, move(name, partition, seek));
     }
 
-    private static Seeks.Moved dropping(long jobs) { return new Seeks.Moved(jobs, 0, true, List.of());
+    private static Seeks.Moved dropping(long jobs) {
+        return new Seeks.Moved(jobs, 0, true, List.of());
     }
 
     private ObjectNode replay(GroupName name, ApiRequest request)
@@ -304,6 +310,10 @@ public final class GroupRoutes implements ApiModule {
         Answers<Long> answers = purge.askAll(name, PURGE_TIMEOUT);
         long queued =
                 answers.byNode().values().stream().mapToLong(count -> Math.max(0, count)).sum();
-        return new Purged(inStream.dropped() + queued, inStream.exact(), answers.unreachable(), inStream.warnings());
+        return new Purged(
+                inStream.dropped() + queued,
+                inStream.exact(),
+                answers.unreachable(),
+                inStream.warnings());
     }
 }

@@ -129,13 +129,16 @@ final class KeyPurge {
                 letters,
                 end == Long.MAX_VALUE ? 0 : end - from,
                 current < places.size() ? cursor() : null,
-                current < places.size() ? List.of() : warnings()); }
+                current < places.size() ? List.of() : warnings());
+    }
 
     private List<String> warnings() throws StreamException {
         List<String> warnings = new ArrayList<>(waitingAtGate());
         for (SubscriptionDefinition group : stream.subscriptions()) {
             if (group.change() != null) {
-                warnings.add("%s is changing, and its later jobs are in stream %s; purge that too".formatted(group.group(), group.change().stream()));
+                warnings.add(
+                        "%s is changing, and its later jobs are in stream %s; purge that too"
+                                .formatted(group.group(), group.change().stream()));
             }
         }
         return warnings;

@@ -50,10 +50,12 @@ public record Seeks(Streams streams, StreamService service) {
         SeekResult result =
                 BlockingCall.of(
                         then -> streams.move(stream.name(), group, partition, request, then));
-        List<String> warnings =
-                new ArrayList<>(missingJobs(stream, group, request, result));
-        if (request.position().equals(Position.LATEST) && stream.subscription(group).map(SubscriptionDefinition::change).isPresent()) {
-            warnings.add("the group is changing, and keeps the jobs from after the change; to drop those too, repeat this when the change has ended");
+        List<String> warnings = new ArrayList<>(missingJobs(stream, group, request, result));
+        if (request.position().equals(Position.LATEST)
+                && stream.subscription(group).map(SubscriptionDefinition::change).isPresent()) {
+            warnings.add(
+                    "the group is changing, and keeps the jobs from after the change; to drop those"
+                        + " too, repeat this when the change has ended");
         }
         if (!counted) {
             warnings.add("the counts lack the partitions that an older RotaMQ leads");
@@ -72,8 +74,11 @@ public record Seeks(Streams streams, StreamService service) {
     }
 
     private static List<String> missingJobs(
-            StreamDefinition stream, SubscriptionFilter group, SeekRequest request, SeekResult result) {
-Position to = request.position();
+            StreamDefinition stream,
+            SubscriptionFilter group,
+            SeekRequest request,
+            SeekResult result) {
+        Position to = request.position();
         boolean removesFinished = stream.retention().untilAcknowledged();
         boolean back = to instanceof Position.Time || to instanceof Position.Earliest;
         if (back && removesFinished && stream.keep() == 0) {
@@ -81,11 +86,18 @@ Position to = request.position();
                     "stream %s keeps no finished jobs, so they cannot be replayed; to keep them from now on: rotamq groups set %s --keep 7d"
                             .formatted(stream.name(), group.shareName()));
         }
-        if (!(to instanceof Position.Time(long since))) { return List.of(); }
- if (!result.truncated()) {
- // A stream's id is the time of its creation, which may be that of a change of the group.
- return request.replay() && since < stream.id() ? List.of("stream %s reaches back only to its creation at %s".formatted(stream.name(), new Position.Time(stream.id()))) : List.of();
- }
+        if (!(to instanceof Position.Time(long since))) {
+            return List.of();
+        }
+        if (!result.truncated()) {
+            // A stream's id is the time of its creation, which may be that of a change of the
+            // group.
+            return request.replay() && since < stream.id()
+                    ? List.of(
+                            "stream %s reaches back only to its creation at %s"
+                                    .formatted(stream.name(), new Position.Time(stream.id())))
+                    : List.of();
+        }
         boolean beyondKeep =
                 removesFinished && SteadyClock.SYSTEM.wallMillis() - since > stream.keep();
         // A partition without recent jobs is empty too.

@@ -193,7 +193,9 @@ class ReplayAndPurgeIT {
     void aPurgeNamesTheMessagesThatWaitAtTheGate() {
         TestGroup group =
                 TestGroup.pool(
-                        api, "--key topic-level:2 --sequence json:n --sequence-first 1 --gap-timeout 1h");
+                        api,
+                        "--key topic-level:2 --sequence json:n --sequence-first 1 --gap-timeout"
+                            + " 1h");
         api.call(
                 "POST",
                 "/publish",

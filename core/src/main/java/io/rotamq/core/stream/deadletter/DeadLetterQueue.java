@@ -280,7 +280,8 @@ public final class DeadLetterQueue {
     /** Finds nothing until the index is complete, or it would take old letters for the latest. */
     private void search(DeadLetterRequest request, long end, Callback<DeadLetterReply> then) {
         DeadLetterScan scan =
-new DeadLetterScan(stream, partition, index, discarded, request, loop, groups.currentNames());
+                new DeadLetterScan(
+                        stream, partition, index, discarded, request, loop, groups.currentNames());
         Callback<Long> found =
                 then.after(
                         next ->

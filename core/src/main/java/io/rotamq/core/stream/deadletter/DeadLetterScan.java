@@ -49,7 +49,7 @@ final class DeadLetterScan {
             EventLoop loop,
             Map<String, String> currentNames) {
         this.currentNames = currentNames;
-this.discarded = discarded;
+        this.discarded = discarded;
         this.stream = stream;
         this.partition = partition;
         this.index = index;

@@ -55,7 +55,11 @@ record CursorMove(PartitionReader reader, long offset, SeekResult missing) {
         Cursor cursor = reader.cursor;
         Partition partition = reader.partition;
         long unread = cursor.next();
-        long dropped = request.replay() ? 0 : unacknowledged(0, offset) + unpurged(unread, Math.min(offset, reader.end()));
+        long dropped =
+                request.replay()
+                        ? 0
+                        : unacknowledged(0, offset)
+                                + unpurged(unread, Math.min(offset, reader.end()));
         long replayed = unpurged(next(), unread) - unacknowledged(next(), partition.end());
         return missing.plus(new SeekResult(dropped, replayed, false, 0));
     }

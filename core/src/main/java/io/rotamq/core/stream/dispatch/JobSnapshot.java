@@ -55,7 +55,9 @@ public record JobSnapshot(
                 id, partition, offset, State.FINISHED, record, 0, null, null, -1, false);
     }
 
-    JobSnapshot dropped(@Nullable StreamRecord shown) { return new JobSnapshot(id, partition, offset, State.DROPPED, shown, 0, null, null, -1, false);
+    JobSnapshot dropped(@Nullable StreamRecord shown) {
+        return new JobSnapshot(
+                id, partition, offset, State.DROPPED, shown, 0, null, null, -1, false);
     }
 
     /** For lists, which must stay small. */

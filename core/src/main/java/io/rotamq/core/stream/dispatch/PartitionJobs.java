@@ -24,7 +24,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -174,21 +173,27 @@ public final class PartitionJobs {
     /** The job at the place that an id names; empty if the subscription never had one there. */
     public void find(JobId place, Callback<Optional<JobSnapshot>> then) {
         long offset = place.offset();
-if (partition.purged().contains(offset)) {
- lookUp(place, then.after(found -> then.done(found.map(job -> job.dropped(null)))));
- } else {
- lookUp(place, then.after(found -> checkDropped(found, then)));
- }
- }
+        if (partition.purged().contains(offset)) {
+            lookUp(place, then.after(found -> then.done(found.map(job -> job.dropped(null)))));
+        } else {
+            lookUp(place, then.after(found -> checkDropped(found, then)));
+        }
+    }
 
- private void checkDropped(Optional<JobSnapshot> found, Callback<Optional<JobSnapshot>> then) {
- JobSnapshot job = found.orElse(null);
- if (job == null || job.state() != State.FINISHED) {
- then.done(found);
- } else {
- reader.dropped.contains(job.offset(), then.after(dropped -> then.done(Optional.of(dropped ? job.dropped(job.record()) : job))));
- }
- }
+    private void checkDropped(Optional<JobSnapshot> found, Callback<Optional<JobSnapshot>> then) {
+        JobSnapshot job = found.orElse(null);
+        if (job == null || job.state() != State.FINISHED) {
+            then.done(found);
+        } else {
+            reader.dropped.contains(
+                    job.offset(),
+                    then.after(
+                            dropped ->
+                                    then.done(
+                                            Optional.of(
+                                                    dropped ? job.dropped(job.record()) : job))));
+        }
+    }
 
     private void lookUp(JobId place, Callback<Optional<JobSnapshot>> then) {
         long offset = place.offset();

@@ -74,7 +74,7 @@ final class PartitionReader {
                 cursor.skip();
                 continue;
             }
-                        StreamRecord record = offset < end() ? load(offset, fetched) : null;
+            StreamRecord record = offset < end() ? load(offset, fetched) : null;
             if (record == null) {
                 return null;
             }
@@ -241,7 +241,7 @@ final class PartitionReader {
     /** The unfinished records. Those not read yet count whether or not the filter matches. */
     long lag() {
         long end = end();
-return cursor.lag(end) - partition.purged().count(cursor.next(), end);
+        return cursor.lag(end) - partition.purged().count(cursor.next(), end);
     }
 
     /** The first offset that may be read soon. */

@@ -118,7 +118,9 @@ final class KeyScan {
         Map<String, String> added = new HashMap<>();
         UserProperties.decode(record.properties())
                 .forEach(each -> added.put(each.name(), each.value()));
-        return (request.origins().contains(added.getOrDefault(DeadLetters.ORIGINAL_STREAM, "")) || request.origins().contains(added.getOrDefault("dead-letter-subscription", "")))
+        return (request.origins().contains(added.getOrDefault(DeadLetters.ORIGINAL_STREAM, ""))
+                        || request.origins()
+                                .contains(added.getOrDefault("dead-letter-subscription", "")))
                 && request.key().equals(added.get(Catalog.ORIGINAL_KEY));
     }
 }

@@ -8,7 +8,8 @@ import java.util.List;
 /**
  * One step of purging a key from a partition.
  *
- * @param origins empty for the records of the key; otherwise the streams and groups whose dead letters and rejected messages of that key are meant
+ * @param origins empty for the records of the key; otherwise the streams and groups whose dead
+ *     letters and rejected messages of that key are meant
  * @param end the offset before which it ends; a later one stands for the end of the partition
  */
 @Internal
