@@ -20,6 +20,7 @@ import io.rotamq.core.stream.gate.WaitingKey;
 import io.rotamq.core.stream.jobs.JobOperation;
 import io.rotamq.core.stream.jobs.JobReply;
 import io.rotamq.core.stream.jobs.JobRequest;
+import io.rotamq.core.stream.log.KeySampler;
 import io.rotamq.core.stream.log.OperationQueue;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.log.RetentionEnforcer;
@@ -70,6 +71,7 @@ public final class OwnedPartitions {
     private final Purges purges;
     private final Map<Long, DurableSubscription> subscriptions = new LinkedHashMap<>();
     private final StreamGates gates;
+    private final KeySampler keys;
 
     private StreamDefinition definition;
     private @Nullable DelayedQueue delayed;
@@ -82,6 +84,7 @@ public final class OwnedPartitions {
         this.home = home;
         this.loop = home.loop();
         this.subject = LogSubject.of("stream", definition.name());
+        this.keys = new KeySampler(definition);
         this.operations = new OperationQueue(loop);
         this.purges = new Purges(loop, subscriptions.values(), home.streams()::allNodesHave);
         this.deadLetters =
@@ -359,7 +362,8 @@ public final class OwnedPartitions {
                                                 .map(DurableSubscription::status)
                                                 .toList(),
                                         List.of(),
-                                        gates.figures())));
+                                        gates.figures(),
+                                        keys.sample(partitions.values()))));
     }
 
     public List<StreamStatus.PartitionStatus> sizes() {
@@ -415,7 +419,11 @@ public final class OwnedPartitions {
         if (delayed != null) {
             delayed.start();
         }
-        retention.tick();
+if (retention.isDue()) {
+retention.run();
+keys.sample(partitions.values());
+subscriptions.values().forEach(DurableSubscription::refreshAges);
+}
     }
 
     private final class Events implements Partition.Listener {

@@ -19,6 +19,7 @@ import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
@@ -165,7 +166,9 @@ final class StandaloneStreams implements StreamBackend {
         Map<Long, Running> created = new LinkedHashMap<>();
         for (StreamDefinition next : changed) {
             Running stream = running.get(next.id());
-            if (stream == null && state instanceof Store.State.NearlyFull) {
+            if (stream == null
+                    && state instanceof Store.State.NearlyFull
+                    && !DefaultDeadLetters.isIt(next)) {
                 throw StreamException.unavailable(
                         "the disk is nearly full: stream " + next.name() + " is not created");
             }

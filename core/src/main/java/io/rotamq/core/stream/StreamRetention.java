@@ -53,12 +53,13 @@ final class StreamRetention implements RetentionEnforcer.Readers {
         this.failed = failed;
     }
 
-    /** Begins a pass if one is due. */
-    void tick() {
-        if (loop.now() < nextPass && !enforcer.isPassDue()) {
-            return;
-        }
-        nextPass = loop.now() + PASS_MILLIS;
+    boolean isDue() {
+return loop.now() >= nextPass || enforcer.isPassDue();
+}
+
+/** Begins a pass. */
+void run() {
+nextPass = loop.now() + PASS_MILLIS;
         Retention limits = definition.get().retention();
         if (!definition.get().key().equals(DefaultDeadLetters.KEY)
                 || limits.equals(Retention.FOREVER)) {
@@ -66,7 +67,7 @@ final class StreamRetention implements RetentionEnforcer.Readers {
         } else {
             deadLetters.beforeRetention(partitions, limits, this::enforce);
         }
-        subscriptions.forEach(DurableSubscription::refreshAges);
+        
     }
 
     private void enforce() {

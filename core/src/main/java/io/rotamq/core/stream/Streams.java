@@ -15,6 +15,7 @@ import io.rotamq.core.stream.gate.WaitingKey;
 import io.rotamq.core.stream.jobs.JobReply;
 import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.log.RecordCache;
+import io.rotamq.core.stream.memory.DispatchBudget;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
@@ -116,7 +117,9 @@ public final class Streams {
                             new RecordCache(cacheBytes / host.shards()),
                             new AtomicLong()));
         }
-        gateBudget = new GateBudget(host.loop(0).settings().limits().memory());
+        long memory = host.loop(0).settings().limits().memory();
+        gateBudget = new GateBudget(memory);
+        parking.budget(DispatchBudget.of(memory));
         backend = chosen;
     }
 

@@ -41,6 +41,7 @@ import io.rotamq.core.stream.purge.PurgeReply;
 import io.rotamq.core.stream.purge.PurgeRequest;
 import io.rotamq.core.stream.seek.SeekRequest;
 import io.rotamq.core.stream.seek.SeekResult;
+import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -75,6 +76,9 @@ class StreamWorld {
     private final long cacheBytes;
     private final Map<String, Integer> sequences = new HashMap<>();
     @Nullable StreamClient publisher;
+
+    /** The user properties of the next CONNECT packets. */
+    List<UserProperty> connectProperties = List.of();
 
     /** Those that a node starts with; null for the defaults. */
     GroupRules rules;

@@ -3,6 +3,7 @@ package io.rotamq.core.stream.log;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.port.Store;
+import io.rotamq.core.retry.DeadLetter;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
@@ -54,12 +55,31 @@ public final class OwnedLog {
     }
 
     void append(List<byte[]> records, Callback<Long> then) {
-        log.append(epoch, records, answer(then));
+        if (areDeadLetters(records)) {
+            append(new Log.Append(records, Map.of(), List.of()), then);
+        } else {
+            log.append(epoch, records, answer(then));
+        }
     }
 
     /** The log of an open partition takes records only through that {@link Partition}. */
     public void append(Log.Append append, Callback<Long> then) {
-        log.append(epoch, append, answer(append.rows().isEmpty() ? then : watched(append, then)));
+        Callback<Long> done = append.rows().isEmpty() ? then : watched(append, then);
+        log.append(
+                epoch,
+                areDeadLetters(append.records()) ? append.freeingSpace() : append,
+                answer(done));
+    }
+
+    /** Their jobs can leave their own streams only once these are stored. */
+    private static boolean areDeadLetters(List<byte[]> records) {
+        for (byte[] bytes : records) {
+            StreamRecord record = new StreamRecord(0, bytes);
+            if (!record.isExempt() || !record.publisher().equals(DeadLetter.CLIENT_ID)) {
+                return false;
+            }
+        }
+        return !records.isEmpty();
     }
 
     private Callback<Long> watched(Log.Append append, Callback<Long> then) {
@@ -126,7 +146,13 @@ public final class OwnedLog {
         };
     }
 
-    Log.Space space() {
+    /** As {@link Log#offloadedBefore}. */
+    public long offloadedBefore() {
+        return log.offloadedBefore();
+    }
+
+    /** As {@link Log#space}. */
+    public Log.Space space() {
         return log.space();
     }
 
