@@ -419,11 +419,11 @@ public final class OwnedPartitions {
         if (delayed != null) {
             delayed.start();
         }
-if (retention.isDue()) {
-retention.run();
-keys.sample(partitions.values());
-subscriptions.values().forEach(DurableSubscription::refreshAges);
-}
+        if (retention.isDue()) {
+            retention.run();
+            keys.sample(partitions.values());
+            subscriptions.values().forEach(DurableSubscription::refreshAges);
+        }
     }
 
     private final class Events implements Partition.Listener {

@@ -54,12 +54,12 @@ final class StreamRetention implements RetentionEnforcer.Readers {
     }
 
     boolean isDue() {
-return loop.now() >= nextPass || enforcer.isPassDue();
-}
+        return loop.now() >= nextPass || enforcer.isPassDue();
+    }
 
-/** Begins a pass. */
-void run() {
-nextPass = loop.now() + PASS_MILLIS;
+    /** Begins a pass. */
+    void run() {
+        nextPass = loop.now() + PASS_MILLIS;
         Retention limits = definition.get().retention();
         if (!definition.get().key().equals(DefaultDeadLetters.KEY)
                 || limits.equals(Retention.FOREVER)) {
@@ -67,7 +67,6 @@ nextPass = loop.now() + PASS_MILLIS;
         } else {
             deadLetters.beforeRetention(partitions, limits, this::enforce);
         }
-        
     }
 
     private void enforce() {

@@ -55,7 +55,7 @@ public record Seeks(Streams streams, StreamService service) {
                 && stream.subscription(group).map(SubscriptionDefinition::change).isPresent()) {
             warnings.add(
                     "the group is changing, and keeps the jobs from after the change; to drop those"
-                        + " too, repeat this when the change has ended");
+                            + " too, repeat this when the change has ended");
         }
         if (!counted) {
             warnings.add("the counts lack the partitions that an older RotaMQ leads");

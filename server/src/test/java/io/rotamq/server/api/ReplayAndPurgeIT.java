@@ -195,7 +195,7 @@ class ReplayAndPurgeIT {
                 TestGroup.pool(
                         api,
                         "--key topic-level:2 --sequence json:n --sequence-first 1 --gap-timeout"
-                            + " 1h");
+                                + " 1h");
         api.call(
                 "POST",
                 "/publish",

@@ -51,7 +51,6 @@ final class SubscriptionContext implements FailingJobs.Host {
     /** The deliveries that were running when a replay began; their keys wait for them. */
     final List<RecordDelivery> beforeReplay = new ArrayList<>();
 
-
     /** Both clocks as of this round, to spare a reading per message. */
     long now;
 
