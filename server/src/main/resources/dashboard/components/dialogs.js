@@ -64,11 +64,7 @@ export function actionButton({ label, confirm = label, refusal, question, fields
       close();
       return null;
     }
-    const element = form(
-      { label: confirm, actions, submit },
-      h("p", question()),
-      fields?.(),
-    );
+    const element = form({ label: confirm, actions, submit }, h("p", question()), fields?.());
     element.classList.toggle("destructive", Boolean(destructive));
     return element;
   }

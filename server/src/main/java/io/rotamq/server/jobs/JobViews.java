@@ -88,9 +88,9 @@ final class JobViews {
             view.put("time", letter.get("job-time"));
         }
         if (fate.state().equals("dead") && found.decision() == Decision.DISCARDED) {
- CONTENT.forEach(view::remove);
- }
- if (fate.state().equals("dead")) {
+            CONTENT.forEach(view::remove);
+        }
+        if (fate.state().equals("dead")) {
             copy(letter, List.of("attempts", "history"), view);
             view.put("last-error", found.letter().stored().error());
         }
