@@ -45,8 +45,16 @@
         <include>CHANGELOG.md</include>
         <include>SECURITY.md</include>
         <include>docs/**</include>
+        <include>deploy/helm/**</include>
         <include>deploy/monitoring/**</include>
+        <include>examples/**</include>
       </includes>
+      <excludes>
+        <exclude>examples/*/.*/**</exclude>
+        <exclude>examples/*/__pycache__/**</exclude>
+        <exclude>examples/*/node_modules/**</exclude>
+        <exclude>examples/*/target/**</exclude>
+      </excludes>
     </fileSet>
   </fileSets>
   <dependencySets>
