@@ -24,7 +24,7 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: Group $share/{{ $labels.share }}/{{ $labels.filter }} has a backlog and no connected member.
+          summary: Group $share/{{ $labels.share }}/{{ $labels.filter }} has a backlog and no connected worker.
       - alert: RotaMQGroupBackpressure
         expr: max by (job, share, filter) (avg_over_time(rotamq_share_group_backpressure[5m])) > 0.5
         for: 5m
@@ -44,7 +44,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Subscription $share/{{ $labels.share }}/{{ $labels.filter }} is {{ $value | humanizeDuration }} behind.
+          summary: Durable group $share/{{ $labels.share }}/{{ $labels.filter }} is {{ $value | humanizeDuration }} behind.
       - alert: RotaMQJobsFailing
         expr: max by (job, share, filter) (rotamq_share_group_oldest_failure_seconds) > 300
         labels: {severity: warning}
@@ -55,7 +55,7 @@ groups:
         expr: sum by (job, share, filter) (increase(rotamq_stream_subscription_dead_lettered_total[10m])) > 0
         labels: {severity: warning}
         annotations:
-          summary: Subscription $share/{{ $labels.share }}/{{ $labels.filter }} has new dead letters.
+          summary: Durable group $share/{{ $labels.share }}/{{ $labels.filter }} has new dead letters.
       - alert: RotaMQKeysStopped
         expr: sum by (job, stream) (rotamq_stream_gate_stopped_keys) > 0
         labels: {severity: warning}

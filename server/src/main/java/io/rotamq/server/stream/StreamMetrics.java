@@ -55,7 +55,7 @@ public final class StreamMetrics implements MetricsSource {
         selected.forEach(each -> subscription(sink, each.stream(), each.status()));
         sink.gauge(
                 "rotamq_stream_subscriptions_omitted",
-                "Subscriptions without series of their own because of the cardinality limit",
+                "Durable groups without series of their own because of the cardinality limit",
                 all.size() - selected.size());
     }
 
@@ -100,17 +100,17 @@ public final class StreamMetrics implements MetricsSource {
                         .with("stream", stream)
                         .with("share", LabelValues.bounded(definition.share()))
                         .with("filter", LabelValues.bounded(definition.filter().toString()));
-        sink.gauge("lag", "Unacknowledged messages", status.lag());
-        sink.gauge("in_flight", "Unanswered deliveries", status.inFlight());
+        sink.gauge("lag", "Unfinished jobs", status.lag());
+        sink.gauge("in_flight", "Jobs that workers have and have not settled", status.inFlight());
         sink.gauge(
                 "oldest_unacknowledged_seconds",
-                "Age of the oldest unacknowledged message",
+                "Age of the oldest unfinished job",
                 status.oldestAge() / MILLIS);
         sink.gauge(
                 "blocked_keys",
-                "Keys whose messages cannot be sent whatever the credit",
+                "Keys whose jobs cannot be sent even to a free worker",
                 status.blockedKeys());
-        sink.gauge("consumers", "Connected consumers", status.consumers().size());
+        sink.gauge("consumers", "Connected workers", status.consumers().size());
         sink.gauge("paused", "1 while it is paused", definition.paused() ? 1 : 0);
         status.counts()
                 .forEach(
