@@ -29,6 +29,12 @@ public final class Admission {
     /** While so many clients wait between two stages, the earlier stages admit nobody. */
     static final int MOST_STARTED = 128;
 
+    /**
+     * Devices may share a slow line or gateway. If it got answers faster than it can pass them on,
+     * each would come too late, and no handshake would finish.
+     */
+    static final int MOST_ANSWERED_PER_PERMIT = 32;
+
     /** Thousands of refusals at once would hold up the event loops. */
     static final int REFUSALS_PER_TICK_AND_SHARD = 128;
 
@@ -40,6 +46,11 @@ public final class Admission {
             Arrays.stream(Stage.values()).map(AdmissionQueue::new).toList();
 
     private final AdmissionQueue sessions = queue(Stage.SESSION);
+    private final AdmissionQueue handshakes = queue(Stage.HANDSHAKE);
+
+    /** The handshakes that await the peer's next message. Nobody waits in this queue. */
+    private final AdmissionQueue answered = new AdmissionQueue(Stage.HANDSHAKE);
+
     private long arrivals;
     private @Nullable TokenBucket rate;
     private Runnable rateLimited = () -> {};
@@ -139,6 +150,10 @@ public final class Admission {
         if (queue.stage == Stage.RATE) {
             return rate == null || rate.take(0, now) == 0;
         }
+        if (queue == handshakes
+                && answered.inProgress() >= MOST_ANSWERED_PER_PERMIT * (long) queue.permits) {
+            return false;
+        }
         int started = 0;
         for (AdmissionQueue later : after(queue)) {
             started += later.stage == Stage.OTHER_NODE ? 0 : later.waiting(Priority.STARTED);
@@ -177,10 +192,13 @@ public final class Admission {
         }
     }
 
-    /** The same, unless the ticket has gone on to another stage. */
-    public synchronized void leave(Ticket ticket, Stage stage) {
-        if (ticket.wanted == stage) {
-            leave(ticket);
+    /** Gives back the permit for a handshake, unless the ticket has left that stage already. */
+    public synchronized void answeredHandshake(Ticket ticket) {
+        if (ticket.queue == handshakes) {
+            long now = clock.getAsLong();
+            remove(ticket, now);
+            answered.admit(ticket, now);
+            dispatch(now);
         }
     }
 
@@ -213,6 +231,10 @@ public final class Admission {
         for (Ticket slow; (slow = sessions.admittedSince(now - SLOW_CONNECT_MILLIS)) != null; ) {
             sessions.remove(slow);
             setSessionPermits(sessions.permits - 1);
+        }
+        for (Ticket silent;
+                (silent = answered.admittedSince(now - MAXIMUM_WAIT_MILLIS)) != null; ) {
+            answered.remove(silent);
         }
         AdmissionQueue blocked = queue(Stage.OTHER_NODE);
         for (Ticket ticket : blocked.waitingSince(now)) {

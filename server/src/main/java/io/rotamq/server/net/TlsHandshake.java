@@ -133,7 +133,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter implements Ticket.
     private void idle() {
         if (tasks == 0 && state == State.ADMITTED) {
             state = State.RUNNING;
-            admission.leave(handler.ticket, Stage.HANDSHAKE);
+            admission.answeredHandshake(handler.ticket);
         }
         ChannelHandlerContext context = channel.pipeline().context(this);
         if (tasks == 0 && inputEnded && context != null) {

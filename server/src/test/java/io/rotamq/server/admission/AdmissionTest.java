@@ -101,6 +101,25 @@ class AdmissionTest {
     }
 
     @Test
+    void answersHandshakesNoFasterThanTheirPeersFinishThemOrTurnOutToBeSilent() {
+        admission.setPermits(Stage.HANDSHAKE, 1);
+        List<Client> answered = enter(Admission.MOST_ANSWERED_PER_PERMIT, "c", Stage.HANDSHAKE);
+        answered.forEach(client -> admission.answeredHandshake(client.ticket));
+        pass(1_000);
+
+        Client next = enter("next", Stage.HANDSHAKE);
+        Client last = enter("last", Stage.HANDSHAKE);
+        assertThat(admitted).isEqualTo(answered);
+
+        answered.getFirst().enter(Stage.SESSION, Priority.NEW);
+        admission.answeredHandshake(next.ticket);
+        assertThat(admitted).contains(next).doesNotContain(last);
+
+        pass(Admission.MAXIMUM_WAIT_MILLIS - 1_000);
+        assertThat(admitted).contains(last);
+    }
+
+    @Test
     void servesAShortQueueInOrderOfArrival() {
         occupyPasswordChecks();
         enter(5, "c", Stage.PASSWORD);
