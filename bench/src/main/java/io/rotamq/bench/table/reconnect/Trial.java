@@ -6,6 +6,7 @@ import io.rotamq.bench.process.Cluster;
 import io.rotamq.bench.process.FleetProcess;
 import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Target;
+import io.rotamq.testkit.process.BrokerLauncher;
 import io.rotamq.testkit.process.Commands;
 import io.rotamq.tools.bench.report.Figure;
 import io.rotamq.tools.bench.report.FleetResult;
@@ -103,12 +104,15 @@ final class Trial {
             }
         }
         Build build = harness.build();
+        // Linux shares the CPU among sessions first. Among the broker's threads, a generator
+        // starves.
+        BrokerLauncher launcher = build.launcher().through(List.of("setsid"));
         cpu.take();
         for (int i = 0; i < parts.size(); i++) {
             generators.add(
                     new FleetProcess(
                             build.workspace(),
-                            build.launcher(),
+                            launcher,
                             parts.get(i),
                             addresses,
                             options(i, Math.max(1, (devices + i) / parts.size())),

@@ -112,6 +112,10 @@ abstract class Client implements PacketReader.Receiver {
         return attemptStarted;
     }
 
+    final void prepareNextAttempt() throws IOException {
+        fleet.dialer.prepare(timer, node);
+    }
+
     /** Unless it runs already, connects after the delay, and again whenever it must. */
     final void start(long delayNanos) {
         if (state == State.STOPPED) {

@@ -9,7 +9,10 @@ import java.net.StandardSocketOptions;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import javax.net.ssl.SSLException;
 
 /** Opens the connections of a fleet. */
 final class Dialer {
@@ -17,6 +20,7 @@ final class Dialer {
     private final Loop loop;
     private final Buffers buffers;
     private final List<InetSocketAddress> addresses = new ArrayList<>();
+    private final Map<Integer, ClientHello> hellos = new HashMap<>();
     private int opened;
 
     Dialer(FleetSettings settings, Loop loop, Buffers buffers) throws IOException {
@@ -33,6 +37,24 @@ final class Dialer {
         }
     }
 
+    /** Does the client's work for its next attempt in advance. */
+    void prepare(int number, int node) throws SSLException {
+        DeviceTls tls = settings.tls();
+        if (tls != null) {
+            hello(tls, number, node);
+        }
+    }
+
+    private ClientHello hello(DeviceTls tls, int number, int node) throws SSLException {
+        String host = settings.nodes().get(node).address().host();
+        ClientHello hello = hellos.get(number);
+        if (hello == null || hello.answered || !host.equals(hello.engine.getPeerHost())) {
+            hello = new ClientHello(tls.engine(host, number), buffers);
+            hellos.put(number, hello);
+        }
+        return hello;
+    }
+
     /** Starts to connect; {@code number} tells the client's TLS session from those of others. */
     Transport open(Client client, int number, int node) throws IOException {
         SocketChannel socket = SocketChannel.open();
@@ -46,10 +68,14 @@ final class Dialer {
             socket.connect(addresses.get(node));
             SelectionKey key = loop.register(socket, SelectionKey.OP_CONNECT, client);
             DeviceTls tls = settings.tls();
-            String host = settings.nodes().get(node).address().host();
             return tls == null
                     ? new Transport(socket, key)
-                    : new TlsTransport(socket, key, tls.engine(host, number), buffers);
+                    : new TlsTransport(
+                            socket,
+                            key,
+                            hello(tls, number, node),
+                            buffers,
+                            step -> loop.defer(client, step));
         } catch (IOException e) {
             socket.close();
             throw e;

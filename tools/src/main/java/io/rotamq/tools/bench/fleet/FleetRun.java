@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class FleetRun implements AutoCloseable {
     private static final long SECOND = 1_000_000_000;
     private static final long PROGRESS_NANOS = 2 * SECOND;
+    private static final int PREPARED_PER_TURN = 200;
 
     private final Fleet fleet;
     private final Loop loop;
@@ -124,21 +127,42 @@ public final class FleetRun implements AutoCloseable {
     }
 
     /** Starts to measure an event that the caller is about to cause. */
-    public void begin(String name) {
+    public void begin(String name) throws IOException {
+        prepareHandshakes();
         reportTally();
         event = name;
         eventStarted = loop.now();
         meter = new CostMeter(pids);
     }
 
+    private void prepareHandshakes() throws IOException {
+        if (settings.tls() == null) {
+            return;
+        }
+        Iterator<List<Device>> batches =
+                devices.stream().gather(Gatherers.windowFixed(PREPARED_PER_TURN)).iterator();
+        activity = () -> "preparing TLS handshakes";
+        while (batches.hasNext() && !listener.stopRequested()) {
+            for (Device device : batches.next()) {
+                device.prepareNextAttempt();
+            }
+            turn();
+        }
+        activity = this::describeRecovery;
+    }
+
     /** Runs the fleet until the condition holds, or until the run is asked to stop. */
     public void await(BooleanSupplier condition) throws IOException {
         while (!condition.getAsBoolean() && !listener.stopRequested()) {
-            loop.turn();
-            if (loop.now() >= nextProgress) {
-                nextProgress = loop.now() + PROGRESS_NANOS;
-                showProgress();
-            }
+            turn();
+        }
+    }
+
+    private void turn() throws IOException {
+        loop.turn();
+        if (loop.now() >= nextProgress) {
+            nextProgress = loop.now() + PROGRESS_NANOS;
+            showProgress();
         }
     }
 

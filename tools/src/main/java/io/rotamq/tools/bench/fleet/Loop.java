@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Queue;
 
 /** The selector and the timers of all clients, driven by the thread of the run. */
 final class Loop implements AutoCloseable {
@@ -18,6 +20,7 @@ final class Loop implements AutoCloseable {
     private final long origin = System.nanoTime();
     private final List<Client> clients = new ArrayList<>();
     private final List<Client> urgent = new ArrayList<>();
+    private final Queue<Runnable> deferred = new ArrayDeque<>();
 
     // Scanning one array at each tick costs less than keeping a heap in order.
     private long[] due = new long[16];
@@ -48,6 +51,15 @@ final class Loop implements AutoCloseable {
         urgent.add(client);
     }
 
+    /**
+     * Runs a step and polls the client, behind all cheap work. No real device's CONNACK waits for
+     * the computations of other devices.
+     */
+    void defer(Client client, Runnable step) {
+        deferred.add(step);
+        deferred.add(client::poll);
+    }
+
     void schedule(int timer, long time) {
         due[timer] = time;
     }
@@ -58,8 +70,15 @@ final class Loop implements AutoCloseable {
 
     /** Handles what is ready or due, and waits for at most one tick. */
     void turn() throws IOException {
-        selector.select(this::serve, TICK_MILLIS);
+        if (deferred.isEmpty()) {
+            selector.select(this::serve, TICK_MILLIS);
+        } else {
+            selector.selectNow(this::serve);
+        }
         advance();
+        for (long end = now + TICK_NANOS; now < end && !deferred.isEmpty(); advance()) {
+            deferred.remove().run();
+        }
         if (now >= nextTick) {
             nextTick = now + TICK_NANOS;
             int count = clients.size();

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
@@ -14,14 +15,31 @@ import javax.net.ssl.SSLException;
 final class TlsTransport extends Transport {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
+    /** More than any alert, and less than any answer with a certificate. */
+    private static final int CERTIFICATE_BYTES = 512;
+
+    private final ClientHello hello;
     private final SSLEngine engine;
     private final Buffers buffers;
     private byte[] incomplete = Buffers.EMPTY;
     private boolean started;
 
-    TlsTransport(SocketChannel socket, SelectionKey key, SSLEngine engine, Buffers buffers) {
+    /** Runs a step and then polls the client, once the loop has time for costly work. */
+    private final Consumer<Runnable> later;
+
+    private boolean scheduled;
+    private boolean deferred;
+
+    TlsTransport(
+            SocketChannel socket,
+            SelectionKey key,
+            ClientHello hello,
+            Buffers buffers,
+            Consumer<Runnable> later) {
         super(socket, key);
-        this.engine = engine;
+        this.hello = hello;
+        this.later = later;
+        this.engine = hello.engine;
         this.buffers = buffers;
     }
 
@@ -32,8 +50,7 @@ final class TlsTransport extends Transport {
         }
         if (!started) {
             started = true;
-            engine.beginHandshake();
-            write(NOTHING);
+            super.write(ByteBuffer.wrap(hello.bytes));
         } else if (isHandshaking()) {
             read(buffers.input.clear()); // a broker sends no data before CONNECT
         }
@@ -44,6 +61,16 @@ final class TlsTransport extends Transport {
     void read(ByteBuffer into) throws IOException {
         ByteBuffer records = buffers.encryptedInput.clear().put(incomplete);
         super.read(records);
+        hello.answered |= records.position() > 0;
+        if (!scheduled && isHandshaking() && records.position() >= CERTIFICATE_BYTES) {
+            scheduled = true;
+            deferred = true;
+            later.accept(() -> deferred = false);
+        }
+        if (deferred) {
+            incomplete = Buffers.rest(records.flip());
+            return;
+        }
         records.flip();
         while (records.hasRemaining()) {
             SSLEngineResult.Status status = engine.unwrap(records, into).getStatus();
