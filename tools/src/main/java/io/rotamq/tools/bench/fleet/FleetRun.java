@@ -80,7 +80,12 @@ public final class FleetRun implements AutoCloseable {
     public void connect() throws IOException {
         for (Service bystander : List.of(worker, publisher)) {
             bystander.start(0);
-            await(() -> bystander.isReady() || bystander.hasTriedAllNodes());
+            long deadline = loop.now() + settings.times().recovery().toNanos();
+            await(
+                    () ->
+                            bystander.isReady()
+                                    || bystander.hasFailedAtAllNodes()
+                                    || (loop.now() >= deadline && bystander.lastFailure() != null));
             if (!bystander.isReady() && !listener.stopRequested()) {
                 throw new IOException(bystander.lastFailure());
             }

@@ -4,8 +4,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A client that is not a device. It starts at the first node, and tries the others in turn. */
 abstract class Service extends Client {
+    private static final long QUICK_NANOS = 2_000_000_000L;
+
     private final boolean clean;
     private int losses;
+    private int quickFailures;
     private @Nullable String lastFailure;
 
     Service(Fleet fleet, String suffix, boolean clean) {
@@ -18,8 +21,9 @@ abstract class Service extends Client {
         return lastFailure;
     }
 
-    final boolean hasTriedAllNodes() {
-        return losses >= fleet.settings.nodes().size();
+    /** A slow failure does not count: the node may be busy with another run's devices. */
+    final boolean hasFailedAtAllNodes() {
+        return quickFailures >= fleet.settings.nodes().size();
     }
 
     /** The connection ended after it had been ready. */
@@ -38,6 +42,9 @@ abstract class Service extends Client {
     @Override
     final void onLost(Loss loss, String cause) {
         losses++;
+        if (fleet.loop.now() - attemptStarted() < QUICK_NANOS) {
+            quickFailures++;
+        }
         lastFailure = cause;
         if (loss == Loss.DROP) {
             onDropped();
