@@ -115,6 +115,16 @@ class GetStartedIT {
         page.assertAllWereRun();
     }
 
+    @Test
+    void readingsAtQos0AndCommandsForAnOfflineDeviceAreKept() throws IOException {
+        Page page = Page.read("docs/guides/devices.md");
+        startBroker();
+
+        while (page.hasNext()) {
+            terminal.run(page.next());
+        }
+    }
+
     /** The blocks before it install packages, which is for {@code scripts/try-packages}. */
     @Test
     void aBackupIsPrivate() throws IOException {
