@@ -2,6 +2,7 @@ package io.rotamq.bench.page;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -35,8 +36,9 @@ record Row(List<String> titles, List<String> cells) {
                         .allMatch(
                                 i ->
                                         cells.get(i)
-                                                .replaceFirst(" \\d+\\.[\\d.]+$", "")
-                                                .equals(labels.get(i)));
+                                                .matches(
+                                                        Pattern.quote(labels.get(i))
+                                                                + "( \\d+\\.[\\d.]+)?"));
     }
 
     private static List<String> split(String line) {
