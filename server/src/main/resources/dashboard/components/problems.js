@@ -11,13 +11,17 @@ import { badge, link, name, notice, withCode } from "./widgets.js";
 const KINDS = {
   partitions_unavailable: ["Unavailable", "bad"],
   moving_backlog: ["Moving", "warn"],
+  changing: ["Changing", "warn"],
   dropping: ["Dropping", "bad"],
   no_workers: ["No workers", "bad"],
   failing_jobs: ["Failing jobs", "bad"],
   stuck_job: ["Stuck job", "bad"],
   stream_limit: ["Refusing publishes", "bad"],
   keys_stopped: ["Keys stopped", "bad"],
+  keys_unmatched: ["Keys without a worker", "bad"],
   dead_letters_expiring: ["Dead letters expiring", "bad"],
+  key_missing: ["Key not found", "warn"],
+  key_constant: ["Only one key", "warn"],
   disk_quota: ["Disk quota", "warn"],
   growing: ["Growing backlog", "warn"],
   lagging: ["Falling behind", "warn"],
@@ -30,6 +34,7 @@ const KINDS = {
   messages_rejected: ["Messages rejected", "warn"],
   ids_missing: ["No ids", "warn"],
   unmatched_rule: ["Unused sharing rule", "warn"],
+  same_name: ["Same name", "warn"],
 };
 
 /**
@@ -40,6 +45,7 @@ const FIXES = {
   stuck_job: "If it hangs, disconnect it on its page. With an acknowledgement timeout, such jobs return by themselves.",
   failing_jobs: "They go on by themselves once the cause is gone. You can also retry or skip them.",
   keys_stopped: "Skip their gaps on the stream's page.",
+  key_missing: "Compare the key with the messages on the stream's page. Upper and lower case differ.",
   ids_missing: "Send an id, or correct the source in the stream's options.",
   paused: "Resume it on the group's page.",
   dead_letters: "Redrive or discard them.",

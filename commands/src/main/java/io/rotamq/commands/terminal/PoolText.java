@@ -19,6 +19,7 @@ public final class PoolText {
         lines.add(text(answer, "retries"));
         lines.add(pace(group));
         lines.add(retention(stream));
+        lines.add(keep(group, stream));
         if (!answer.path("stream-created").asBoolean(false)
                 && answer.path("created").asBoolean(false)) {
             lines.add(start(text(group, "start")));
@@ -98,6 +99,17 @@ public final class PoolText {
                         limits.isEmpty() ? "for good" : String.join(", ", limits));
     }
 
+    /** Empty if the stream keeps finished jobs anyway. */
+    private static String keep(JsonNode group, JsonNode stream) {
+        if (!stream.at("/retention/until-acknowledged").asBoolean(false)) {
+            return "";
+        }
+        return isLimit(group.path("keep"))
+                ? "Finished jobs stay for replays until they are %s old."
+                        .formatted(text(group, "keep"))
+                : "To keep finished jobs for replays, set --keep, such as --keep 7d.";
+    }
+
     private static String start(String position) {
         return switch (position) {
             case "latest" -> "The group begins with the next job.";
@@ -119,8 +131,8 @@ public final class PoolText {
                 scope,
                 key.equals("client-id")
                         ? "The same id from another client identifier is a new job. To deduplicate"
-                                + " across publishers, delete the group and create it with a --key,"
-                                + " such as --key topic."
+                              + " across publishers, give the group a key with rotamq groups set,"
+                              + " such as --key topic."
                         : "The same id with another key is a new job. The key is chosen with --key"
                                 + " when the stream is created.");
     }

@@ -140,6 +140,7 @@ public interface Log {
      * @param rows applied in order
      * @param essential it is bookkeeping for what is stored already, so a nearly full disk takes it
      * @param follows earlier appends are unanswered, and it must be refused if one of them is
+     * @param freesSpace it lets other records go, so it may use a part of the disk's reserve
      */
     @Internal
     record Append(
@@ -147,13 +148,14 @@ public interface Log {
             Map<String, Cursor> cursors,
             List<RowChange> rows,
             boolean essential,
-            boolean follows) {
+            boolean follows,
+            boolean freesSpace) {
         public Append(
                 List<byte[]> records,
                 Map<String, Cursor> cursors,
                 List<RowChange> rows,
                 boolean essential) {
-            this(records, cursors, rows, essential, false);
+            this(records, cursors, rows, essential, false, false);
         }
 
         public Append(List<byte[]> records, Map<String, Cursor> cursors, List<RowChange> rows) {
@@ -161,8 +163,21 @@ public interface Log {
         }
 
         public Append following() {
-            return new Append(records, cursors, rows, essential, true);
+            return new Append(records, cursors, rows, essential, true, freesSpace);
         }
+
+        public Append freeingSpace() {
+            return new Append(records, cursors, rows, essential, follows, true);
+        }
+    }
+
+    /** How much room is left on the log's disk. */
+    @Internal
+    enum Space {
+        AMPLE,
+        /** Appends will soon be refused. */
+        SHORT,
+        NEARLY_FULL
     }
 
     /** Receives rows. Called once. */
@@ -253,6 +268,12 @@ public interface Log {
         answer.refused(new Refusal.Failed(unsupported("start at an offset")));
     }
 
+    /** The records before this offset are in a cold tier, which may be slow or unreachable. */
+    @Internal
+    default long offloadedBefore() {
+        return 0;
+    }
+
     /**
      * This log for a move between stores: it has only the local records, and from a takeover on
      * nothing is offloaded.
@@ -285,6 +306,12 @@ public interface Log {
     @Internal
     default void clear(long epoch, boolean records, Row kept, Answer answer) {
         answer.refused(new Refusal.Failed(unsupported("be cleared")));
+    }
+
+    /** As of the latest check; never waits. */
+    @Internal
+    default Space space() {
+        return Space.AMPLE;
     }
 
     private static Store.Failure unsupported(String operation) {

@@ -20,6 +20,7 @@ import io.rotamq.core.stream.gate.WaitingKey;
 import io.rotamq.core.stream.jobs.JobOperation;
 import io.rotamq.core.stream.jobs.JobReply;
 import io.rotamq.core.stream.jobs.JobRequest;
+import io.rotamq.core.stream.log.KeySampler;
 import io.rotamq.core.stream.log.OperationQueue;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.log.RetentionEnforcer;
@@ -57,6 +58,7 @@ public final class OwnedPartitions {
 
     private static final long RETENTION_MILLIS = 1_000;
     private static final EventType STORAGE_FAILED = EventType.warning("stream_storage_failed");
+    private static final EventType KEPT_EVICTED = EventType.warning("stream_kept_jobs_removed");
 
     private final StreamShard home;
     private final EventLoop loop;
@@ -67,6 +69,7 @@ public final class OwnedPartitions {
     private final RetentionEnforcer retention = new RetentionEnforcer(new Events());
     private final Map<Long, DurableSubscription> subscriptions = new LinkedHashMap<>();
     private final StreamGates gates;
+    private final KeySampler keys;
 
     private StreamDefinition definition;
     private @Nullable DelayedQueue delayed;
@@ -80,6 +83,7 @@ public final class OwnedPartitions {
         this.home = home;
         this.loop = home.loop();
         this.subject = LogSubject.of("stream", definition.name());
+        this.keys = new KeySampler(definition);
         this.operations = new OperationQueue(loop);
         this.deadLetters =
                 new DeadLetterQueues(
@@ -342,7 +346,8 @@ public final class OwnedPartitions {
                                                 .map(DurableSubscription::status)
                                                 .toList(),
                                         List.of(),
-                                        gates.figures())));
+                                        gates.figures(),
+                                        keys.sample(partitions.values()))));
     }
 
     public List<StreamStatus.PartitionStatus> sizes() {
@@ -399,6 +404,7 @@ public final class OwnedPartitions {
         if (now >= nextRetention || retention.isPassDue()) {
             nextRetention = now + RETENTION_MILLIS;
             enforceRetention();
+            keys.sample(partitions.values());
             subscriptions.values().forEach(DurableSubscription::refreshAges);
         }
     }
@@ -455,6 +461,20 @@ public final class OwnedPartitions {
                     .mapToLong(each -> each.acknowledged(partition))
                     .min()
                     .orElse(0);
+        }
+
+        @Override
+        public long keep() {
+            return definition.keep();
+        }
+
+        @Override
+        public void evicted(long records) {
+            loop.meter()
+                    .event(
+                            KEPT_EVICTED,
+                            subject,
+                            records + " finished jobs, since the disk is short of space");
         }
 
         @Override

@@ -5,6 +5,7 @@ import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Logs;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.stream.binding.GroupBinding;
+import io.rotamq.core.stream.change.RunningChanges;
 import io.rotamq.core.stream.conversion.BacklogImport;
 import io.rotamq.core.stream.conversion.Cutover;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
@@ -18,6 +19,7 @@ import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
@@ -103,7 +105,8 @@ final class StandaloneStreams implements StreamBackend {
         // Groups get live messages again before capturing ends, and the reverse.
         for (StreamDefinition old : before.streams()) {
             Running stream = stream(old);
-            after.missing(old).forEach(each -> steps.add(done -> unsubscribe(stream, each, done)));
+            after.missing(old)
+                    .forEach(each -> steps.add(done -> unsubscribe(stream, each, after, done)));
         }
         Map<Long, Cutover> cutovers = beginCutovers(changed, before);
         steps.add(
@@ -159,7 +162,9 @@ final class StandaloneStreams implements StreamBackend {
         Map<Long, Running> created = new LinkedHashMap<>();
         for (StreamDefinition next : changed) {
             Running stream = running.get(next.id());
-            if (stream == null && state instanceof Store.State.NearlyFull) {
+            if (stream == null
+                    && state instanceof Store.State.NearlyFull
+                    && !DefaultDeadLetters.isIt(next)) {
                 throw StreamException.unavailable(
                         "the disk is nearly full: stream " + next.name() + " is not created");
             }
@@ -191,9 +196,14 @@ final class StandaloneStreams implements StreamBackend {
     }
 
     private void unsubscribe(
-            Running stream, SubscriptionDefinition removed, Callback<List<Long>> then) {
+            Running stream,
+            SubscriptionDefinition removed,
+            Catalog after,
+            Callback<List<Long>> then) {
         streams.imports().remove(removed);
-        host.routes().sources().unbind(removed.group().toString());
+        if (!RunningChanges.continues(after, removed.group())) {
+            host.routes().sources().unbind(removed.group().toString());
+        }
         stream.owned().unsubscribe(removed, then);
     }
 
@@ -286,7 +296,15 @@ final class StandaloneStreams implements StreamBackend {
     }
 
     private void install(Catalog next) {
+        Runnable changes = streams.changes().prepare(streams.catalog(), next, this::local);
         streams.install(next, each -> stream(each).capture());
+        changes.run();
+    }
+
+    private RunningChanges.Local local(StreamDefinition definition) {
+        Running stream = stream(definition);
+        return new RunningChanges.Local(
+                stream.capture(), new OwnedSource(stream.capture(), stream.owned()), null);
     }
 
     private Running create(StreamDefinition definition) {

@@ -8,6 +8,7 @@ import io.rotamq.commands.client.ClientsCommand;
 import io.rotamq.commands.completion.CompletionCommand;
 import io.rotamq.commands.connection.ContextCommand;
 import io.rotamq.commands.connection.RunnerContext;
+import io.rotamq.commands.connection.RunnerFile;
 import io.rotamq.commands.delayed.DelayedCommand;
 import io.rotamq.commands.group.GroupsCommand;
 import io.rotamq.commands.group.SharingCommand;
@@ -23,11 +24,14 @@ import io.rotamq.commands.stream.StreamsCommand;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.commands.terminal.PasswordPrompt;
+import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.config.parser.Suggestions;
 import io.rotamq.formats.tls.TlsRuntime;
 import io.rotamq.runner.WorkCommand;
 import io.rotamq.runner.gate.GateCommand;
 import io.rotamq.server.Broker;
+import io.rotamq.server.apply.ApplyCommand;
+import io.rotamq.server.apply.ExportCommand;
 import io.rotamq.server.folder.InitCommand;
 import io.rotamq.tools.bench.BenchCommand;
 import io.rotamq.tools.qualify.QualifyCommand;
@@ -168,14 +172,25 @@ public final class Main implements Callable<Integer> {
         if (command != null
                 && command.commandSpec().userObject() instanceof WorkCommand
                 && !command.isUsageHelpRequested()) {
-            try {
-                RunnerContext.apply(command, context.environment());
-            } catch (IOException e) {
-                context.printError(e);
-                return ExitStatus.USAGE;
-            }
+            return work(parsed, context);
         }
         return new CommandLine.RunLast().execute(parsed);
+    }
+
+    /** An option comes from the arguments, or else the file, or else the context. */
+    private static int work(ParseResult parsed, CommandContext context) {
+        ParseResult whole = parsed;
+        try {
+            if (RunnerFile.isGiven(parsed.subcommand())) {
+                String[] arguments = RunnerFile.expand(parsed.subcommand());
+                whole = parsed.commandSpec().commandLine().parseArgs(arguments);
+            }
+            RunnerContext.apply(whole.subcommand(), context.environment());
+        } catch (IOException | ConfigurationException e) {
+            context.printError(e);
+            return ExitStatus.USAGE;
+        }
+        return new CommandLine.RunLast().execute(whole);
     }
 
     /** The names of all commands. */
@@ -193,6 +208,8 @@ public final class Main implements Callable<Integer> {
         commands.put("passwd", () -> new PasswdCommand(context));
         commands.put("token", () -> TokenCommand.commandLine(context));
         commands.put("groups", () -> GroupsCommand.commandLine(context, subcommand));
+        commands.put("apply", () -> new ApplyCommand(context));
+        commands.put("export", () -> new ExportCommand(context));
         commands.put("sharing", () -> SharingCommand.commandLine(context));
         commands.put("clients", () -> ClientsCommand.commandLine(context));
         commands.put("retained", () -> RetainedCommand.commandLine(context));
@@ -214,7 +231,11 @@ public final class Main implements Callable<Integer> {
         commands.put("delayed", () -> DelayedCommand.commandLine(context));
         commands.put("restore", () -> new RestoreCommand(context));
         commands.put("store", () -> StoreCommand.commandLine(context));
-        commands.put("work", () -> RunnerContext.withFlag(new WorkCommand(stopSignal::onStop)));
+        commands.put(
+                "work",
+                () ->
+                        RunnerFile.withFlag(
+                                RunnerContext.withFlag(new WorkCommand(stopSignal::onStop))));
         commands.put("context", () -> ContextCommand.commandLine(context));
         commands.put("gate", GateCommand::new);
         commands.put("qualify", QualifyCommand::new);

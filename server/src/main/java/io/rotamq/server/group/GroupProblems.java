@@ -9,10 +9,13 @@ import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings.Settle;
 import io.rotamq.core.stream.conversion.ImportProgress;
 import io.rotamq.core.stream.model.JobStatus;
+import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.formats.text.Durations;
 import io.rotamq.mqtt.topic.TopicName;
+import io.rotamq.server.stream.KeyProblems;
+import io.rotamq.server.stream.conversion.Namesakes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +48,27 @@ final class GroupProblems {
         return found;
     }
 
+    GroupProblems changing(int connected) {
+        ChangeProgress change = group.change();
+        if (change != null) {
+            found.add(change.problem(group, connected));
+        }
+        return this;
+    }
+
+    GroupProblems namesakes(GroupDirectory groups) {
+        StreamDefinition stream = group.stream();
+        if (stream != null
+                && groups.streams().isInFile(stream.name(), group.name().subscription())) {
+            found.addAll(
+                    Namesakes.leftBehind(
+                            group.name().subscription(),
+                            stream,
+                            other -> groups.streams().isInFile(stream.name(), other)));
+        }
+        return this;
+    }
+
     GroupProblems failing() {
         SubscriptionStatus.Failing failing = group.failing();
         if (isFailing()) {
@@ -62,6 +86,11 @@ final class GroupProblems {
                             + argument
                             + " --state failing");
         }
+        return this;
+    }
+
+    GroupProblems unmatchedKeys() {
+        Optional.ofNullable(group.status()).flatMap(KeyProblems::unowned).ifPresent(found::add);
         return this;
     }
 

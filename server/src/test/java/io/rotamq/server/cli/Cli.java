@@ -6,6 +6,7 @@ import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.server.Broker;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.time.Duration;
 import java.util.Map;
 
 /** The outcome of a {@code rotamq} command that was run in this JVM. */
@@ -18,6 +19,22 @@ public record Cli(int status, String out, String err) {
     }
 
     public static Cli run(Map<String, String> environment, String... arguments) {
+        return run(environment, new StopAtOnce(), arguments);
+    }
+
+    /** A runner that gets no stop signal, and so must end by itself. */
+    public static Cli runToItsEnd(String... arguments) {
+        return run(
+                Map.of(),
+                new StopAtOnce() {
+                    @Override
+                    public void onStop(Duration needed, Runnable action) {}
+                },
+                arguments);
+    }
+
+    private static Cli run(
+            Map<String, String> environment, StopSignal signal, String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         CommandContext context =
@@ -26,7 +43,7 @@ public record Cli(int status, String out, String err) {
                         new PrintWriter(out),
                         new PrintWriter(err),
                         prompt -> PASSWORD);
-        int status = new Main(Broker::start, new StopAtOnce()).run(context, arguments);
+        int status = new Main(Broker::start, signal).run(context, arguments);
         return new Cli(status, out.toString(), err.toString());
     }
 
@@ -37,7 +54,7 @@ public record Cli(int status, String out, String err) {
         return result.out();
     }
 
-    static final class StopAtOnce implements StopSignal {
+    static class StopAtOnce implements StopSignal {
         @Override
         public void arm() {}
 

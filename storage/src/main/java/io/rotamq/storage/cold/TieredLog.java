@@ -111,6 +111,11 @@ final class TieredLog implements Log {
     }
 
     @Override
+    public long offloadedBefore() {
+        return manifest.end(name);
+    }
+
+    @Override
     public Log untiered() {
         return new UntieredLog(this, local);
     }
@@ -181,6 +186,12 @@ final class TieredLog implements Log {
         Trim trim = new Trim(answer);
         local.saveCursor(epoch, START_CURSOR, new Cursor(trimTarget, new long[0]), trim);
         local.trim(epoch, to, new Forwarding(answer, trim::finish));
+    }
+
+    /** While the cold tier takes uploads, offloading makes the room and no record has to go. */
+    @Override
+    public Space space() {
+        return coldReads.status().failsToUpload() ? local.space() : Space.AMPLE;
     }
 
     @Override

@@ -28,6 +28,10 @@ public final class DefaultDeadLetters {
 
     private DefaultDeadLetters() {}
 
+    public static boolean isIt(StreamDefinition stream) {
+        return stream.topics().equals(List.of(FILTER));
+    }
+
     /** The catalog with this stream. */
     public static Catalog addTo(Catalog catalog, long maxBytes) {
         return catalog.capturing(TOPIC).isPresent()
@@ -49,8 +53,6 @@ public final class DefaultDeadLetters {
      * has not chosen to use any.
      */
     public static boolean isAllOf(Catalog catalog) {
-        return catalog.streams().stream()
-                .allMatch(
-                        each -> each.topics().equals(List.of(FILTER)) || DelayedStream.isIt(each));
+        return catalog.streams().stream().allMatch(each -> isIt(each) || DelayedStream.isIt(each));
     }
 }
