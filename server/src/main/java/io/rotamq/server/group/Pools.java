@@ -46,6 +46,9 @@ public record Pools(Streams streams, StreamService service) {
             boolean streamCreated,
             List<String> warnings) {}
 
+    /** The name of the stream if that was deleted too, and the jobs that were unfinished. */
+    record Deletion(@Nullable String stream, long dropped) {}
+
     /**
      * Repeating it changes nothing. A plain group of that name is converted, and keeps its backlog,
      * its order and the options that it was given.
@@ -273,10 +276,8 @@ public record Pools(Streams streams, StreamService service) {
      * since it would fill the disk.
      *
      * @param discard whether unfinished jobs may be given up
-     * @return the name of the stream, if it was deleted too
      */
-    public Optional<String> delete(SubscriptionFilter group, boolean discard)
-            throws StreamException {
+    Deletion delete(SubscriptionFilter group, boolean discard) throws StreamException {
         String name = serving(group).name();
         service.refuseIfInFile(name, group);
         long lag = service.status(name, group).lag() + laterJobs(group);
@@ -300,7 +301,8 @@ public record Pools(Streams streams, StreamService service) {
                 };
         Catalog after = BlockingCall.of(then -> streams.change(change, then));
         LOG.info("Deleted {} with {} unfinished jobs", group, lag);
-        return after.find(name).isEmpty() ? Optional.of(name) : Optional.empty();
+        return new Deletion(
+                after.find(name).isEmpty() ? name : null, service.countDeleted(group, lag));
     }
 
     /** Those of a changing group, which go with it. */
