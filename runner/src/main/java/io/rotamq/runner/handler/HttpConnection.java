@@ -1,7 +1,10 @@
 package io.rotamq.runner.handler;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -12,12 +15,12 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseDecoder;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslContext;
@@ -34,7 +37,7 @@ import javax.net.ssl.ExtendedSSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP/1.1 connection that carries one request at a time. It is built on Netty's codec because
+ * An HTTP/1.1 connection that carries one request at a time. It is built on Netty's decoder because
  * the JDK's client reuses connections that an HTTP/1.0 server is closing, and does not tell whether
  * a request that failed had a new connection.
  */
@@ -52,6 +55,29 @@ final class HttpConnection {
      */
     @SuppressWarnings("ArrayRecordComponent") // answers are never compared
     record Answer(int status, String retryAfter, byte[] body, boolean whole) {}
+
+    /**
+     * A POST. Netty's encoder would copy each name and value by itself, which costs a tenth of the
+     * runner's time.
+     *
+     * @param headers in printable ASCII
+     */
+    @SuppressWarnings("ArrayRecordComponent") // requests are never compared
+    record Request(String target, HttpHeaders headers, byte[] body) {
+        private static final int USUAL_HEAD_BYTES = 512;
+
+        private ByteBuf encode(ByteBufAllocator allocator) {
+            StringBuilder text = new StringBuilder(USUAL_HEAD_BYTES);
+            text.append("POST ").append(target).append(" HTTP/1.1\r\n");
+            for (var each = headers.iteratorCharSequence(); each.hasNext(); ) {
+                var header = each.next();
+                text.append(header.getKey().toString()).append(": ");
+                text.append(header.getValue().toString()).append("\r\n");
+            }
+            byte[] head = text.append("\r\n").toString().getBytes(ISO_8859_1);
+            return allocator.ioBuffer(head.length + body.length).writeBytes(head).writeBytes(body);
+        }
+    }
 
     private HttpConnection(Channel channel, Reader reader) {
         this.channel = channel;
@@ -93,11 +119,9 @@ final class HttpConnection {
                         channel.pipeline()
                                 .addLast(
                                         reader.new ByteWatch(),
-                                        new HttpClientCodec(
+                                        new HttpResponseDecoder(
                                                 new HttpDecoderConfig()
-                                                        .setMaxHeaderSize(MAX_HEADER_BYTES),
-                                                false,
-                                                false),
+                                                        .setMaxHeaderSize(MAX_HEADER_BYTES)),
                                         reader);
                     }
                 };
@@ -126,12 +150,12 @@ final class HttpConnection {
      *
      * @param bodyBytes how much of the answer's body to keep
      */
-    CompletableFuture<Answer> send(FullHttpRequest request, int bodyBytes) {
+    CompletableFuture<Answer> send(Request request, int bodyBytes) {
         CompletableFuture<Answer> answer = new CompletableFuture<>();
         reader.pending = answer;
         reader.bodyRoom = bodyBytes;
         reader.heard = false;
-        channel.writeAndFlush(request);
+        channel.writeAndFlush(request.encode(channel.alloc()));
         if (!channel.isActive()) {
             reader.end(channel, "the connection was closed");
         }

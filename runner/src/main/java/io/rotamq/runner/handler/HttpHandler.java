@@ -1,15 +1,9 @@
 package io.rotamq.runner.handler;
 
-import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
-import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
-import io.netty.handler.codec.http.EmptyHttpHeaders;
-import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpHeadersFactory;
-import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.ssl.SslContext;
 import io.rotamq.tools.client.BrokerAddress;
 import io.rotamq.tools.client.ClientTls;
@@ -250,17 +244,10 @@ public final class HttpHandler implements JobHandler {
         return null;
     }
 
-    private FullHttpRequest request(Job job) {
-        FullHttpRequest request =
-                new DefaultFullHttpRequest(
-                        HttpVersion.HTTP_1_1,
-                        HttpMethod.POST,
-                        target,
-                        Unpooled.wrappedBuffer(job.payload()),
-                        UNCHECKED.newHeaders(),
-                        EmptyHttpHeaders.INSTANCE);
+    private HttpConnection.Request request(Job job) {
         HttpHeaders fields =
-                request.headers()
+                UNCHECKED
+                        .newHeaders()
                         .add("Host", authority)
                         .add("User-Agent", "rotamq-work")
                         .addInt("Content-Length", job.payload().length);
@@ -271,7 +258,7 @@ public final class HttpHandler implements JobHandler {
                             .formatted(job.metadata().get("topic"), String.join(", ", incomplete)));
         }
         headers.values().forEach(fields::set);
-        return request;
+        return new HttpConnection.Request(target, fields, job.payload());
     }
 
     private Outcome refused(int status) {
