@@ -7,11 +7,13 @@ import {
   checkLayout,
   column,
   confirm,
+  DESKTOP,
   eventually,
   field,
   link,
   open,
   page,
+  PHONE,
   property,
   see,
   stat,
@@ -96,6 +98,28 @@ test("shows failing jobs with their errors, finds one by key or id, skips one an
   await confirm("Retry all");
   await eventually(() => done, ["b1", "b2"]);
   await eventually(() => stat("Failing"), "0");
+  await api("POST", `/group/seek?${QUERY}`, { to: "latest" });
+});
+
+test("a job with a long key and a reversed error is readable, also on a phone", async (t) => {
+  const error = `no such file: \u202efdp.exe ${"and so on ".repeat(60)}`;
+  await startWorker(t, () => ["retry", error]);
+  await publish("k".repeat(240), JSON.stringify(Array.from({ length: 200 }, (_, i) => i)));
+  t.after(() => page.setViewportSize(DESKTOP));
+  await see("no such file: \\u202efdp.exe", card("Jobs"));
+  const width = async (label) => (await page.locator(`td[data-label="${label}"]`).boundingBox()).width;
+  assert.ok((await width("Error")) > Math.max(300, await width("Key")));
+  await checkLayout("long-jobs");
+
+  await page.setViewportSize(PHONE);
+  await page.evaluate(() => scrollTo(0, 0));
+  const state = await page.locator('td[data-label="State"]').boundingBox();
+  assert.ok(state.y + state.height < PHONE.height, `the first job's state is at ${state.y}`);
+  await row("kkk").getByRole("button").first().click();
+  await see("Failed attempts", dialog);
+  assert.equal(await dialog.evaluate((element) => element.scrollTop), 0);
+  await checkLayout("long-job");
+  await page.keyboard.press("Escape");
   await api("POST", `/group/seek?${QUERY}`, { to: "latest" });
 });
 

@@ -10,7 +10,7 @@ import { actionButton, change } from "./dialogs.js";
 import { preview, showMessage } from "./message.js";
 import { PagedList, fillPage } from "./paged-list.js";
 import { table } from "./table.js";
-import { card, empty, name, notice } from "./widgets.js";
+import { card, empty, name, notice, shortName } from "./widgets.js";
 
 /** Listing reads the disk, so it is repeated less often than the group's figures. */
 const RELOAD_MILLIS = 10_000;
@@ -136,7 +136,7 @@ export class DeadLetters {
         h(
           "span.check",
           checkbox(letter),
-          h("button.link", { onclick: () => open(letter, this.#words.failedAt) }, name(letter.topic)),
+          h("button.link", { onclick: () => open(letter, this.#words.failedAt) }, shortName(letter.topic)),
         ),
         h("small", dateTime(letter.time)),
       ],

@@ -29,15 +29,13 @@ export const change = async (method, path, options) => {
 /** @param {string} title @param {(close: () => void) => Child} content */
 export function openDialog(title, content) {
   const dialog = h("dialog", { "aria-label": title });
-  dialog.append(
-    h(
-      "div",
-      h("h2", title),
-      content(() => dialog.close()),
-    ),
-  );
+  const body = content(() => dialog.close());
+  // Without a form, the first button would take the focus, and that is at the end.
+  const heading = h("h2", body instanceof HTMLFormElement ? {} : { tabindex: -1, autofocus: true }, title);
+  dialog.append(h("div", heading, body));
   dialog.onclose = () => dialog.remove();
   document.body.appendChild(dialog).showModal();
+  dialog.scrollTop = 0;
 }
 
 /**

@@ -10,7 +10,7 @@ import { select } from "./forms.js";
 import { messageContent } from "./message.js";
 import { PagedList, fillPage } from "./paged-list.js";
 import { table } from "./table.js";
-import { badge, empty, link, name, notice, properties, stat } from "./widgets.js";
+import { badge, empty, link, name, notice, properties, shortName, stat } from "./widgets.js";
 
 const JOB_ID = /^\d+-\d+-\d+$/;
 
@@ -32,6 +32,7 @@ const ACTIONS = {
 /** The unfinished jobs of a durable group, and the buttons that retry or skip the failing ones. */
 export class JobList {
   #figures = h("div.stack");
+  #retries = h("p.muted");
   #list;
   #page;
 
@@ -40,7 +41,7 @@ export class JobList {
     const state = select("state", { "": "Any state", failing: "Failing", running: "Running", waiting: "Waiting" });
     this.#page = page;
     this.#list = new PagedList(page, { title: "Jobs", searchLabel: "Key or job id", size: 20 }, state);
-    this.element = h("div.stack", this.#figures, this.#list.element);
+    this.element = h("div.stack", this.#figures, this.#list.element, this.#retries);
   }
 
   /** @param {Api.Group} group @param {Get} get */
@@ -55,7 +56,8 @@ export class JobList {
     const items = named ? [named, ...jobs.items.filter((job) => job.id !== named.id)] : jobs.items;
     const none = empty("No unfinished jobs", "Enter an id to see what became of a job.");
     this.#list.show({ items, "next-cursor": jobs["next-cursor"] }, () => this.#table(id, items), none);
-    patch(this.#figures, figures(jobs), h("p.muted", group.retries));
+    patch(this.#figures, figures(jobs));
+    patch(this.#retries, group.retries);
 
     const failing = search ? !named && items.some((job) => job.state === "failing") : jobs.counts.failing > 0;
     const which = search ? ["the failing jobs of the key ", name(search)] : plural(jobs.counts.failing, "failing job");
@@ -67,10 +69,13 @@ export class JobList {
     return table(jobs, (job) => job.id, {
       Job: (job) => [
         h("button.link", { onclick: () => openJob(group, job.id) }, name(job.id)),
-        h("small", name(job.topic ?? "")),
+        h("small", shortName(job.topic ?? "")),
       ],
       State: (job) => [badge(...STATES[job.state]), progress(job)],
-      Key: ({ key, behind }) => [name(key || NONE), behind ? h("small", `${plural(behind, "job")} behind it`) : null],
+      Key: ({ key, behind }) => [
+        shortName(key || NONE),
+        behind ? h("small", `${plural(behind, "job")} behind it`) : null,
+      ],
       "Failed attempts": (job) => job.attempts,
       Error: (job) => errorText(job["last-error"], 160),
       Action: (job) =>
@@ -125,10 +130,10 @@ function figures({ counts, "unavailable-partitions": missing }) {
   return [
     missing.length > 0 && notice("bad", `This list omits partitions without a leader: ${missing.join(", ")}.`),
     h(
-      "div.stats",
+      "div.stats.brief",
       stat("Backlog", counts.backlog, "all unfinished jobs"),
       stat("Waiting", counts.waiting, "for a worker or their turn"),
-      stat("Running", counts.running, "retries included"),
+      stat("Running", counts.running - (counts.retrying ?? 0), "without the failing ones"),
       stat("Failing", counts.failing, "until done or given up", counts.failing ? "bad" : "neutral"),
     ),
   ];

@@ -8,6 +8,7 @@ import { viewUrl } from "../lib/url.js";
 /** @typedef {"good" | "warn" | "bad" | "info" | "neutral"} Tone */
 
 const MAX_NAME_LENGTH = 160;
+const SHORT_NAME_LENGTH = 48;
 
 export function brand() {
   return h("div.brand", h("img", { src: "dashboard/logo.svg", alt: "", width: 28, height: 28 }), "RotaMQ");
@@ -82,7 +83,20 @@ export function empty(title, advice, command) {
  * @param {string} text
  */
 export function name(text) {
-  return h("bdi.name", { title: text.length > MAX_NAME_LENGTH && text }, truncate(text, MAX_NAME_LENGTH));
+  return cutName(text, MAX_NAME_LENGTH);
+}
+
+/**
+ * The same in a table whose other columns need the room.
+ * @param {string} text
+ */
+export function shortName(text) {
+  return cutName(text, SHORT_NAME_LENGTH);
+}
+
+/** @param {string} text @param {number} length */
+function cutName(text, length) {
+  return h("bdi.name", { title: text.length > length && text }, truncate(text, length));
 }
 
 /**

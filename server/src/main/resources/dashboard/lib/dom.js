@@ -4,6 +4,9 @@
 /** @typedef {Child[]} Children */
 /** @typedef {Record<string, string | number | boolean | undefined | ((event: Event) => unknown)>} Attributes */
 
+/** These would reverse or reorder the text after them, so they are shown as the command line shows them. */
+const DIRECTION_CONTROLS = /[\u202a-\u202e\u2066-\u2069]/g;
+
 /**
  * Creates an element, such as `h("a.name", { href }, "text")`.
  * @template {keyof HTMLElementTagNameMap} Tag
@@ -83,6 +86,7 @@ function setAttribute(element, name, value) {
   if (typeof value === "function") Object.assign(element, { [name]: value });
   // The content security policy allows the CSSOM, but not style attributes.
   else if (name === "style") element.style.cssText = String(value);
+  else if (name === "title") element.title = readable(String(value));
   else element.setAttribute(name, value === true ? "" : String(value));
 }
 
@@ -90,5 +94,10 @@ function setAttribute(element, name, value) {
 function toNodes(child) {
   if (Array.isArray(child)) return child.flatMap(toNodes);
   if (child instanceof Node) return [child];
-  return child || child === 0 ? [document.createTextNode(String(child))] : [];
+  return child || child === 0 ? [document.createTextNode(readable(String(child)))] : [];
+}
+
+/** @param {string} text */
+function readable(text) {
+  return text.replace(DIRECTION_CONTROLS, (control) => `\\u${control.charCodeAt(0).toString(16)}`);
 }

@@ -34,6 +34,7 @@ export function groupView(page) {
   const current = Object.hasOwn(TABS, page.params.tab) ? page.params.tab : "overview";
   const tab = TABS[current].open(page);
   const top = h("div.stack", heading(share, link("All groups", "groups")));
+  top.classList.toggle("brief", current !== "overview");
   page.poll(1000, async (get) => {
     /** @type {Api.Group} */
     const group = await get("/group", { share, filter, limit: 1, ...tab.query });
