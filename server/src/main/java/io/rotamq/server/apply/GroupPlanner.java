@@ -112,6 +112,9 @@ final class GroupPlanner {
             throw declared.error(e.getMessage().replace("--stream NAME", "stream: NAME"));
         }
         StreamDefinition stream = outcome.stream();
+        if (outcome.streamCreated() && wanted.stream() != null) {
+            refuseMisspelt(declared, wanted.stream());
+        }
         plan.tryOut(declared, plan.catalog().with(stream));
         checkRule(declared, wanted.ofRule().keySet());
 
@@ -128,6 +131,7 @@ final class GroupPlanner {
         request.putAll(query(wanted.group()));
         if (wanted.start() != null && !isPlain(wanted.group())) {
             request.put("start", wanted.start());
+            shown.put("start", wanted.start());
         }
         plan.add(
                 new Change(
@@ -135,6 +139,22 @@ final class GroupPlanner {
                         "group " + wanted.name(),
                         Change.lines(shown),
                         client -> post(client, request, wanted.group())));
+    }
+
+    private void refuseMisspelt(Declaration<DeclaredGroup> declared, String name)
+            throws ConfigurationException {
+        for (StreamDefinition other :
+                plan.catalog().allCovering(declared.value().group().filter())) {
+            if (letters(other.name()).equalsIgnoreCase(letters(name))) {
+                throw declared.error(
+                        "stream: there is no stream %s; did you mean %s?"
+                                .formatted(name, other.name()));
+            }
+        }
+    }
+
+    private static String letters(String name) {
+        return name.replaceAll("[._-]", "");
     }
 
     /** A plain group goes on where it is. */

@@ -132,6 +132,44 @@ class ApplyIT {
     }
 
     @Test
+    void changesTheKeyFilterAndPartitionsAlsoBehindABacklog() throws IOException {
+        converge(FILE, "");
+        output("publish orders/1 {\"id\":1} --qos 1");
+        String edited =
+                FILE.replace("topic-level:2", "json:shop")
+                        .replace("partitions: 4", "partitions: 2")
+                        .replace("orders/#", "orders/+")
+                        .replace("mail/#", "post/#");
+
+        assertThat(converge(edited, " --prune"))
+                .contains(
+                        "key: topic-level:2 -> json:shop",
+                        "partitions: 4 -> 2",
+                        "filter: mail/# -> post/#");
+
+        assertThat(api.get("/group?share=billing").at("/change/earlier-jobs").asInt()).isOne();
+        assertThat(rotamq(apply(FILE)).err())
+                .contains("groups.yaml:6: groups[2]: it has yet to finish the jobs");
+        converge(edited.replace("retry-for: 3d", "retry-for: 4d"), "");
+        api.worker("w", "$share/billing/orders/#").receive();
+        api.awaitValue("/group?share=billing", "/filter", "orders/+");
+        converge(FILE, "");
+    }
+
+    @Test
+    void aGroupThatLeavesASharedStreamDoesNotTouchTheOther() throws IOException {
+        String both =
+                "groups: [{name: a, filter: t/#, key: topic}, {name: b, filter: t/#, key: %s}]";
+        output(apply(both.formatted("topic")));
+
+        assertThat(output(apply(both.formatted("json:id"))))
+                .isEqualTo("change group b\n  key: topic -> json:id\nMade 1 change.\n");
+
+        assertThat(output(apply(both.formatted("json:id")))).isEqualTo("Nothing to change.\n");
+        assertThat(api.get("/group?share=a").path("stream").asString()).isEqualTo("a");
+    }
+
+    @Test
     void aMistakeThatOnlyTheBrokerShowsIsNamedWithItsLineAndChangesNothing() throws IOException {
         converge(FILE, "");
         String edited = FILE.replace("retry-for: 3d", "retry-for: 4d");
@@ -147,6 +185,9 @@ class ApplyIT {
                         ":22: streams[1].key: stream meters has topic",
                         edited.replace("name: audit", "name: new").replace("meters/+", "other/+"),
                         ":4: groups[1].stream: meters does not capture",
+                        edited.replace("name: audit", "name: new")
+                                .replace("stream: meters", "stream: Meters"),
+                        ":4: groups[1].stream: there is no stream Meters; did you mean meters?",
                         edited + "    user: app\n",
                         ":30: acl[2]: the rule is about user names");
 
