@@ -10,6 +10,7 @@ import io.rotamq.replication.placement.PeerRecord;
 import io.rotamq.replication.placement.RecordSet;
 import io.rotamq.replication.placement.RecoveryPlan;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -49,7 +50,11 @@ final class ClusterFounding {
         records = local.records();
         files = local.files();
         backup = files.backup();
-        self = new FoundingNode(backup.time(), files.inventory());
+        self =
+                new FoundingNode(
+                        backup.time(),
+                        files.inventory(),
+                        !backup.exists() && Files.exists(files.ownSeed()));
         if (backup.exists()) {
             wait = new Interval(Collections.min(List.of(RESTORE_WAIT, settings.bootstrapWait())));
         } else {
@@ -122,7 +127,13 @@ final class ClusterFounding {
                 "Creating a new cluster with the nodes {}{}",
                 candidates.keySet(),
                 backup.exists() ? " from this node's backup" : "");
-        return RecordSet.initial(identity, backup.slotCount(), backup.slots(), groupsToRestore());
+        List<String> importing =
+                candidates.entrySet().stream()
+                        .filter(each -> each.getValue().imports())
+                        .map(Map.Entry::getKey)
+                        .toList();
+        return RecordSet.initial(identity, backup.slotCount(), backup.slots(), groupsToRestore())
+                .withImports(importing);
     }
 
     /** Whether a {@link RecoveryPlan} says which of this node's copies are restored. */

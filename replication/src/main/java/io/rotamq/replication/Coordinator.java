@@ -45,6 +45,7 @@ final class Coordinator implements ControlLoop.Step {
     private final Interval maintenance = new Interval(Duration.ofSeconds(1));
     private GroupBootstrap bootstrap;
     private boolean diskNearlyFull;
+    private volatile boolean imported;
     private volatile String unregistered = "etcd has not answered";
     private volatile @Nullable ClusterConflict conflict;
 
@@ -77,6 +78,11 @@ final class Coordinator implements ControlLoop.Step {
         return conflict;
     }
 
+    /** Has etcd told that this node has no more standalone data to import. Any thread. */
+    void finishImport() {
+        imported = true;
+    }
+
     /** Records the removal of a peer; false if etcd did not take it in time. Any thread. */
     boolean remove(String peer, boolean abandon) {
         removals.put(peer, abandon);
@@ -99,6 +105,9 @@ final class Coordinator implements ControlLoop.Step {
         }
         if (unregistered.isEmpty()) {
             removals.forEach(local.records()::remove);
+            if (imported) {
+                local.records().finishImport(local.settings().node());
+            }
             expirePeers();
             local.topology().slotNames().forEach(this::replaceIsolatedLeader);
             hosting.setAsideSuperseded();

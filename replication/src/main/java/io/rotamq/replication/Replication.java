@@ -125,7 +125,34 @@ public final class Replication implements AutoCloseable {
         throw new IOException("stopped while waiting for a majority");
     }
 
-    /** What {@link #openOwnStore} has been waiting for, for the operator; empty if nothing. */
+    /**
+     * Waits until the founders have brought their standalone data into the cluster, or until {@link
+     * #cancelOpening}. A node that served earlier would store no job in their streams, and give
+     * their clients empty sessions. This node must have finished its own import.
+     *
+     * @return whether there was anything to wait for
+     */
+    @Internal
+    public boolean awaitImports() throws IOException {
+        coordinator.finishImport();
+        loop.wake();
+        boolean waits = !local.records().importing().isEmpty();
+        while (!local.records().importing().isEmpty()) {
+            if (cancelled || Thread.currentThread().isInterrupted()) {
+                throw new IOException("stopped while waiting for the data of a standalone broker");
+            }
+            checkCluster();
+            awaited = StartupAdvice.importing(local.records().importing());
+            if (!new Interval(PROGRESS)
+                    .await(() -> cancelled || local.records().importing().isEmpty())) {
+                LOG.warn("{}", awaited);
+            }
+        }
+        awaited = "";
+        return waits;
+    }
+
+    /** What the start has been waiting for, for the operator; empty if nothing. */
     @Internal
     public String awaited() {
         return awaited;

@@ -35,6 +35,11 @@ final class StartupAdvice {
                 .formatted(voters.stream().map(PeerRecord::nodeOf).sorted().toList(), reason);
     }
 
+    static String importing(List<String> nodes) {
+        return "Waiting for %s to bring the data of its standalone broker into the cluster; its log shows the progress. To do without that data, start it with an empty data directory"
+                .formatted(String.join(" and ", nodes));
+    }
+
     static String conflict(LocalPeer local, ClusterConflict conflict) {
         String foreign = "belongs to another cluster than the one in etcd: ";
         String cause =

@@ -201,7 +201,8 @@ final class AdminWiring {
                         services.membership(),
                         monitor,
                         health,
-                        membership == null ? "" : membership.ports().software()));
+                        membership == null ? "" : membership.ports().software(),
+                        node.streams()::catalog));
         all.add(new LossRoutes(node, nodes));
         all.add(new DashboardRoutes());
         all.add(new HistoryRoutes(node, nodes));

@@ -204,7 +204,7 @@ public final class Broker implements RunningBroker {
                         AdoptionWiring.watch(configuration, membership, node, ports, sharing);
                 RemoteRouteWait.await(node, STEP); // which may take an adoption
             }
-            broker.streamLifecycle.start(configuration.streams());
+            broker.streamLifecycle.start(configuration.streams(), storage::awaitImports);
             if (presence != null) {
                 presence.start();
             }

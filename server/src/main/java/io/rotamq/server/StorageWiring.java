@@ -15,6 +15,7 @@ import io.rotamq.server.sharing.NodeSharing;
 import io.rotamq.server.sharing.StoredRules;
 import io.rotamq.server.stream.StreamService;
 import io.rotamq.server.stream.lifecycle.StreamLifecycle;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -119,6 +120,12 @@ record StorageWiring(
             data.backUpWith(backup);
         }
         return List.of(backup);
+    }
+
+    /** See {@link Replication#awaitImports}. */
+    boolean awaitImports() throws IOException {
+        ClusterReplication replication = membership == null ? null : membership.replication();
+        return replication != null && replication.awaitImports();
     }
 
     void recover(Node node) throws StartException {

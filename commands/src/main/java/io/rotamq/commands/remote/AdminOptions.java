@@ -17,6 +17,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -62,6 +63,11 @@ public final class AdminOptions {
         BadAddress(String message) {
             super(message, null, false, false);
         }
+    }
+
+    /** The file of {@code --config}, if it is given. */
+    public Optional<Path> configurationFile() {
+        return Optional.ofNullable(file);
     }
 
     public AdminConnection connect(CommandContext command) throws BadAddress {

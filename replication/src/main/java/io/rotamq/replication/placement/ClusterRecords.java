@@ -10,6 +10,7 @@ import io.rotamq.core.registry.RecordFields;
 import io.rotamq.core.registry.Registry;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -29,6 +30,7 @@ public final class ClusterRecords {
     private volatile ClusterIdentity identity;
     private volatile boolean replacedDisk;
     private volatile int slotCount;
+    private volatile List<String> importing = List.of();
 
     /** Starts from the local copy in {@code file}; {@code wake} runs when a refresh is due. */
     public ClusterRecords(Registry registry, Path file, RecordSet backup, Runnable wake)
@@ -60,6 +62,7 @@ public final class ClusterRecords {
 
     private Topology read() {
         slotCount = mirror.local().slotCount();
+        importing = mirror.local().importing();
         return mirror.local().topology(peer -> peer.id().equals(leaseHolder(peer.node())));
     }
 
@@ -175,6 +178,17 @@ public final class ClusterRecords {
 
     public long version(GroupRecord group) {
         return mirror.version(GROUP + group.name());
+    }
+
+    /** See {@link RecordSet#withImports}. Any thread. */
+    public List<String> importing() {
+        return importing;
+    }
+
+    public void finishImport(String node) {
+        if (importing.contains(node)) {
+            mirror.update(RecordSet.IMPORT + node, RecordSet.importFields(true));
+        }
     }
 
     /** See {@link RecordSet#slotCount}. Any thread. */

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -27,6 +28,7 @@ public record RecordSet(Map<String, String> values) {
     static final String PEER = "peer/";
     static final String REMOVED = "removed/";
     static final String GROUP = "group/";
+    static final String IMPORT = "import/";
 
     /** Empty if the file does not exist. */
     public static RecordSet read(Path file) throws IOException {
@@ -56,6 +58,28 @@ public record RecordSet(Map<String, String> values) {
                         values.put(
                                 GROUP + group.name(), group.fields().with(VERSION, 1).toString()));
         return new RecordSet(values);
+    }
+
+    /**
+     * With the founders that have yet to bring the data of a standalone broker into the cluster.
+     */
+    public RecordSet withImports(List<String> nodes) {
+        Map<String, String> all = new TreeMap<>(values);
+        nodes.forEach(
+                node -> all.put(IMPORT + node, importFields(false).with(VERSION, 1).toString()));
+        return new RecordSet(all);
+    }
+
+    static RecordFields importFields(boolean done) {
+        return new RecordFields().with("done", done ? 1 : 0);
+    }
+
+    /** Those of {@link #withImports} that have not finished. */
+    List<String> importing() {
+        return under(IMPORT).entrySet().stream()
+                .filter(each -> each.getValue().number("done", 0) == 0)
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** Earlier releases read only the count, and create that many slots. */

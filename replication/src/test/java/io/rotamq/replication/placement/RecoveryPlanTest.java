@@ -16,7 +16,8 @@ class RecoveryPlanTest {
     private static FoundingNode disk(long fileTime, Map<GroupName, Group> groups) {
         int slots = groups.containsKey(SLOT) ? 1 : 0;
         return FoundingNode.of(
-                new FoundingNode(fileTime, new Inventory("old", slots, slots, groups)).fields());
+                new FoundingNode(fileTime, new Inventory("old", slots, slots, groups), false)
+                        .fields());
     }
 
     private static Group at(long term, long index) {
@@ -24,7 +25,7 @@ class RecoveryPlanTest {
     }
 
     private static RecoveryPlan plan(FoundingNode a, FoundingNode b) {
-        return RecoveryPlan.of(Map.of("a", a, "b", b, "empty", new FoundingNode(0, null)))
+        return RecoveryPlan.of(Map.of("a", a, "b", b, "empty", new FoundingNode(0, null, false)))
                 .orElseThrow();
     }
 
@@ -87,9 +88,10 @@ class RecoveryPlanTest {
     @Test
     void aBackupOrAnotherClustersDiskCannotBeCompared() {
         FoundingNode disk = disk(1, Map.of(SLOT, at(1, 3)));
-        FoundingNode foreign = new FoundingNode(1, new Inventory("other", 0, 0, Map.of()));
+        FoundingNode foreign = new FoundingNode(1, new Inventory("other", 0, 0, Map.of()), false);
 
-        assertThat(RecoveryPlan.of(Map.of("a", disk, "b", new FoundingNode(5, null)))).isEmpty();
+        assertThat(RecoveryPlan.of(Map.of("a", disk, "b", new FoundingNode(5, null, false))))
+                .isEmpty();
         assertThat(RecoveryPlan.of(Map.of("a", disk, "b", foreign))).isEmpty();
     }
 }

@@ -1,6 +1,7 @@
 package io.rotamq.server.cli;
 
 import io.rotamq.api.ApiJson;
+import io.rotamq.commands.remote.AdminClient;
 import io.rotamq.commands.remote.RemoteCommand;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
@@ -8,11 +9,18 @@ import io.rotamq.config.Assignment;
 import io.rotamq.config.ConfigurationReader;
 import io.rotamq.config.LoadedConfiguration;
 import io.rotamq.config.parser.ConfigurationException;
+import io.rotamq.config.parser.Values;
+import io.rotamq.config.parser.YamlFile;
+import io.rotamq.config.settings.Settings;
+import io.rotamq.config.settings.StreamSettings;
+import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.formats.text.FileErrors;
 import io.rotamq.mqtt.Internal;
+import io.rotamq.server.apply.BrokerState;
 import io.rotamq.server.doctor.Finding;
 import io.rotamq.server.doctor.MachineChecks;
 import io.rotamq.server.doctor.ProgramChecks;
+import io.rotamq.server.doctor.StreamChecks;
 import io.rotamq.server.folder.ClusterFolder;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,17 +90,39 @@ public final class DoctorCommand extends RemoteCommand implements Callable<Integ
             context.printError("--set and --data need a FOLDER, as in rotamq doctor conf");
             return ExitStatus.USAGE;
         }
-        int status =
-                run(
-                        api.admin,
-                        broker ->
-                                broker.get("/api/v1/doctor", Map.of())
-                                        .path("findings")
-                                        .forEach(this::add));
+        int status = run(api.admin, this::ask);
         if (status == ExitStatus.FAILED) {
             context.printError("to check a node that does not run, use rotamq doctor FOLDER");
         }
         return status;
+    }
+
+    private void ask(AdminClient broker) throws AdminClient.Failed {
+        broker.get("/api/v1/doctor", Map.of()).path("findings").forEach(this::add);
+        List<StreamDefinition> declared =
+                api.admin.configurationFile().map(this::streamsOf).orElse(List.of());
+        if (!declared.isEmpty()) {
+            // The file may have been edited since the broker read it.
+            List<String> reported = findings.findValuesAsString("text");
+            StreamChecks.compare(declared, BrokerState.read(broker).catalog()).stream()
+                    .filter(finding -> !reported.contains(finding.text()))
+                    .forEach(this::add);
+        }
+    }
+
+    private List<StreamDefinition> streamsOf(Path file) {
+        try {
+            return StreamSettings.of(Values.of(YamlFile.read(file, Settings.SCHEMA))).declared();
+        } catch (ConfigurationException e) {
+            add(
+                    new Finding(
+                            "error",
+                            "settings",
+                            null,
+                            FileErrors.describe(e),
+                            "correct this before the next start"));
+            return List.of();
+        }
     }
 
     private int checkFolder(Path path) {

@@ -7,6 +7,7 @@ import io.rotamq.api.NodeQuery;
 import io.rotamq.api.Nodes;
 import io.rotamq.api.Route;
 import io.rotamq.config.settings.Configuration;
+import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.server.monitor.NodeMonitor;
 import io.rotamq.server.status.Membership;
@@ -29,6 +30,7 @@ public final class DoctorRoutes implements ApiModule {
     private final NodeMonitor monitor;
     private final Supplier<String> health;
     private final String software;
+    private final Supplier<Catalog> streams;
     private final NodeQuery<Boolean, Report> check;
     private final NodeQuery<Boolean, Long> clock;
 
@@ -41,7 +43,9 @@ public final class DoctorRoutes implements ApiModule {
             Membership membership,
             NodeMonitor monitor,
             Supplier<String> health,
-            String software) {
+            String software,
+            Supplier<Catalog> streams) {
+        this.streams = streams;
         this.configuration = configuration;
         this.membership = membership;
         this.monitor = monitor;
@@ -73,6 +77,8 @@ public final class DoctorRoutes implements ApiModule {
         List<Finding> findings = new ArrayList<>();
         findings.add(ClusterChecks.health(membership.node(), health.get()));
         MachineChecks.whileRunning(configuration, linked)
+                .forEach(each -> findings.add(each.on(membership.node())));
+        StreamChecks.compare(configuration.streams().declared(), streams.get())
                 .forEach(each -> findings.add(each.on(membership.node())));
         return new Report(findings);
     }

@@ -30,6 +30,7 @@ public final class MachineChecks {
         NetworkChecks.peers(configuration, Set.of(), report);
         new CertificateChecks(configuration, Instant.now(), false).run(report);
         DiskChecks.run(configuration, true, report);
+        StreamChecks.beforeStart(configuration).forEach(report);
         limits(configuration, FileDescriptors.ofProcess(), report);
     }
 

@@ -5,7 +5,9 @@ import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.config.parser.ValueTypes;
 import io.rotamq.formats.address.Peer;
 import io.rotamq.formats.text.FileErrors;
+import io.rotamq.replication.DataDirectory;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,11 +111,12 @@ public final class InitCommand implements Callable<Integer> {
         Path resolved = folder.resolve(directory).normalize();
         String file = shellWord(folder.resolve(ClusterFolder.CONFIGURATION));
         boolean shared = peers.stream().map(Peer::host).distinct().count() < peers.size();
+        boolean grows = hasStandaloneData(resolved);
         StringBuilder starts = new StringBuilder();
         for (int i = 0; i < peers.size(); i++) {
             String name = peers.get(i).name();
             starts.append("  rotamq start --config " + file + " --set cluster.node=" + name);
-            if (shared) {
+            if (shared && !(grows && i == 0)) {
                 starts.append(" --data " + shellWord(Path.of(resolved + "-" + name)));
             }
             if (shared && i > 0) {
@@ -154,6 +157,26 @@ public final class InitCommand implements Callable<Integer> {
                                         directory.isAbsolute()
                                                 ? directory
                                                 : directory + ", relative to the folder"));
+        if (grows) {
+            printGrowing(resolved);
+        }
+    }
+
+    private void printGrowing(Path data) {
+        context.out()
+                .print(
+                        """
+
+                        %s has the data of a standalone broker. Stop that broker, and the node that starts with this
+                        directory brings its groups, sessions, retained messages and users into the cluster. Settings,
+                        and the users of a security.users-file, are not in it: copy those that you need into the folder.
+                        """
+                                .formatted(data));
+    }
+
+    private static boolean hasStandaloneData(Path data) {
+        Path store = data.resolve("store");
+        return Files.isDirectory(store) && !DataDirectory.hasReplicas(store);
     }
 
     private String contextCommand(List<Peer> peers, boolean shared) {

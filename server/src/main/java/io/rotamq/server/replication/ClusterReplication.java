@@ -89,7 +89,7 @@ public final class ClusterReplication implements AutoCloseable {
                 try {
                     RocksDbStore store =
                             replicatesNodeStore()
-                                    ? awaitOwnStore(start())
+                                    ? untilStopped(start(), Replication::openOwnStore)
                                     : openUnreplicated(settings, unreplicated);
                     watchFencing();
                     return store;
@@ -185,8 +185,18 @@ public final class ClusterReplication implements AutoCloseable {
         return running().map(Replication::statefulNodes).orElse(Set.of());
     }
 
+    /** See {@link Replication#awaitImports}. */
+    public boolean awaitImports() throws IOException {
+        Replication replication = running;
+        return replication != null && untilStopped(replication, Replication::awaitImports);
+    }
+
+    private interface Wait<T> {
+        T on(Replication replication) throws IOException;
+    }
+
     /** The wait has no bound, so SIGTERM must end it. */
-    private static RocksDbStore awaitOwnStore(Replication replication) throws IOException {
+    private static <T> T untilStopped(Replication replication, Wait<T> wait) throws IOException {
         Thread hook = new Thread(replication::cancelOpening);
         try {
             Runtime.getRuntime().addShutdownHook(hook);
@@ -194,7 +204,7 @@ public final class ClusterReplication implements AutoCloseable {
             replication.cancelOpening();
         }
         try {
-            return replication.openOwnStore();
+            return wait.on(replication);
         } finally {
             removeHook(hook);
         }

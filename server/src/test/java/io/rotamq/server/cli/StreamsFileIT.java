@@ -1,13 +1,11 @@
 package io.rotamq.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.config.Assignment;
 import io.rotamq.config.ConfigurationReader;
 import io.rotamq.server.Broker;
-import io.rotamq.server.StartException;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.SubscribePacket;
@@ -17,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -89,12 +88,56 @@ class StreamsFileIT {
         assertThat(operator.attempt("delete orders").text())
                 .contains("declared in the configuration file");
 
-        assertThatThrownBy(() -> restart(yaml.replace("partitions: 4", "partitions: 5")))
-                .isInstanceOf(StartException.class)
-                .hasMessageContaining("cannot be changed");
         assertThat(restart(yaml.replace("7d", "9d")).streams("show orders"))
                 .contains("max-age 9d", "key_shared, paused, backlog 1", "$share/audit/");
         assertThat(restart("").streams("read orders")).contains("orders/a kept");
+    }
+
+    @Test
+    void anEditThatContradictsAStreamIsWarnedOfBeforehandAndDoesNotStopTheStart() throws Exception {
+        String yaml = StreamOperator.example("yaml");
+        restart(yaml);
+        try (RawClient client = client("p")) {
+            client.publish("orders/a", "kept", 1);
+        }
+        String edited = yaml.replace("partitions: 4", "partitions: 5").replace("7d", "9d");
+        String warning =
+                "Stream orders keeps partitions: 4, although the configuration file has partitions:"
+                        + " 5";
+        String file = file(edited).toString();
+
+        assertThat(doctor("--config", file)).containsOnlyOnce(warning);
+        stop();
+        assertThat(
+                        Cli.run(
+                                        "doctor",
+                                        file,
+                                        "--data",
+                                        directory.resolve("data").toString(),
+                                        "--set",
+                                        "mqtt.port=0",
+                                        "--set",
+                                        "admin.port=0",
+                                        "--set",
+                                        "websocket.port=0")
+                                .out())
+                .contains(warning);
+        assertThat(restart(edited).streams("show orders")).contains("max-age 9d", "backlog 1");
+        assertThat(doctor()).containsOnlyOnce(warning);
+        assertThat(doctor("--config", file)).containsOnlyOnce(warning);
+
+        StreamOperator renamed = restart(yaml.replace("name: orders", "name: sales"));
+        assertThat(doctor())
+                .contains(
+                        "Stream sales of the configuration file is not created",
+                        "reads stream orders already");
+        assertThat(renamed.streams("read orders")).contains("orders/a kept");
+    }
+
+    private String doctor(String... options) {
+        Stream<String> command =
+                Stream.of("doctor", "--admin", "http://127.0.0.1:" + port("admin"));
+        return Cli.run(Stream.concat(command, Stream.of(options)).toArray(String[]::new)).out();
     }
 
     @Test

@@ -15,7 +15,9 @@ import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.server.stream.conversion.Namesakes;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
@@ -74,26 +76,34 @@ public final class StreamLifecycle {
         streams.open(store, logs, bufferBytes, opening);
     }
 
+    /** Waits for the nodes that bring standalone streams into a new cluster; false if none does. */
+    @Internal
+    public interface Imports {
+        boolean await() throws IOException;
+    }
+
     /**
      * Once the shards work and the node has joined: waits for the streams, then applies the
      * configuration file.
      */
-    public void start(StreamSettings settings) throws StreamException {
+    public void start(StreamSettings settings, Imports imports)
+            throws StreamException, IOException {
         if (opening != null) {
             opening.await();
         } else if (replicated != null) {
             join(replicated);
+            if (imports.await()) {
+                // Reads the catalog from etcd, of which this node's watch may not have told yet.
+                BlockingCall.<Catalog>of(then -> streams.change(same -> same, then));
+            }
         } else if (cluster != null) {
             checkNoStreams(cluster.ports().registry());
         }
         Streams.Change merge =
-                current -> {
-                    Catalog next = current;
-                    for (StreamDefinition declared : settings.declared()) {
-                        next = next.merge(declared);
-                    }
-                    return next;
-                };
+                current -> ConfiguredStreams.merge(settings.declared(), current).catalog();
+        ConfiguredStreams.merge(settings.declared(), streams.catalog())
+                .problems()
+                .forEach(problem -> LOG.warn("{}", problem.line()));
         try {
             if (!isApplied(merge)) {
                 BlockingCall.<Catalog>of(then -> streams.change(merge, then));
@@ -109,9 +119,9 @@ public final class StreamLifecycle {
         streams.delayed().releasing(true);
     }
 
-    private void warnOfNamesakes(StreamSettings settings) throws StreamException {
+    private void warnOfNamesakes(StreamSettings settings) {
         for (StreamDefinition declared : settings.declared()) {
-            StreamDefinition stored = streams.catalog().get(declared.name());
+            StreamDefinition stored = streams.catalog().find(declared.name()).orElse(declared);
             for (SubscriptionDefinition each : declared.subscriptions()) {
                 Namesakes.leftBehind(
                                 each.group(),

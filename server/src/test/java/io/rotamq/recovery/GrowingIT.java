@@ -1,0 +1,173 @@
+package io.rotamq.recovery;
+
+import static io.rotamq.testkit.TestCluster.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.server.cli.Cli;
+import io.rotamq.testkit.BrokerProcess;
+import io.rotamq.testkit.ClusterNode;
+import io.rotamq.testkit.ConnectPacket;
+import io.rotamq.testkit.Fresh;
+import io.rotamq.testkit.PublishPacket;
+import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.Received;
+import io.rotamq.testkit.TestCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A standalone broker's data directory becomes that of one node of a new cluster folder. */
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class GrowingIT {
+    private static final int JOBS = 40;
+    private static final int FINISHED = 10;
+    private static final String GROUP = "$share/billing/orders/#";
+
+    @TempDir private Path directory;
+    private RecoveryCluster cluster;
+
+    @BeforeEach
+    void prepare() throws IOException {
+        cluster = new RecoveryCluster(directory);
+        cluster.useFolder("n1", "n2", "n3");
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void keepsEverythingWhenTheNodeWithTheDataStartsLast() throws Exception {
+        String export = runStandalone("n2");
+        cluster.launch("n1", "n3");
+        cluster.awaitLaunched("n1");
+        cluster.awaitLaunched("n3");
+        cluster.launch("n2");
+
+        assertWholeFromTheFirstMoment(export);
+    }
+
+    /** {@link #keepsEverythingWhenTheNodeWithTheDataStartsLast} stays in the short run. */
+    @Test
+    @Tag("full")
+    void keepsEverythingWhenItStartsFirstAndTheFolderDeclaresAStream() throws Exception {
+        String export = runStandalone("n1");
+        Files.writeString(
+                directory.resolve("conf/rotamq.yaml"),
+                "streams: [{name: log, topics: log/#}]\n",
+                StandardOpenOption.APPEND);
+        cluster.launch("n1");
+        cluster.awaitLaunched("n1");
+        cluster.launch("n2", "n3");
+
+        assertWholeFromTheFirstMoment(export);
+    }
+
+    @Test
+    void initGivesTheFirstNodeOfOneMachineTheStandaloneData() throws IOException {
+        Files.createDirectories(directory.resolve("data/store"));
+
+        String advice =
+                Cli.output(
+                        "cluster",
+                        "init",
+                        "--peers",
+                        "a=127.0.0.1:7883,b=127.0.0.1:7893,c=127.0.0.1:7903",
+                        "--output",
+                        directory.resolve("new").toString());
+
+        assertThat(advice)
+                .contains("cluster.node=a\n", "data-b", "has the data of a standalone broker");
+    }
+
+    private String runStandalone(String node) throws IOException {
+        try (BrokerProcess broker =
+                BrokerProcess.start(
+                        cluster.data(node),
+                        BrokerProcess.ADMINISTERED,
+                        "admin.port=0",
+                        "security.allow-anonymous=true")) {
+            String url = broker.admin().url();
+            Cli.output(
+                    "groups",
+                    "create",
+                    "billing",
+                    "orders/#",
+                    "--key",
+                    "topic",
+                    "--partitions",
+                    "2",
+                    "--admin",
+                    url);
+            Cli.output("users", "add", "meter", "--force", "--admin", url);
+            Cli.output("acl", "add", "#", "--force", "--admin", url);
+            try (RawClient device = RawClient.connect(broker.port());
+                    RawClient publisher = RawClient.connect(broker.port())) {
+                device.connect(device());
+                device.subscribe("commands", 1);
+                device.leave();
+                publisher.connect(ConnectPacket.v5(Fresh.id()));
+                publisher.publish("commands", "queued", 1);
+                publisher.publish(PublishPacket.of("state", "on").qos(1, 1).retain());
+                IntStream.range(0, JOBS).forEach(job -> publisher.publish("orders/a", "" + job, 1));
+                publisher.subscribe(GROUP, 1);
+                IntStream.range(0, FINISHED).forEach(_ -> publisher.receive());
+                publisher.ping();
+            }
+            String export = Cli.output("export", "--admin", url);
+            assertThat(broker.stop()).isZero();
+            return export;
+        }
+    }
+
+    private static ConnectPacket device() {
+        return ConnectPacket.v5("device").resume().lasting(3_600);
+    }
+
+    /** Uses n3, which has no data of its own, as soon as it listens. */
+    private void assertWholeFromTheFirstMoment(String export) {
+        ClusterNode node = cluster.node("n3");
+        eventually().until(node::isRunning);
+        assertThat(Cli.output("export", "--admin", cluster.url("n3"))).isEqualTo(export);
+        RawClient client = connect(node, ConnectPacket.v5(Fresh.id()), false);
+        assertThat(client.publish("orders/a", "" + JOBS, 1).code()).isZero();
+        assertThat(connect(node, device(), true).receive().text()).isEqualTo("queued");
+        cluster.start();
+        cluster.awaitInSync();
+
+        client.subscribe("state", 1);
+        assertThat(client.receive().text()).isEqualTo("on");
+        client.subscribe(GROUP, 1);
+        for (int job = FINISHED; job <= JOBS; job++) {
+            assertThat(client.receive().text()).isEqualTo("" + job);
+        }
+        assertThat(Cli.output("users", "list", "--admin", cluster.url("n3"))).contains("meter");
+    }
+
+    /** A node refuses a client while it waits for etcd or for the session. */
+    private static RawClient connect(ClusterNode node, ConnectPacket packet, boolean present) {
+        return eventually()
+                .pollInSameThread()
+                .until(
+                        () -> {
+                            RawClient client = node.open();
+                            Received connack =
+                                    client.level(5).send(packet).read(TestCluster.PATIENCE);
+                            assertThat(connack.code() != 0 || connack.sessionPresent() == present)
+                                    .isTrue();
+                            return connack.code() == 0 ? client : null;
+                        },
+                        Objects::nonNull);
+    }
+}
