@@ -1,5 +1,7 @@
 package io.rotamq.bridges;
 
+import io.rotamq.testkit.WillMessage;
+import io.rotamq.testkit.ConnectPacket;
 import static io.rotamq.bridges.Site.bridge;
 import static io.rotamq.server.api.ApiBroker.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,6 +33,20 @@ class RetainedChangesIT extends RetainedFixture {
         line.refuse(false);
 
         awaitOnBothSides(Map.of("s/a", "new"));
+    }
+
+    @Test
+    void aDeletionAtQos0WhileTheBrokerStopsCrossesAfterTheRestart() throws Exception {
+        connect("out");
+        try (RawClient device = RawClient.connect(site.api().port("mqtt"))) {
+            device.connect(ConnectPacket.v5("device").will(WillMessage.of("s/online", "").retain()));
+            retain(device, "s/online", "yes", 0);
+            awaitOnBothSides(Map.of("s/online", "yes"));
+
+            site.restart();
+        }
+
+        awaitOnBothSides(Map.of());
     }
 
     /** The remote queue also holds each message whose acknowledgement the outage has lost. */

@@ -1,5 +1,7 @@
 package io.rotamq.durability;
 
+import io.rotamq.server.cli.Cli;
+import io.rotamq.testkit.AckPacket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
@@ -179,6 +181,40 @@ class NearlyFullIT {
                     .until(() -> admin.metric(ACCEPTING) == 1);
             assertThat(code(publisher, "jobs", 1)).isZero();
         }
+    }
+
+    /** Far fewer jobs lie behind the failing one than get it parked on a disk with room. */
+    @Test
+    void aFailingJobHoldsNeitherTheDiskNorItsPlace() throws IOException {
+        Path mounted = Files.createDirectory(data.resolve("small"));
+        try (SmallDisk disk = SmallDisk.mount(mounted, 160)) {
+            adopt(disk.start("storage.reserve=100MiB", "storage.write-buffers=8MiB", BrokerProcess.ADMINISTERED));
+            groups("create g jobs/# --key topic");
+            RawClient publisher = connect(ConnectPacket.v5("publisher"));
+            assertThat(code(publisher, "jobs/bad", 1)).isZero();
+            byte[] large = new byte[100_000];
+            new Random(1).nextBytes(large);
+            PublishPacket job = PublishPacket.of("jobs/good", "").qos(1, 1).payload(large);
+            int taken = 0;
+            while (publisher.publish(job).code() == 0) {
+                taken++;
+            }
+
+            RawClient worker = connect(ConnectPacket.v5("worker"));
+            worker.subscribe("$share/g/jobs/#", 1);
+            worker.send(AckPacket.puback(worker.delivery().packetId()).code(0x80).user("rotamq-settle", "retry 1h"));
+            assertThat(worker.receive(taken)).allMatch(each -> each.topic().equals("jobs/good"));
+            Awaitility.await().atMost(Duration.ofSeconds(40)).until(() -> admin.metric(ACCEPTING) == 1);
+
+            disk.fill(20);
+            Awaitility.await().until(() -> admin.metric(NEARLY_FULL) == 1);
+            groups("jobs g --skip all");
+            assertThat(groups("dead-letters g")).contains("jobs/bad");
+        }
+    }
+
+    private String groups(String line) {
+        return Cli.output(("groups " + line + " --admin " + admin.url()).split(" "));
     }
 
     /** Twenty messages wait for a reader that is away, and the disk is nearly full. */

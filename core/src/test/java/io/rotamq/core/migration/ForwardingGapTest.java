@@ -160,6 +160,33 @@ class ForwardingGapTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"1, true", "2, true", "1, false", "2, false"})
+    void orderHoldsIfTheDiskHadFailedAndTheDirectCopiesAreLate(int qos, boolean killedFirst) {
+        move(false);
+        ClusterWorld.Box failed = world.box("n1");
+        failed.store.fail("bad disk");
+        if (killedFirst) {
+            killN1Unsubscribing();
+        } else {
+            world.links.release("n4", "n1");
+            world.pass(500);
+        }
+        world.links.jam("n2", "n3");
+        publish(qos, "1");
+        publish(qos, "2");
+        if (!killedFirst) {
+            world.kill("n1");
+        }
+
+        restartN1(failed);
+        publish(qos, "3");
+        world.pass(5_000);
+        world.links.release("n2", "n3");
+
+        assertAllArriveInOrder();
+    }
+
+    @ParameterizedTest
     @CsvSource({"1, 1", "2, 2", "1, 2", "2, 1"})
     void orderHoldsIfTheDiskHadFailed(int heldQos, int laterQos) {
         move(false);

@@ -1,5 +1,7 @@
 package io.rotamq.replication.raft;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static io.rotamq.replication.raft.TestGroup.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -180,8 +182,10 @@ class ReplicatedStoreIT {
         assertThat(content(second)).containsOnlyKeys("before", "after");
     }
 
-    @Test
-    void aPeerThatStoppedWhileItWasBeingRemovedStillVotes() throws IOException {
+    /** A leader sends an entry while it writes it, so it may crash without one that others have. */
+    @ParameterizedTest(name = "the other has the joint configuration: {0}")
+    @ValueSource(booleans = {true, false})
+    void aPeerThatStoppedWhileItWasBeingRemovedStillVotes(boolean written) throws IOException {
         eventually().until(() -> group.elect(a).reconfigure(Set.of(a, b)).join());
         group.stop(c);
         eventually().until(() -> group.elect(a).reconfigure(Set.of(a)).join());
@@ -189,8 +193,12 @@ class ReplicatedStoreIT {
         group.stop(b);
         group.stop(a);
         byte[] segment = Files.readAllBytes(openSegment(a));
-        endAtJointConfiguration(a, segment);
         endAtJointConfiguration(b, segment);
+        int inJointEntry = new String(segment, StandardCharsets.ISO_8859_1).lastIndexOf(b);
+        endAtJointConfiguration(a, segment);
+        if (!written) {
+            Files.write(openSegment(a), Arrays.copyOf(segment, inJointEntry));
+        }
         group.start(b, 0);
         assertThat(group.replica(b).configuration().index()).isEqualTo(last - 1);
 

@@ -1,5 +1,6 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.testkit.AckPacket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -162,6 +163,32 @@ class ColdStreamsIT {
                                 .singleElement()
                                 .asString()
                                 .startsWith(".rotamq-marker-"));
+    }
+
+    @Test
+    void anOffloadedFailingJobHoldsUpNoOtherKeyInAnOutageAndCanBeSkipped() throws IOException {
+        restart();
+        groups("create eu-orders orders/# --key topic");
+        RawClient worker = broker.v5();
+        worker.subscribe("$share/eu-orders/orders/#", 1);
+        publish("orders/bad", 0, 1);
+        worker.send(AckPacket.puback(worker.delivery().packetId()).code(0x80).user("rotamq-settle", "retry 1h"));
+        publish("orders/good", 1, 2);
+        eventually(() -> assertThat(admin.metric("rotamq_share_group_parked_jobs{share=\"eu-orders\",filter=\"orders/#\"}")).isPositive());
+        stop();
+        Files.move(archive, directory.resolve("unmounted"));
+        restart();
+
+        RawClient next = broker.v5();
+        next.subscribe("$share/eu-orders/orders/#", 1);
+        assertReceives(next, 1, 2);
+        assertThat(groups("jobs eu-orders --state failing")).contains("orders/bad");
+        groups("jobs eu-orders --skip all");
+        assertThat(groups("dead-letters eu-orders")).contains("orders/bad");
+    }
+
+    private String groups(String line) {
+        return Cli.output(("groups " + line + " --admin " + admin.url()).split(" "));
     }
 
     @Test
