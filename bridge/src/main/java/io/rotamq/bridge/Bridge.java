@@ -115,13 +115,16 @@ final class Bridge {
         return stopped;
     }
 
+    /** Ends the remote connection for good. The session still notes what changes here. */
+    CompletableFuture<Void> drain() {
+        stopped = true;
+        return forwarder == null ? CompletableFuture.completedFuture(null) : forwarder.stop();
+    }
+
     /** Completes once its session is offline. */
     CompletableFuture<Void> stop() {
-        stopped = true;
         boolean forget = removing && forwarder != null && forwarder.isFinished();
-        CompletableFuture<Void> drained =
-                forwarder == null ? CompletableFuture.completedFuture(null) : forwarder.stop();
-        return drained.thenCompose(_ -> detach())
+        return drain().thenCompose(_ -> detach())
                 .thenRun(
                         () -> {
                             if (lease != null) {

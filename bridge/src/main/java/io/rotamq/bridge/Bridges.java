@@ -93,19 +93,31 @@ public final class Bridges {
         return CompletableFuture.allOf(applied.toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Lets the messages in flight be acknowledged, and leaves the sessions offline. */
-    public void stop() {
+    /** First step of a stop: lets the messages in flight be acknowledged, and disconnects. */
+    public void drain() {
         stopping = true;
         removed.stop();
+        awaitEach(Bridge::drain);
+    }
+
+    private void awaitEach(Function<Bridge, CompletableFuture<Void>> step) {
         if (context != null) {
             await(
                     onThread(
                             _ ->
                                     CompletableFuture.allOf(
                                             bridges.values().stream()
-                                                    .map(Bridge::stop)
+                                                    .map(step)
                                                     .toArray(CompletableFuture<?>[]::new))));
         }
+    }
+
+    /**
+     * Leaves the sessions offline. Call it after {@link #drain}, once the clients have gone: an
+     * offline session would not hear of their last retained messages at QoS 0.
+     */
+    public void stop() {
+        awaitEach(Bridge::stop);
         synchronized (this) {
             if (thread != null) {
                 thread.shutdownGracefully(TICK_MILLIS, WAIT.toMillis(), TimeUnit.MILLISECONDS)

@@ -48,6 +48,7 @@ import io.rotamq.core.share.GroupOwner;
 import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.stream.StreamMatcher;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.Objects;
@@ -59,6 +60,8 @@ import org.jspecify.annotations.Nullable;
  * loop; shards communicate through mailboxes.
  */
 public final class Shard {
+    private static final String SHUTTING_DOWN = "the broker is shutting down";
+
     private static final long MAINTENANCE_MILLIS = 1_000;
 
     private final Node node;
@@ -265,10 +268,17 @@ public final class Shard {
         connections.publishWills();
     }
 
+    /** As {@link #disconnectAll}, but for this broker's own bridges. */
+    @Internal
+    public void disconnectClients() {
+        shared.routes().failures().stop();
+        connections.disconnectClients(ReasonCode.SERVER_SHUTTING_DOWN, SHUTTING_DOWN);
+    }
+
     /** Shutdown, step 2. */
     public void disconnectAll() {
         shared.routes().failures().stop();
-        connections.disconnectAll(ReasonCode.SERVER_SHUTTING_DOWN, "the broker is shutting down");
+        connections.disconnectAll(ReasonCode.SERVER_SHUTTING_DOWN, SHUTTING_DOWN);
         groups.endRetryDelays();
     }
 

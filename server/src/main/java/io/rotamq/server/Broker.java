@@ -330,7 +330,7 @@ public final class Broker implements RunningBroker {
             open.stopAccepting();
         }
         if (bridges != null) {
-            bridges.stop();
+            bridges.drain();
         }
         if (loops.areStarted()) {
             streamLifecycle.stopReleasing(() -> shards.onEach(Shard::finishInput));
@@ -342,6 +342,13 @@ public final class Broker implements RunningBroker {
             shards.onEach(Shard::publishWills);
             shards.onEach(shard -> {}); // lets other shards deliver those wills
             streamLifecycle.awaitDelayedWrites();
+            shards.onEach(Shard::disconnectClients);
+            shards.onEach(shard -> {}); // lets the bridges hear of the last publishes
+        }
+        if (bridges != null) {
+            bridges.stop();
+        }
+        if (loops.areStarted()) {
             shards.onEach(Shard::disconnectAll);
         }
         if (open != null && !open.awaitClosed(STEP)) {

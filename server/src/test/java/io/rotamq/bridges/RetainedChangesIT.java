@@ -1,14 +1,14 @@
 package io.rotamq.bridges;
 
-import io.rotamq.testkit.WillMessage;
-import io.rotamq.testkit.ConnectPacket;
 import static io.rotamq.bridges.Site.bridge;
 import static io.rotamq.server.api.ApiBroker.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.DropReason;
+import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.WillMessage;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -39,7 +39,8 @@ class RetainedChangesIT extends RetainedFixture {
     void aDeletionAtQos0WhileTheBrokerStopsCrossesAfterTheRestart() throws Exception {
         connect("out");
         try (RawClient device = RawClient.connect(site.api().port("mqtt"))) {
-            device.connect(ConnectPacket.v5("device").will(WillMessage.of("s/online", "").retain()));
+            device.connect(
+                    ConnectPacket.v5("device").will(WillMessage.of("s/online", "").retain()));
             retain(device, "s/online", "yes", 0);
             awaitOnBothSides(Map.of("s/online", "yes"));
 

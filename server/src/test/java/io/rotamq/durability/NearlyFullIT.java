@@ -1,10 +1,10 @@
 package io.rotamq.durability;
 
-import io.rotamq.server.cli.Cli;
-import io.rotamq.testkit.AckPacket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.rotamq.server.cli.Cli;
+import io.rotamq.testkit.AckPacket;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.BrokerProcess;
 import io.rotamq.testkit.ConnectPacket;
@@ -188,7 +188,11 @@ class NearlyFullIT {
     void aFailingJobHoldsNeitherTheDiskNorItsPlace() throws IOException {
         Path mounted = Files.createDirectory(data.resolve("small"));
         try (SmallDisk disk = SmallDisk.mount(mounted, 160)) {
-            adopt(disk.start("storage.reserve=100MiB", "storage.write-buffers=8MiB", BrokerProcess.ADMINISTERED));
+            adopt(
+                    disk.start(
+                            "storage.reserve=100MiB",
+                            "storage.write-buffers=8MiB",
+                            BrokerProcess.ADMINISTERED));
             groups("create g jobs/# --key topic");
             RawClient publisher = connect(ConnectPacket.v5("publisher"));
             assertThat(code(publisher, "jobs/bad", 1)).isZero();
@@ -202,9 +206,14 @@ class NearlyFullIT {
 
             RawClient worker = connect(ConnectPacket.v5("worker"));
             worker.subscribe("$share/g/jobs/#", 1);
-            worker.send(AckPacket.puback(worker.delivery().packetId()).code(0x80).user("rotamq-settle", "retry 1h"));
+            worker.send(
+                    AckPacket.puback(worker.delivery().packetId())
+                            .code(0x80)
+                            .user("rotamq-settle", "retry 1h"));
             assertThat(worker.receive(taken)).allMatch(each -> each.topic().equals("jobs/good"));
-            Awaitility.await().atMost(Duration.ofSeconds(40)).until(() -> admin.metric(ACCEPTING) == 1);
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(40))
+                    .until(() -> admin.metric(ACCEPTING) == 1);
 
             disk.fill(20);
             Awaitility.await().until(() -> admin.metric(NEARLY_FULL) == 1);

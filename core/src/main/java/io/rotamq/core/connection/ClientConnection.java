@@ -1,5 +1,6 @@
 package io.rotamq.core.connection;
 
+import io.rotamq.core.access.BridgeSessions;
 import io.rotamq.core.access.PeerCertificate;
 import io.rotamq.core.client.DisconnectReason;
 import io.rotamq.core.client.Disconnection;
@@ -122,6 +123,10 @@ public final class ClientConnection implements AttachedClient {
             }
         }
         return state.session().window().free() <= 0;
+    }
+
+    boolean isBridge() {
+        return state != null && BridgeSessions.isBridge(state.session().clientId());
     }
 
     void sendPuback(int packetId) {

@@ -8,6 +8,7 @@ import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.publish.PublishPipeline;
 import io.rotamq.core.publish.ThrottledPublishers;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -92,6 +93,14 @@ public final class Connections {
         if (sessions.cluster() == null) {
             List.copyOf(open).forEach(ClientConnection::publishUndelayedWill);
         }
+    }
+
+    /** Spares the connections of this broker's own bridges. */
+    @Internal
+    public void disconnectClients(ReasonCode reasonCode, String reason) {
+        List.copyOf(open).stream()
+                .filter(client -> !client.isBridge())
+                .forEach(client -> client.disconnect(reasonCode, reason));
     }
 
     public void disconnectAll(ReasonCode reasonCode, String reason) {

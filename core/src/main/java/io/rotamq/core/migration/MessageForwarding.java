@@ -313,11 +313,12 @@ final class MessageForwarding {
 
         /**
          * The route must outlast the stored subscriptions. Otherwise a restart would subscribe
-         * again, and forward newer messages without those that were published in between.
+         * again, and forward newer messages without those that were published in between. So if the
+         * store has failed, the session stays subscribed until that restart.
          */
         private void routesUpdated() {
             entry.session().transfer().erasePlainSubscriptions();
-            loop.afterCommit(this::unsubscribe);
+            loop.afterCommit(this::unsubscribe, () -> {});
         }
 
         /** Under steady traffic the queue would never drain if the session stayed subscribed. */

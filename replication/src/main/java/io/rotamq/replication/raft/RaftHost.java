@@ -77,7 +77,7 @@ public final class RaftHost implements AutoCloseable {
                         .setProperties(properties)
                         .setParameters(
                                 RatisOptions.parameters(
-                                        new RecipientCheck(self, this::isRunning), endpoint))
+                                        new RecipientCheck(self, this::running), endpoint))
                         .setStateMachineRegistry(
                                 group ->
                                         machines.compute(
@@ -122,9 +122,9 @@ public final class RaftHost implements AutoCloseable {
         return faults.computeIfAbsent(group, _ -> new FaultHistory(directory));
     }
 
-    private boolean isRunning(UUID group) {
+    private @Nullable Replica running(UUID group) {
         Replica replica = replicas.get(group);
-        return replica != null && replica.isRunning();
+        return replica != null && replica.isRunning() ? replica : null;
     }
 
     /** Why a replica is stopped, or the damage that it runs with; null if neither. */

@@ -1,7 +1,7 @@
 package io.rotamq.replication.raft;
 
 import java.util.UUID;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -15,6 +15,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.util.ProtoUtils;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Admits only Raft messages addressed to this peer. Ratis does not check that, so a wiped node at
@@ -22,10 +23,10 @@ import org.apache.ratis.util.ProtoUtils;
  */
 final class RecipientCheck implements ServerInterceptor {
     private final ByteString self;
-    private final Predicate<UUID> serving;
+    private final Function<UUID, @Nullable Replica> serving;
 
-    /** {@code serving} tells the groups whose local logs have been verified. */
-    RecipientCheck(String self, Predicate<UUID> serving) {
+    /** {@code serving} gives the running replicas, whose local logs have been verified. */
+    RecipientCheck(String self, Function<UUID, @Nullable Replica> serving) {
         this.serving = serving;
         this.self = ByteString.copyFromUtf8(self);
     }
@@ -42,13 +43,14 @@ final class RecipientCheck implements ServerInterceptor {
                 if (refused) {
                     return;
                 }
-                refused = !admits(header(message));
-                if (refused) {
+                Replica recipient = recipient(header(message));
+                if (recipient == null) {
+                    refused = true;
                     call.close(
                             Status.UNAVAILABLE.withDescription("no such replica here"),
                             new Metadata());
                 } else {
-                    super.onMessage(message);
+                    super.onMessage(toDecide(message, recipient));
                 }
             }
 
@@ -61,9 +63,17 @@ final class RecipientCheck implements ServerInterceptor {
         };
     }
 
-    private boolean admits(RaftRpcRequestProto header) {
+    private @Nullable Replica recipient(RaftRpcRequestProto header) {
         return header.getReplyId().equals(self)
-                && serving.test(ProtoUtils.toRaftGroupId(header.getRaftGroupId()).getUuid());
+                ? serving.apply(ProtoUtils.toRaftGroupId(header.getRaftGroupId()).getUuid())
+                : null;
+    }
+
+    @SuppressWarnings("unchecked") // a request for a vote stays one
+    private static <Q> Q toDecide(Q message, Replica recipient) {
+        return message instanceof RequestVoteRequestProto request
+                ? (Q) recipient.toDecide(request)
+                : message;
     }
 
     private static RaftRpcRequestProto header(Object message) {

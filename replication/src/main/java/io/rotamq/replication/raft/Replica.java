@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.ClientId;
@@ -185,6 +186,11 @@ public final class Replica {
     /** The latest configuration in the local log, committed or not. */
     public Configuration configuration() {
         return describe(division.getRaftConf());
+    }
+
+    /** A candidate's request as this replica is to decide it. */
+    RequestVoteRequestProto toDecide(RequestVoteRequestProto request) {
+        return JointConfiguration.withoutUncommittedLead(request, division, committedIndex());
     }
 
     /** The configuration; null while it is changing. */

@@ -1,6 +1,5 @@
 package io.rotamq.server.cli;
 
-import io.rotamq.testkit.AckPacket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -8,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.storage.Backup;
 import io.rotamq.storage.cold.SeaweedFs;
+import io.rotamq.testkit.AckPacket;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
@@ -172,9 +172,15 @@ class ColdStreamsIT {
         RawClient worker = broker.v5();
         worker.subscribe("$share/eu-orders/orders/#", 1);
         publish("orders/bad", 0, 1);
-        worker.send(AckPacket.puback(worker.delivery().packetId()).code(0x80).user("rotamq-settle", "retry 1h"));
+        worker.send(
+                AckPacket.puback(worker.delivery().packetId())
+                        .code(0x80)
+                        .user("rotamq-settle", "retry 1h"));
         publish("orders/good", 1, 2);
-        eventually(() -> assertThat(admin.metric("rotamq_share_group_parked_jobs{share=\"eu-orders\",filter=\"orders/#\"}")).isPositive());
+        eventually(
+                () ->
+                        assertThat(groups("show eu-orders --json"))
+                                .containsPattern("\"parked\" *: *1"));
         stop();
         Files.move(archive, directory.resolve("unmounted"));
         restart();
