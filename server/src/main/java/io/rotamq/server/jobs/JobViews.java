@@ -3,6 +3,7 @@ package io.rotamq.server.jobs;
 import io.rotamq.api.deadletter.DeadLetterSearch;
 import io.rotamq.api.deadletter.DeadLetterViews;
 import io.rotamq.core.retry.JobHistory;
+import io.rotamq.core.stream.deadletter.Findings.Decision;
 import io.rotamq.core.stream.dispatch.JobSnapshot;
 import io.rotamq.core.stream.failure.JobId;
 import io.rotamq.core.stream.failure.RedrivenJob;
@@ -85,6 +86,9 @@ final class JobViews {
             copy(letter, List.of("key", "topic", "publisher"), view);
             copy(letter, CONTENT, view);
             view.put("time", letter.get("job-time"));
+        }
+        if (fate.state().equals("dead") && found.decision() == Decision.DISCARDED) {
+            CONTENT.forEach(view::remove);
         }
         if (fate.state().equals("dead")) {
             copy(letter, List.of("attempts", "history"), view);
