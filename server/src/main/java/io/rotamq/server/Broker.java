@@ -329,28 +329,7 @@ public final class Broker implements RunningBroker {
         if (open != null) {
             open.stopAccepting();
         }
-        if (bridges != null) {
-            bridges.drain();
-        }
-        if (loops.areStarted()) {
-            streamLifecycle.stopReleasing(() -> shards.onEach(Shard::finishInput));
-            shards.onEach(shard -> {}); // lets other shards store those publishes
-            if (data != null) {
-                data.resign();
-            }
-            node.streams().stop();
-            shards.onEach(Shard::publishWills);
-            shards.onEach(shard -> {}); // lets other shards deliver those wills
-            streamLifecycle.awaitDelayedWrites();
-            shards.onEach(Shard::disconnectClients);
-            shards.onEach(shard -> {}); // lets the bridges hear of the last publishes
-        }
-        if (bridges != null) {
-            bridges.stop();
-        }
-        if (loops.areStarted()) {
-            shards.onEach(Shard::disconnectAll);
-        }
+        endConnections();
         if (open != null && !open.awaitClosed(STEP)) {
             LOG.warn("{} connections were still open after {}", open.open(), STEP);
         }
@@ -381,6 +360,31 @@ public final class Broker implements RunningBroker {
             services = null;
         }
         events.close();
+    }
+
+    private void endConnections() {
+        if (bridges != null) {
+            bridges.drain();
+        }
+        if (loops.areStarted()) {
+            streamLifecycle.stopReleasing(() -> shards.onEach(Shard::finishInput));
+            shards.onEach(shard -> {}); // lets other shards store those publishes
+            if (data != null) {
+                data.resign();
+            }
+            node.streams().stop();
+            shards.onEach(Shard::publishWills);
+            shards.onEach(shard -> {}); // lets other shards deliver those wills
+            streamLifecycle.awaitDelayedWrites();
+            shards.onEach(Shard::disconnectClients);
+            shards.onEach(shard -> {}); // lets the bridges hear of the last publishes
+        }
+        if (bridges != null) {
+            bridges.stop();
+        }
+        if (loops.areStarted()) {
+            shards.onEach(Shard::disconnectAll);
+        }
     }
 
     private boolean isFenced() {
