@@ -14,6 +14,7 @@ const KINDS = {
   changing: ["Changing", "warn"],
   dropping: ["Dropping", "bad"],
   no_workers: ["No workers", "bad"],
+  workers_paused: ["Workers paused", "bad"],
   failing_jobs: ["Failing jobs", "bad"],
   stuck_job: ["Stuck job", "bad"],
   stream_limit: ["Refusing publishes", "bad"],

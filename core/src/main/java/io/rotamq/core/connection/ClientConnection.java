@@ -20,6 +20,7 @@ import io.rotamq.core.presence.ConnectionEvent;
 import io.rotamq.core.presence.ShardPresence;
 import io.rotamq.core.ratelimit.RateStatus;
 import io.rotamq.core.session.AckHandler;
+import io.rotamq.core.session.ClientLimits;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
 import io.rotamq.core.share.Member;
@@ -304,7 +305,7 @@ public final class ClientConnection implements AttachedClient {
     }
 
     /** Sends the CONNACK, starts deliveries and handles the packets that were held back. */
-    void accept(Connack connack, Session.ClientLimits limits, int keepAliveSeconds) {
+    void accept(Connack connack, ClientLimits limits, int keepAliveSeconds) {
         Session session = Objects.requireNonNull(state).session();
         timer.received();
         accepted = true;

@@ -23,7 +23,8 @@ import io.rotamq.core.publish.TopicPermissions;
 import io.rotamq.core.ratelimit.SpentRates;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.session.AckHandler;
-import io.rotamq.core.session.Session;
+import io.rotamq.core.session.ClientLimits;
+import io.rotamq.core.stream.progress.PartitionProgress;
 import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ConnectProperties;
@@ -430,11 +431,12 @@ public final class ConnectHandler {
         ConnectProperties requested = connect.properties();
         client.accept(
                 connack,
-                new Session.ClientLimits(
+                new ClientLimits(
                         requested.receiveMaximum(),
                         requested.maximumPacketSize(),
                         connect.version().isV5(),
-                        ConnectPolicy.concurrency(connect)),
+                        ConnectPolicy.concurrency(connect),
+                        PartitionProgress.requested(requested.userProperties())),
                 policy.keepAlive(connect));
     }
 }

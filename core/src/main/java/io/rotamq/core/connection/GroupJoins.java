@@ -15,6 +15,7 @@ import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.stream.StreamSubscribe;
 import io.rotamq.core.stream.StreamSubscribe.Admission;
+import io.rotamq.core.stream.progress.PartitionProgress;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Subscribe;
 import io.rotamq.mqtt.UserProperty;
@@ -122,6 +123,10 @@ final class GroupJoins {
             return new Answer(code, reason);
         }
         Accepted accepted = (Accepted) decision;
+        String checkpointName = PartitionProgress.requested(subscribe.userProperties());
+        if (checkpointName != null) {
+            session.nameCheckpoints(checkpointName);
+        }
         SubscribeResult result =
                 session.subscriptionEditor()
                         .withJobDetails(durable.wantsDetails())

@@ -2,6 +2,7 @@ package io.rotamq.core.connection;
 
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.port.Operation;
+import io.rotamq.core.retry.ErrorText;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.GateFigure;
@@ -30,18 +31,21 @@ import org.jspecify.annotations.Nullable;
 final class GroupLookup {
     private static final String FILTER = "$SYS/group";
     private static final String PROPERTY = "rotamq-find-group";
+    private static final String PAUSED = "rotamq-paused";
     private static final int MAX_NAMED_GROUPS = 5;
     private static final int MAX_QUOTED_LENGTH = 100;
 
     private final Streams streams;
     private final int packetId;
+    private final List<UserProperty> requested;
     private final String name;
 
     private record Found(StreamDefinition stream, SubscriptionDefinition group) {}
 
-    private GroupLookup(Streams streams, int packetId, String name) {
+    private GroupLookup(Streams streams, Subscribe subscribe, String name) {
         this.streams = streams;
-        this.packetId = packetId;
+        this.packetId = subscribe.packetId();
+        this.requested = subscribe.userProperties();
         this.name = name;
     }
 
@@ -54,7 +58,7 @@ final class GroupLookup {
         return subscribe.userProperties().stream()
                 .filter(each -> each.name().equals(PROPERTY))
                 .findFirst()
-                .map(each -> new GroupLookup(streams, subscribe.packetId(), each.value()))
+                .map(each -> new GroupLookup(streams, subscribe, each.value()))
                 .orElse(null);
     }
 
@@ -107,6 +111,7 @@ final class GroupLookup {
             then.accept(refusal(named.isEmpty(), allowed));
             return;
         }
+        notePause(peer, allowed.getFirst());
         Found found = allowed.getFirst();
         // The backlog of a changing group is in two streams, so its own does not say if it is
         // empty.
@@ -127,6 +132,19 @@ final class GroupLookup {
                             _ -> then.accept(success(found, -1))));
         } catch (StreamException deleted) {
             then.accept(success(found, -1));
+        }
+    }
+
+    /** A worker that may join the group can say why it takes no jobs. */
+    private void notePause(ConnectionState peer, Found found) {
+        for (UserProperty each : requested) {
+            if (each.name().equals(PAUSED)) {
+                streams.pausedWorkers()
+                        .report(
+                                peer.session(),
+                                found.group.group().toString(),
+                                ErrorText.of(each.value()));
+            }
         }
     }
 

@@ -2,6 +2,7 @@ package io.rotamq.core.job;
 
 import io.rotamq.core.retry.ErrorText;
 import io.rotamq.mqtt.Details;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.UserProperty;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,11 +19,25 @@ public record JobResult(Kind kind, long delay, String detail) {
     public static final long BACK_OFF = -1;
 
     private static final String GIVEN_BACK = "given back";
+    private static final String REPLAY = "replay from ";
     private static final String AMONG_OTHERS = "other jobs were running";
 
     /** The worker has given the job back without trying it. */
     static JobResult givenBack() {
         return new JobResult(Kind.UNSENT, BACK_OFF, GIVEN_BACK);
+    }
+
+    /** The same, and the worker asks for the job's partition again from that offset. */
+    static JobResult replay(long from) {
+        return new JobResult(Kind.UNSENT, BACK_OFF, REPLAY + from);
+    }
+
+    /** The offset from which the worker has asked for a replay; negative if it has not. */
+    @Internal
+    public long replayFrom() {
+        return kind == Kind.UNSENT && detail.startsWith(REPLAY)
+                ? Long.parseLong(detail.substring(REPLAY.length()))
+                : -1;
     }
 
     /** The connection ended with several jobs running, of which this may be the likeliest cause. */
@@ -76,7 +91,7 @@ public record JobResult(Kind kind, long delay, String detail) {
 
     /** Whether the worker has given the job back, with or without a delay. */
     public boolean isGivenBack() {
-        return kind == Kind.UNSENT && detail.equals(GIVEN_BACK);
+        return kind == Kind.UNSENT && (detail.equals(GIVEN_BACK) || detail.startsWith(REPLAY));
     }
 
     /** Whether a DISCONNECT gives the unfinished jobs back. */

@@ -63,6 +63,10 @@ public sealed interface Settlement {
             case "dead" -> new End("dead", new JobResult(Kind.DEAD, JobResult.BACK_OFF, argument));
             case "retry" -> again("retry", Kind.RETRY.result(), argument);
             case "return" -> again("return", JobResult.givenBack(), argument);
+            case "replay" ->
+                    argument.matches("[0-9]{1,18}")
+                            ? new End("replay", JobResult.replay(Long.parseLong(argument)))
+                            : new Malformed("replay needs an offset");
             case "extend" -> extend(argument);
             default ->
                     new Malformed(

@@ -255,9 +255,11 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
         return suspended;
     }
 
-    /** The limits that a client set in its CONNECT. */
-    public record ClientLimits(
-            int receiveMaximum, long maximumPacketSize, boolean mqtt5, int concurrency) {}
+    /** For the rest of this connection. */
+    public void nameCheckpoints(String name) {
+        ConnectionDetails now = connectionDetails;
+        connectionDetails = now == null ? null : now.withCheckpointName(name);
+    }
 
     /**
      * Attaches a connection after its CONNACK. Unacknowledged deliveries are resent first, then
@@ -267,14 +269,7 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
         sizeLimited = limits.maximumPacketSize() == UNLIMITED ? null : connection;
         int window = Math.min(groups.windowWanted(), limits.receiveMaximum());
         groups.limitMembers(window);
-        connectionDetails =
-                new ConnectionDetails(
-                        connection.info().remoteAddress(),
-                        window,
-                        limits.maximumPacketSize(),
-                        limits.receiveMaximum(),
-                        limits.mqtt5(),
-                        limits.concurrency());
+        connectionDetails = limits.of(connection.info().remoteAddress(), window);
         persistent = expiryInterval() > 0;
         outbox.attach(connection, window);
         online = true;

@@ -1,6 +1,7 @@
 package io.rotamq.core.strategy;
 
 import io.rotamq.mqtt.Internal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A session's current connection, as other threads see it.
@@ -11,6 +12,7 @@ import io.rotamq.mqtt.Internal;
  * @param receiveMaximum the client's own limit, up to which the window may be widened
  * @param mqtt5 whether deliveries can carry properties; false if that is not known
  * @param concurrency how many jobs the client says it can run at once; 0 if it does not say
+ * @param checkpointName null unless the client has asked for the progress of its durable groups
  */
 @Internal
 public record ConnectionDetails(
@@ -19,7 +21,8 @@ public record ConnectionDetails(
         long maximumPacketSize,
         int receiveMaximum,
         boolean mqtt5,
-        int concurrency) {
+        int concurrency,
+        @Nullable String checkpointName) {
 
     /** For a client that does not limit the size of packets. */
     public ConnectionDetails(String remoteAddress, int window) {
@@ -28,7 +31,7 @@ public record ConnectionDetails(
 
     /** For a window that cannot be widened. */
     public ConnectionDetails(String remoteAddress, int window, long maximumPacketSize) {
-        this(remoteAddress, window, maximumPacketSize, window, false, 0);
+        this(remoteAddress, window, maximumPacketSize, window, false, 0, null);
     }
 
     /** With a window of at least that size, as far as the client allows. */
@@ -39,6 +42,12 @@ public record ConnectionDetails(
                 maximumPacketSize,
                 receiveMaximum,
                 mqtt5,
-                concurrency);
+                concurrency,
+                checkpointName);
+    }
+
+    public ConnectionDetails withCheckpointName(String name) {
+        return new ConnectionDetails(
+                remoteAddress, window, maximumPacketSize, receiveMaximum, mqtt5, concurrency, name);
     }
 }

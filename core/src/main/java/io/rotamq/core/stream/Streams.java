@@ -57,6 +57,7 @@ public final class Streams {
     private final StreamHost host;
     private final long seed;
     private final BacklogImports imports;
+    private final PausedWorkers pausedWorkers = new PausedWorkers();
     private final RunningChanges changes;
     private final DelayedStore delayed = new DelayedStore(this);
     private final ParkingPolicy parking = new ParkingPolicy(level -> backend().allNodesHave(level));
@@ -369,6 +370,11 @@ public final class Streams {
     @Internal
     public BacklogImports imports() {
         return imports;
+    }
+
+    @Internal
+    public PausedWorkers pausedWorkers() {
+        return pausedWorkers;
     }
 
     @Internal

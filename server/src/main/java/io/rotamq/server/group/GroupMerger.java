@@ -3,6 +3,7 @@ package io.rotamq.server.group;
 import io.rotamq.api.Answers;
 import io.rotamq.api.ApiJson;
 import io.rotamq.core.share.GroupSnapshot;
+import io.rotamq.core.stream.PausedWorkers;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -59,6 +60,13 @@ record GroupMerger(Answers<JsonNode> answers, String local) {
                                         / part.at("/disk/quota").asDouble())
                 .max()
                 .orElse(0);
+    }
+
+    List<PausedWorkers.Report> pausedWorkers(GroupName name) {
+        return parts(answer -> answer.path(name.toString()).path("paused-workers"))
+                .flatMap(JsonNode::valueStream)
+                .map(report -> ApiJson.MAPPER.treeToValue(report, PausedWorkers.Report.class))
+                .toList();
     }
 
     /** A member's own node knows its window; the others only estimate it. */

@@ -7,6 +7,7 @@ import io.rotamq.config.sharing.SharingRule;
 import io.rotamq.config.sharing.SharingRules;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings.Settle;
+import io.rotamq.core.stream.PausedWorkers;
 import io.rotamq.core.stream.conversion.ImportProgress;
 import io.rotamq.core.stream.model.JobStatus;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -37,6 +38,7 @@ final class GroupProblems {
     private final GroupFigures load;
     private final String argument;
     private final List<Problem> found = new ArrayList<>();
+    private boolean hasPausedWorkers;
 
     GroupProblems(GroupState group) {
         this.group = group;
@@ -98,6 +100,24 @@ final class GroupProblems {
         return group.failing().count() > 0 && group.failing().oldestAge() >= FAILING_MILLIS;
     }
 
+    /** To be called before {@link #progress}, which then does not say that there is no worker. */
+    GroupProblems pausedWorkers(List<PausedWorkers.Report> pausedWorkers) {
+        hasPausedWorkers = !pausedWorkers.isEmpty();
+        if (hasPausedWorkers) {
+            add(
+                    "workers_paused",
+                    "%s: %s"
+                            .formatted(
+                                    count(
+                                            pausedWorkers.size(),
+                                            "worker is paused",
+                                            "workers are paused"),
+                                    pausedWorkers.getFirst().cause()),
+                    "Fix that cause; the workers then go on by themselves");
+        }
+        return this;
+    }
+
     GroupProblems progress(int connected) {
         String waiting = count(load.backlog(), "message waits", "messages wait");
         if (group.paused()) {
@@ -105,7 +125,7 @@ final class GroupProblems {
                     "paused",
                     "The group is paused; " + waiting,
                     "Run rotamq groups resume " + argument);
-        } else if (connected == 0 && load.backlog() > 0) {
+        } else if (connected == 0 && load.backlog() > 0 && !hasPausedWorkers) {
             add(
                     "no_workers",
                     "No worker is connected, and " + waiting,

@@ -196,6 +196,7 @@ final class GroupReport {
                         .namesakes(groups)
                         .unmatchedKeys()
                         .failing()
+                        .pausedWorkers(merger.pausedWorkers(group.name()))
                         .progress(connected)
                         .moving(groups.streams().importProgress(group.name().subscription()))
                         .disk(merger.diskUsed(group.name()))

@@ -53,6 +53,8 @@ record LocalGroups(GroupDirectory groups, String nodeName) {
                             "summary",
                                     GroupViews.summary(snapshot, group, groups.node().pageBudget()),
                             "load", GroupFigures.of(snapshot),
+                            "paused-workers",
+                                    groups.node().streams().pausedWorkers().of(name.toString()),
                             "members",
                                     group == null
                                             ? Map.of()

@@ -47,6 +47,7 @@ public final class MemberConsumer implements StreamConsumer, JobHost {
     private KeyFilter keys = KeyFilter.ALL_KEYS;
 
     private final @Nullable ConnectionDetails connection;
+    private @Nullable String checkpointName;
 
     /** Written by the stream's shard. */
     private final AtomicLong claimed = new AtomicLong();
@@ -62,6 +63,7 @@ public final class MemberConsumer implements StreamConsumer, JobHost {
         this.window = session.window();
         this.epoch = window.epoch();
         this.connection = session.connectionDetails();
+        this.checkpointName = connection == null ? null : connection.checkpointName();
         this.streamLoop = streamLoop;
         this.sessionLoop = sessionLoop;
     }
@@ -96,6 +98,7 @@ public final class MemberConsumer implements StreamConsumer, JobHost {
         keys = member.keys();
         int wanted = windowSize();
         ConnectionDetails now = session.connectionDetails();
+        checkpointName = now != null && isCurrent() ? now.checkpointName() : checkpointName;
         if (now != null && wanted > now.window()) {
             sessionLoop.execute(() -> session.widenWindow(wanted));
         }
@@ -127,6 +130,11 @@ public final class MemberConsumer implements StreamConsumer, JobHost {
     @Override
     public boolean wantsDetails() {
         return member.grant().jobDetails();
+    }
+
+    @Override
+    public @Nullable String checkpointName() {
+        return checkpointName;
     }
 
     @Override

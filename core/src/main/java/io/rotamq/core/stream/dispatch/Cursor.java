@@ -4,6 +4,7 @@ import io.rotamq.core.port.Log;
 import io.rotamq.core.stream.log.PurgedRecords;
 import io.rotamq.core.stream.log.SparseOffsets;
 import io.rotamq.core.stream.parking.UnfinishedOffsets;
+import io.rotamq.core.stream.progress.PartitionProgress;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
@@ -15,7 +16,7 @@ import java.util.function.LongConsumer;
  * before that are unacknowledged, and their attempts. After a restart those are read again first. A
  * parked job counts like any other, but is not stored here.
  */
-final class Cursor {
+final class Cursor implements PartitionProgress.Position {
     private static final byte VERSION = 1;
 
     /** Beyond so many, only the row of a delayed job has its attempts. */
@@ -144,7 +145,8 @@ final class Cursor {
         onFinished = listener;
     }
 
-    boolean isFinished(long offset) {
+    @Override
+    public boolean isFinished(long offset) {
         return offset < next && !isUnacknowledged(offset);
     }
 
@@ -259,7 +261,8 @@ final class Cursor {
     }
 
     /** The lowest unacknowledged offset. */
-    long position() {
+    @Override
+    public long position() {
         return unacknowledged.ceiling(0, next);
     }
 
@@ -269,7 +272,8 @@ final class Cursor {
     }
 
     /** The first offset that was never read. */
-    long next() {
+    @Override
+    public long next() {
         return next;
     }
 

@@ -7,6 +7,7 @@ import io.rotamq.core.retry.Timestamps;
 import io.rotamq.core.stream.failure.JobId;
 import io.rotamq.core.stream.failure.RedrivenJob;
 import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.core.stream.progress.PartitionProgress;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.UserProperties;
 import java.nio.ByteBuffer;
@@ -18,6 +19,7 @@ final class DeliveryProperties {
     private static final byte[] JOB_ID = RedrivenJob.JOB_ID.getBytes(UTF_8);
     private static final byte[] TIME = "time".getBytes(UTF_8);
     private static final byte[] PUBLISHER = "publisher".getBytes(UTF_8);
+    private static final byte[] PROGRESS = PartitionProgress.PROPERTY.getBytes(UTF_8);
     private static final byte[] FIRST_ATTEMPT = attempt(1);
 
     private final SubscriptionContext context;
@@ -44,15 +46,14 @@ final class DeliveryProperties {
     /**
      * The publisher's properties come first, unchanged [MQTT-3.3.2-18]; an equal {@code key} is not
      * repeated.
-     *
-     * @param details whether the consumer has asked for the job's id, time and publisher
      */
-    byte[] of(StreamRecord record, int attempt, boolean details) {
+    byte[] of(StreamRecord record, int attempt, StreamConsumer to) {
         byte[] published = RedrivenJob.published(record);
         byte[] offset = Long.toString(record.offset()).getBytes(UTF_8);
         byte[] key = record.keyBytes();
         long streamId = reader.partition.streamId(record.offset(), context.streamId());
-        byte[] job = aboutJob(record, streamId, details);
+        byte[] job = aboutJob(record, streamId, to.wantsDetails());
+        byte[] progress = reader.progress.sending(record, to.checkpointName());
         byte[] last = attempt == 1 ? FIRST_ATTEMPT : attempt(attempt);
         if (streamId != context.streamId()) {
             last = UserProperties.append(last, ConnectionJobs.STREAM_ID, Long.toString(streamId));
@@ -67,12 +68,17 @@ final class DeliveryProperties {
                                 + UserProperties.size(OFFSET, offset)
                                 + (addKey ? UserProperties.size(KEY, key) : 0)
                                 + job.length
+                                + (progress == null ? 0 : UserProperties.size(PROGRESS, progress))
                                 + last.length);
         UserProperties.put(out.put(published).put(origin), OFFSET, offset);
         if (addKey) {
             UserProperties.put(out, KEY, key);
         }
-        return out.put(job).put(last).array();
+        out.put(job);
+        if (progress != null) {
+            UserProperties.put(out, PROGRESS, progress);
+        }
+        return out.put(last).array();
     }
 
     private byte[] aboutJob(StreamRecord record, long streamId, boolean details) {

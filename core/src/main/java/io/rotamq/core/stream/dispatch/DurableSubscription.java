@@ -16,6 +16,7 @@ import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.parking.ParkedJobs;
 import io.rotamq.core.stream.parking.ParkingPolicy;
+import io.rotamq.core.stream.progress.PartitionProgress;
 import io.rotamq.core.stream.seek.DroppedJobs;
 import io.rotamq.core.stream.seek.SeekRequest;
 import io.rotamq.core.stream.seek.SeekResult;
@@ -73,7 +74,7 @@ public final class DurableSubscription {
         this.streamId = stream.id();
         group.configure(JobRules.of(streamId, definition));
         this.deadLetters = new DeadLetters(context, sink);
-        this.deliveries = new InFlight(context, deadLetters);
+        this.deliveries = new InFlight(context, deadLetters, this::replayForWorker);
     }
 
     public SubscriptionDefinition definition() {
@@ -113,7 +114,8 @@ public final class DurableSubscription {
                         cursor -> {
                             PartitionReader reader =
                                     new PartitionReader(context, partition, cursor);
-                            Callback<Boolean> done = loaded.after(_ -> loaded.done(reader));
+                            Callback<Boolean> last = loaded.after(_ -> loaded.done(reader));
+                            Callback<Boolean> done = last.after(_ -> reader.progress.load(last));
                             reader.parked.load(
                                     cursor.next(), done.after(_ -> reader.delays.load(done)));
                         }));
@@ -261,7 +263,17 @@ public final class DurableSubscription {
         PartitionReader reader = new PartitionReader(context, earlier.partition, new Cursor(next));
         reader.parked.replace(earlier.parked, from, next);
         reader.delays.replace(earlier.delays);
+        reader.progress.replace(earlier.progress);
         return install(reader).reader;
+    }
+
+    /** A worker's database has lost commits. No unfinished job is passed over. */
+    private void replayForWorker(PartitionReader reader, long from) {
+        reader.progress.forgetDone();
+        PartitionReader again = restart(reader, Math.min(from, reader.cursor.position()));
+        long next = again.cursor.next();
+        Callback<Long> done = Callback.of(_ -> {}, context::storageFailed);
+        again.save(done.after(_ -> again.dropped.removeFrom(next, done)));
     }
 
     /** Asks for a round of dispatching; any thread. */
@@ -443,6 +455,7 @@ public final class DurableSubscription {
         long id = context.definition().id();
         List<Log.RowChange> rows = new ArrayList<>(ParkedJobs.deletion(id));
         rows.addAll(DelayedJobs.deletions(id));
+        rows.add(PartitionProgress.deletion(id));
         rows.add(DroppedJobs.deletion(id));
         Callback.<Partition, Long>all(
                 partitions,

@@ -16,6 +16,7 @@ import io.rotamq.core.stream.failure.FailureRun;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.Objects;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class InFlight {
     private static final EventType TOO_LARGE = EventType.warning("stream_message_too_large");
     private static final EventType RETRY = EventType.warning("stream_message_retried");
+    private static final EventType REPLAY = EventType.warning("stream_replay_requested");
 
     /** From this failure on a message is logged. */
     private static final int NOTABLE_FAILURES = 3;
@@ -35,10 +37,18 @@ final class InFlight {
 
     private final SubscriptionContext context;
     private final DeadLetters deadLetters;
+    private final ObjLongConsumer<PartitionReader> replay;
     private @Nullable RecordDelivery oldest;
     private @Nullable RecordDelivery newest;
 
-    InFlight(SubscriptionContext context, DeadLetters deadLetters) {
+    /**
+     * @param replay takes a partition back to an offset, as a worker has asked
+     */
+    InFlight(
+            SubscriptionContext context,
+            DeadLetters deadLetters,
+            ObjLongConsumer<PartitionReader> replay) {
+        this.replay = replay;
         this.context = context;
         this.deadLetters = deadLetters;
     }
@@ -106,6 +116,10 @@ final class InFlight {
 
     private void acknowledged(RecordDelivery delivery) {
         context.count(SubscriptionCounter.ACKNOWLEDGED);
+        delivery.dispatcher.reader.progress.done(
+                delivery.offset,
+                delivery.key == null ? "" : delivery.key.key,
+                delivery.consumer.consumer.checkpointName());
         delivery.dispatcher.finish(delivery);
     }
 
@@ -170,16 +184,37 @@ final class InFlight {
     }
 
     private void unsent(RecordDelivery delivery, JobResult result) {
-        if (result.isGivenBack()) {
+        if (result.replayFrom() >= 0) {
+            askForReplay(delivery, result.replayFrom());
+        } else if (result.isGivenBack()) {
             DispatchTrace.returned(delivery, "returned");
             delivery.dispatcher.retries.releaseAfter(delivery, Math.max(0, result.delay()));
-            return;
+        } else {
+            context.retract(SubscriptionCounter.DELIVERED);
+            if (delivery.dispatcher.reader.cursor.attempts(delivery.offset).deliveries() > 0) {
+                context.retract(SubscriptionCounter.REDELIVERED);
+            }
+            delivery.dispatcher.release(delivery);
         }
-        context.retract(SubscriptionCounter.DELIVERED);
-        if (delivery.dispatcher.reader.cursor.attempts(delivery.offset).deliveries() > 0) {
-            context.retract(SubscriptionCounter.REDELIVERED);
-        }
-        delivery.dispatcher.release(delivery);
+    }
+
+    /** In a later task, since a dispatcher may be in the middle of a call. */
+    private void askForReplay(RecordDelivery delivery, long from) {
+        PartitionDispatcher dispatcher = delivery.dispatcher;
+        context.loop.execute(
+                () -> {
+                    if (!dispatcher.isClosed()
+                            && delivery.consumer.consumer.checkpointName() != null) {
+                        context.loop
+                                .meter()
+                                .event(
+                                        REPLAY,
+                                        context,
+                                        describe(delivery) + ", from offset " + from);
+                        replay.accept(dispatcher.reader, from);
+                    }
+                    dispatcher.release(delivery);
+                });
     }
 
     private void rejected(RecordDelivery delivery, JobResult result) {

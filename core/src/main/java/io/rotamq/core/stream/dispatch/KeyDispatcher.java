@@ -279,6 +279,7 @@ final class KeyDispatcher extends PartitionDispatcher {
         } else if (!context.skipsUnowned()) {
             queue.state = KeyQueue.State.UNOWNED;
         } else {
+            reader.progress.skipped(queue.key);
             context.drop(SubscriptionCounter.SKIPPED, DropReason.KEY_FILTERED, 1L + queue.queued());
             do {
                 reader.cursor.acknowledge(queue.head());

@@ -154,7 +154,7 @@ abstract class PartitionDispatcher {
                         0,
                         context.remainingExpiry(record),
                         SuspectMark.add(
-                                properties.of(record, attempt, to.consumer.wantsDetails()),
+                                properties.of(record, attempt, to.consumer),
                                 suspicion(record.offset())));
 
         inFlight++;

@@ -11,6 +11,7 @@ import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.parking.JobParker;
 import io.rotamq.core.stream.parking.ParkedJobs;
+import io.rotamq.core.stream.progress.PartitionProgress;
 import io.rotamq.core.stream.seek.DroppedJobs;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +36,7 @@ final class PartitionReader {
     final DelayedJobs delays;
     final FailingJobs failing;
     final ParkedJobs parked;
+    final PartitionProgress progress;
     final DroppedJobs dropped;
     private final JobParker parker;
     private final SubscriptionContext context;
@@ -61,6 +63,13 @@ final class PartitionReader {
         this.cursor = cursor;
         this.failing = new FailingJobs(context, partition.log(), cursor::isFinished);
         this.delays = new DelayedJobs(context, partition, cursor, failing);
+        this.progress =
+                new PartitionProgress(
+                        partition,
+                        new PartitionProgress.Group(
+                                context.subscription(), context.streamId(), context.partitions()),
+                        cursor,
+                        context.loop.clock().wallMillis());
         cursor.onFinished(failing::finished);
         this.dropped = new DroppedJobs(partition.log(), context.definition().id());
         this.parked = new ParkedJobs(partition, context.definition().id(), cursor.unacknowledged);
@@ -368,6 +377,7 @@ final class PartitionReader {
                             savedFirst = position;
                             then.done(position);
                         }));
+        progress.save(context::storageFailed);
         failing.removeFinished();
     }
 

@@ -23,6 +23,11 @@ public interface StreamConsumer {
         return false;
     }
 
+    /** What it calls its checkpoints; null unless it has asked for the group's progress. */
+    default @Nullable String checkpointName() {
+        return null;
+    }
+
     /**
      * Orders consumers alike on all nodes, lowest first. Equal ones keep their order of arrival.
      */

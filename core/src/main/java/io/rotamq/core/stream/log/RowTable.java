@@ -23,6 +23,8 @@ public enum RowTable {
     GATE('g'),
     /** When jobs may be delivered again, by subscription and offset. */
     JOB_DELAY('j'),
+    /** The latest jobs that workers with checkpoints have done, by subscription. */
+    DONE_JOBS('w'),
     /** The attempts of failing jobs, by subscription and offset. */
     FAILING_JOB('f'),
     /** The keys whose latest job was given up, by subscription. */

@@ -180,6 +180,12 @@ final class MessageCodec {
         out.list(members.held(), each -> out.number(each.partition()).text(each.key()));
         out.flag(members.backlog()).flag(members.queued()).flag(members.retired());
         members.consumers().forEach(each -> out.flag(each.wantsDetails()));
+        for (int i = 0; i < members.consumers().size(); i++) {
+            String name = members.consumers().get(i).checkpointName();
+            if (name != null) {
+                out.number(i).text(name);
+            }
+        }
     }
 
     private static Members readMembers(Decoder in) {
@@ -198,6 +204,14 @@ final class MessageCodec {
         // Earlier releases end here.
         members.consumers()
                 .replaceAll(each -> in.hasMore() && in.flag() ? each.wantingDetails() : each);
+        List<ConsumerInfo> consumers = members.consumers();
+        while (in.hasMore()) {
+            int index = in.integer();
+            if (index >= consumers.size()) {
+                throw new IllegalArgumentException("no consumer " + index);
+            }
+            consumers.set(index, consumers.get(index).withCheckpointName(in.text()));
+        }
         return members;
     }
 

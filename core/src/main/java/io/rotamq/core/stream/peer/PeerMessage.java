@@ -7,6 +7,7 @@ import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What nodes tell each other about one stream, or about the catalog. */
 @Internal
@@ -108,9 +109,23 @@ public sealed interface PeerMessage {
             implements OfSubscription {}
 
     /** One connection; its rank is also its identifier on its node. */
-    record ConsumerInfo(long rank, String clientId, List<String> keyFilters, boolean wantsDetails) {
+    record ConsumerInfo(
+            long rank,
+            String clientId,
+            List<String> keyFilters,
+            boolean wantsDetails,
+            @Nullable String checkpointName) {
+        public ConsumerInfo(
+                long rank, String clientId, List<String> keyFilters, boolean wantsDetails) {
+            this(rank, clientId, keyFilters, wantsDetails, null);
+        }
+
         ConsumerInfo wantingDetails() {
             return new ConsumerInfo(rank, clientId, keyFilters, true);
+        }
+
+        ConsumerInfo withCheckpointName(String name) {
+            return new ConsumerInfo(rank, clientId, keyFilters, wantsDetails, name);
         }
     }
 

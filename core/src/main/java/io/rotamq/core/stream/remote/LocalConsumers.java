@@ -212,7 +212,8 @@ final class LocalConsumers implements ConsumerQueue.Listener {
                                         rank,
                                         queue.consumer.clientId(),
                                         queue.consumer.keys().globs(),
-                                        queue.consumer.wantsDetails())));
+                                        queue.consumer.wantsDetails(),
+                                        queue.consumer.checkpointName())));
         peers.broadcast(
                 new Members(
                         definition.id(),

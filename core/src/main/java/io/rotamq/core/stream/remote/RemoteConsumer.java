@@ -44,6 +44,7 @@ final class RemoteConsumer implements StreamConsumer {
     private KeyFilter keys = KeyFilter.ALL_KEYS;
     private List<Dispatched> batch = new ArrayList<>();
     private boolean details;
+    private @Nullable String checkpointName;
     private int batchBytes;
     private long lastId;
     private long generation;
@@ -88,10 +89,16 @@ final class RemoteConsumer implements StreamConsumer {
         return details;
     }
 
+    @Override
+    public @Nullable String checkpointName() {
+        return checkpointName;
+    }
+
     /** The consumer may have subscribed again. */
     void update(ConsumerInfo announced) {
         keys = KeyFilter.of(announced.keyFilters());
         details = announced.wantsDetails();
+        checkpointName = announced.checkpointName();
     }
 
     @Override

@@ -35,4 +35,15 @@ class MembersCodecTest {
         assertThat(out.toBytes()).startsWith(RELEASED);
         assertThat(MessageCodec.read(new Decoder(out.toBytes()))).isEqualTo(members(true));
     }
+
+    @Test
+    void soDoesTheNameOfAConsumersCheckpoints() {
+        List<ConsumerInfo> named = List.of(new ConsumerInfo(5, "w", List.of(), true, "second"));
+        Members members = new Members(7, named, List.of(3L), List.of(), false, false, false);
+        Encoder out = new Encoder();
+        MessageCodec.write(out, members);
+
+        assertThat(out.toBytes()).startsWith(RELEASED);
+        assertThat(MessageCodec.read(new Decoder(out.toBytes()))).isEqualTo(members);
+    }
 }

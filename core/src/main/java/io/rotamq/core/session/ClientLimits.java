@@ -1,0 +1,25 @@
+package io.rotamq.core.session;
+
+import io.rotamq.core.strategy.ConnectionDetails;
+import io.rotamq.mqtt.Internal;
+import org.jspecify.annotations.Nullable;
+
+/** What a client asked for in its CONNECT, as {@link ConnectionDetails} describes it. */
+@Internal
+public record ClientLimits(
+        int receiveMaximum,
+        long maximumPacketSize,
+        boolean mqtt5,
+        int concurrency,
+        @Nullable String checkpointName) {
+    ConnectionDetails of(String remoteAddress, int window) {
+        return new ConnectionDetails(
+                remoteAddress,
+                window,
+                maximumPacketSize,
+                receiveMaximum,
+                mqtt5,
+                concurrency,
+                checkpointName);
+    }
+}
