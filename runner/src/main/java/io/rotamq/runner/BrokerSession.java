@@ -6,7 +6,6 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
 import io.netty.handler.codec.mqtt.MqttProperties;
-import io.netty.handler.codec.mqtt.MqttProperties.UserProperty;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.rotamq.runner.SessionEnd.Kind;
 import io.rotamq.runner.handler.Outcome;
@@ -27,9 +26,6 @@ import org.jspecify.annotations.Nullable;
  * the broker, and leaves without cost to the jobs at a stop or pause. Used on the event loop only.
  */
 final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
-    /** In CONNECT, asks RotaMQ for a session that keeps a plain group until a successor joins. */
-    private static final String KEEP_GROUP = "rotamq-keep-group";
-
     private static final int HANDSHAKE_SECONDS = 20;
     private static final int CLOSE_SECONDS = 1;
     private static final int EMPTY_POLL_MILLIS = 250;
@@ -100,23 +96,7 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
      */
     void start(Connection opened, Endpoint endpoint, boolean resume) {
         connection = opened;
-        WorkSettings.Client client = settings.client();
-        WorkSettings.Source source = settings.source();
-        MqttMessage connect =
-                Packets.connect(
-                        endpoint,
-                        client.id(),
-                        !client.persistent() && !resume,
-                        client.sessionExpirySeconds(),
-                        settings.jobs().window(),
-                        client.keepAliveSeconds());
-        if (client.ownId() && source.isShared() && !source.needsDurableGroup()) {
-            Packets.properties(connect).add(new UserProperty(KEEP_GROUP, source.text()));
-        }
-        if (endpoint.password() != null) {
-            LoginRenewal.offer(connect);
-        }
-        send(connect);
+        send(Subscription.connect(settings, endpoint, resume, dispatcher.checkpointName()));
         awaitSubAck(0);
     }
 
@@ -250,6 +230,7 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
             return;
         }
         if (delivery.replyTo == null
+                || outcome instanceof Outcome.Replay
                 || outcome instanceof Outcome.Retry && !delivery.isLastAttempt()) {
             settle(delivery, outcome);
         } else {

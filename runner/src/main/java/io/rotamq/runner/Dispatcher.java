@@ -124,6 +124,7 @@ final class Dispatcher {
                         .sorted(Comparator.comparingLong(ReceivedJob::offset))
                         .toList();
         successors.forEach(held::remove);
+        successors.forEach(each -> each.withdrawn = true);
         return successors;
     }
 
@@ -137,6 +138,10 @@ final class Dispatcher {
     /** Set while a paused runner leaves the broker, so that it starts no job that goes back. */
     void leaving(boolean now) {
         leaving = now;
+    }
+
+    @Nullable String checkpointName() {
+        return handler.checkpointName();
     }
 
     /** Deliveries that are running or waiting. */
@@ -243,20 +248,28 @@ final class Dispatcher {
         if (run.deliveries.size() > 1 && isRefusal(run, outcome)) {
             halve(run);
         } else {
-            for (int i = 0; i < run.deliveries.size(); i++) {
-                finished(
-                        run.deliveries.get(i),
-                        run,
-                        outcome instanceof Outcome.Each(List<Outcome> each)
-                                ? each.get(i)
-                                : outcome);
-            }
+            finishEach(run, outcome);
         }
         if (outcome instanceof Outcome.Misconfigured(String cause)) {
             onMisconfigured.accept(cause);
         }
         startJobs();
         onProgress.run();
+    }
+
+    private void finishEach(Run run, Outcome outcome) {
+        List<ReceivedJob> deliveries = run.deliveries;
+        for (int i = 0; i < deliveries.size(); i++) {
+            // One that has gone back behind a failed job of this run is no longer held.
+            if (!deliveries.get(i).withdrawn) {
+                finished(
+                        deliveries.get(i),
+                        run,
+                        outcome instanceof Outcome.Each(List<Outcome> each)
+                                ? each.get(i)
+                                : outcome);
+            }
+        }
     }
 
     /** Whether one of the run's jobs may be at fault. */
@@ -282,8 +295,13 @@ final class Dispatcher {
     private void finished(ReceivedJob delivery, Run run, Outcome outcome) {
         if (delivery.released) {
             held.remove(delivery);
-        } else if (outcome instanceof Outcome.Misconfigured) {
+        } else if (outcome instanceof Outcome.Misconfigured
+                || outcome instanceof Outcome.Deferred) {
             held.makeReady(delivery);
+        } else if (outcome instanceof Outcome.Replay) {
+            status.returned.incrementAndGet();
+            held.remove(delivery);
+            delivery.owner.ended(delivery, outcome);
         } else if (outcome instanceof Outcome.Unavailable(String cause)) {
             held.makeReady(delivery);
             pause.beginUnreachable(cause);

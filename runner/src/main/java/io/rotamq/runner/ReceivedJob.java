@@ -10,6 +10,7 @@ import io.rotamq.runner.handler.Job;
 import io.rotamq.runner.handler.Outcome;
 import io.rotamq.runner.handler.TraceContext;
 import io.rotamq.tools.client.Packets;
+import io.rotamq.worker.position.Progress;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
@@ -41,7 +42,9 @@ final class ReceivedJob {
                     "redriven",
                     "redriven",
                     "after-dead-letter",
-                    "after-dead-letter");
+                    "after-dead-letter",
+                    Progress.PROPERTY,
+                    Progress.PROPERTY);
 
     /** 0 at QoS 0. */
     final int packetId;
@@ -68,6 +71,9 @@ final class ReceivedJob {
 
     /** Set when the dispatcher has finished with the job, or the broker has taken it back. */
     boolean released;
+
+    /** Set when it has gone back to the broker behind a failed job of its partition. */
+    boolean withdrawn;
 
     /** Null unless it is running. */
     @Nullable Run run;

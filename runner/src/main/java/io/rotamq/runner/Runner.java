@@ -32,6 +32,7 @@ final class Runner implements AutoCloseable {
     private static final int MAX_PACKET_BYTES = 268_435_455;
     private static final long FIRST_RECONNECT_MILLIS = 100;
     private static final long MAX_RECONNECT_MILLIS = 5_000;
+    private static final long PAUSE_POLL_MILLIS = 400;
     private static final long PASSWORD_POLL_MILLIS = 250;
 
     /** A paused runner comes back at least this often, so that its session does not expire. */
@@ -154,11 +155,17 @@ final class Runner implements AutoCloseable {
     }
 
     private void awaitEndOfPause() throws InterruptedException {
-        await(
-                CompletableFuture.anyOf(stopRequested, dispatcher.pause.ended()),
+        Future<?> over = CompletableFuture.anyOf(stopRequested, dispatcher.pause.ended());
+        long millis =
                 sessionSeconds == 0
                         ? MAX_ABSENCE_MILLIS
-                        : Math.min(MAX_ABSENCE_MILLIS, sessionSeconds * 500));
+                        : Math.min(MAX_ABSENCE_MILLIS, sessionSeconds * 500);
+        long deadline = System.nanoTime() + MILLISECONDS.toNanos(millis);
+        try (PauseReport report = new PauseReport(group, settings)) {
+            while (!await(over, PAUSE_POLL_MILLIS) && System.nanoTime() - deadline < 0) {
+                report.update(settings.source().isShared() ? status.pauseCause : null);
+            }
+        }
     }
 
     /** False if the time has passed first. */

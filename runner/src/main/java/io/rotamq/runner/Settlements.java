@@ -128,6 +128,7 @@ final class Settlements {
                     dispatcher.withdrawSuccessors(delivery).forEach(this::returnForOrder);
                 }
             }
+            case Outcome.Replay(long from) -> settle(delivery, new Result("replay " + from, null));
             default -> throw new IllegalArgumentException("not an end");
         }
     }

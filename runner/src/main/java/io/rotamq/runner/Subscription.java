@@ -8,7 +8,9 @@ import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
 import io.netty.handler.codec.mqtt.MqttSubscriptionOption.RetainedHandlingPolicy;
 import io.rotamq.runner.handler.JobGroup;
+import io.rotamq.tools.client.Endpoint;
 import io.rotamq.tools.client.Packets;
+import io.rotamq.worker.position.Progress;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class Subscription {
     /** For SUBSCRIBE and UNSUBSCRIBE; lookups and publishes use the higher ones. */
     static final int PACKET_ID = 1;
+
+    /** In CONNECT, asks RotaMQ for a session that keeps a plain group until a successor joins. */
+    private static final String KEEP_GROUP = "rotamq-keep-group";
 
     private static final int NOT_DURABLE = 0x83;
     private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -64,6 +69,41 @@ final class Subscription {
         } else {
             request(offersExplicit);
         }
+    }
+
+    /**
+     * The CONNECT, with those requests that concern the whole connection.
+     *
+     * @param resume whether a broker has granted this runner a session before
+     * @param checkpointName null if the handler keeps no checkpoints
+     */
+    static MqttMessage connect(
+            WorkSettings settings,
+            Endpoint endpoint,
+            boolean resume,
+            @Nullable String checkpointName) {
+        WorkSettings.Client client = settings.client();
+        WorkSettings.Source source = settings.source();
+        MqttMessage connect =
+                Packets.connect(
+                        endpoint,
+                        client.id(),
+                        !client.persistent() && !resume,
+                        client.sessionExpirySeconds(),
+                        settings.jobs().window(),
+                        client.keepAliveSeconds());
+        if (client.ownId() && source.isShared() && !source.needsDurableGroup()) {
+            Packets.properties(connect).add(new UserProperty(KEEP_GROUP, source.text()));
+        }
+        if (checkpointName != null) {
+            // Runners with other key filters may write to other databases.
+            String name = client.keyFilters().isEmpty() ? checkpointName : "";
+            Packets.properties(connect).add(new UserProperty(Progress.PROPERTY, name));
+        }
+        if (endpoint.password() != null) {
+            LoginRenewal.offer(connect);
+        }
+        return connect;
     }
 
     /** Subscribes to the group that the broker has found, or returns why it has found none. */

@@ -5,6 +5,7 @@ import io.rotamq.worker.event.Printable;
 import io.rotamq.worker.ledger.LedgerEntry;
 import io.rotamq.worker.ledger.Subscription;
 import io.rotamq.worker.ledger.SubscriptionLedger;
+import io.rotamq.worker.position.Progress;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -108,6 +109,9 @@ final class BrokerSession {
         if (offersSettlement && subscription.isShared()) {
             List<Map.Entry<String, String>> request = new ArrayList<>(properties);
             request.add(ExplicitJobs.REQUEST);
+            if (settings.needsDurableGroups()) {
+                request.add(Map.entry(Progress.PROPERTY, ""));
+            }
             code = opened.subscribe(subscription, request);
         }
         boolean explicit = code != REFUSED;

@@ -8,6 +8,7 @@ import io.rotamq.worker.event.Message;
 import io.rotamq.worker.event.StreamPosition;
 import io.rotamq.worker.jdbc.JdbcStore;
 import io.rotamq.worker.position.JobOrigin;
+import io.rotamq.worker.position.Progress;
 import io.rotamq.worker.store.Checkpoint;
 import io.rotamq.worker.store.Lease;
 import java.time.Instant;
@@ -15,14 +16,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Says which checkpoint a job of one group belongs to. A checkpoint's generation is a digest of the
  * group, the stream and the partition, so pools and brokers can share a table. Thread-safe.
  */
 final class Checkpoints {
-    /** The gate needs no payload: a job brings its effect. */
     private static final Message NO_MESSAGE = new Message("", new byte[0], List.of());
 
     private static final long PER_PARTITION = 1;
@@ -35,7 +34,8 @@ final class Checkpoints {
     /** So that no job pays for a digest. */
     private final Map<Source, Long> generations = new ConcurrentHashMap<>();
 
-    private record Source(long streamId, int partition) {}
+    /** The part of a partition that has one stream id. */
+    record Source(long streamId, int partition) {}
 
     /**
      * @param name that of {@code --checkpoint}, or empty
@@ -45,33 +45,51 @@ final class Checkpoints {
         scope = group.filter() + "\0" + name + "\0";
     }
 
-    Event position(Job job) {
+    boolean isPerKey() {
+        return group.ordersKeys();
+    }
+
+    PlacedJob place(Job job) {
         Source source = new Source(job.streamId(), job.partition());
-        long generation = generations.computeIfAbsent(source, this::generation);
-        return Event.of(StreamPosition.device(key(job)), generation, job.offset(), NO_MESSAGE);
+        String key = String.valueOf(job.key());
+        // The payload is there for its digest.
+        Message message = new Message("", job.payload(), List.of());
+        Event original = null;
+        if (job.isRedriven()) {
+            StreamPosition at = StreamPosition.ofJobId(String.valueOf(job.id()), key).orElseThrow();
+            Source first = new Source(Long.parseLong(at.streamId()), at.partition());
+            original = position(first, at.offset(), key, message);
+        }
+        Progress progress = Progress.parse(job.metadata().get(Progress.PROPERTY));
+        long previous = job.offset() - 1;
+        if (progress != null) {
+            previous = isPerKey() ? progress.previousOfKey() : progress.previous();
+        }
+        Instant time = job.time();
+        return new PlacedJob(
+                job,
+                source,
+                position(source, job.offset(), key, message),
+                new JobOrigin(
+                        original, time == null ? 0 : time.toEpochMilli(), previous, progress));
+    }
+
+    Event position(Progress.Done done, int partition) {
+        return position(
+                new Source(done.streamId(), partition), done.offset(), done.key(), NO_MESSAGE);
+    }
+
+    private Event position(Source source, long offset, String key, Message message) {
+        return Event.of(
+                isPerKey() ? StreamPosition.device(key) : "partition:" + source.partition(),
+                generations.computeIfAbsent(source, this::generation),
+                offset,
+                message);
     }
 
     private long generation(Source source) {
         String stream = Long.toString(source.streamId());
         return event(new StreamPosition(stream, source.partition(), 0, "")).key().generation();
-    }
-
-    JobOrigin origin(Job job) {
-        Instant time = job.time();
-        return new JobOrigin(
-                job.isRedriven() ? position(job.id(), job) : null,
-                position(job.metadata().get("after-dead-letter"), job),
-                time == null ? 0 : time.toEpochMilli());
-    }
-
-    private @Nullable Event position(@Nullable String id, Job job) {
-        return id == null
-                ? null
-                : StreamPosition.ofJobId(id, key(job)).map(this::event).orElse(null);
-    }
-
-    private String key(Job job) {
-        return group.ordersKeys() ? String.valueOf(job.key()) : "partition:" + job.partition();
     }
 
     private Event event(StreamPosition at) {

@@ -6,7 +6,6 @@ import io.rotamq.runner.handler.Job;
 import io.rotamq.runner.handler.JobGroup;
 import io.rotamq.runner.handler.Outcome;
 import io.rotamq.runner.output.Output;
-import io.rotamq.worker.gate.HandlerException;
 import io.rotamq.worker.jdbc.JdbcOptions;
 import io.rotamq.worker.jdbc.JdbcStore;
 import io.rotamq.worker.store.StoreException;
@@ -16,19 +15,20 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the statement for each job, a batch in a transaction, and judges failures. Thread-safe. */
-final class DatabaseOutput implements Output {
-    private static final int TRIES_UNDER_CONTENTION = 5;
-
+final class DatabaseOutput implements Output, BatchWriter.Database {
     private final DatabaseAddress address;
     private final JobStatement statement;
     private final @Nullable String checkpointName;
     private final Consumer<String> log;
     private final JdbcStore store;
     private final RepeatLog repeats;
+    private final LostCommits lostCommits;
+    private final BatchPlanner planner = new BatchPlanner();
+    private final Verdicts verdicts = new Verdicts();
+    private final String tablePrefix;
     private final StoreLog storeLog;
     private final boolean needsDetails;
     private volatile boolean hasTables;
@@ -53,19 +53,34 @@ final class DatabaseOutput implements Output {
                         || statement.parameters().contains(Parameter.PUBLISHER);
         storeLog = StoreLog.to(log);
         repeats = new RepeatLog(log);
+        lostCommits = new LostCommits(store, log);
+        tablePrefix = options.tablePrefix();
     }
 
     @Override
     public @Nullable String probe() throws InterruptedException {
         return interruptibly(
                 () -> {
-                    try {
-                        StatementCheck.run(store, statement, address.isPostgres());
-                    } catch (StoreException e) {
-                        return cause(Failure.of(e));
-                    }
-                    return checkpointName == null || hasTables ? null : createTables();
+                    String problem = problem();
+                    return problem != null || checkpointName == null || hasTables
+                            ? problem
+                            : createTables();
                 });
+    }
+
+    @Override
+    public @Nullable String problem() {
+        try {
+            StatementCheck.run(store, statement, address.isPostgres());
+            return null;
+        } catch (StoreException e) {
+            return cause(Failure.of(e));
+        }
+    }
+
+    @Override
+    public @Nullable String checkpointName() {
+        return checkpointName == null ? null : tablePrefix + ":" + checkpointName;
     }
 
     /** Only at the start: tables that vanish later must not come back empty unnoticed. */
@@ -85,6 +100,7 @@ final class DatabaseOutput implements Output {
 
     @Override
     public void joined(JobGroup group) {
+        verdicts.joined(group);
         if (!group.durable()) {
             List<Parameter> unknown =
                     List.of(Parameter.ID, Parameter.KEY, Parameter.TIME, Parameter.PUBLISHER);
@@ -107,17 +123,21 @@ final class DatabaseOutput implements Output {
                                 : "this is no durable group of RotaMQ")
                         + ", so a repeated job cannot be told from a new one. Use a durable group"
                         + " of type failover or key_shared, or give --at-least-once");
-        writer = new GatedWriter(store, statement, new Checkpoints(group, checkpointName), repeats);
+        writer =
+                new GatedWriter(
+                        store, new Checkpoints(group, checkpointName), lostCommits, repeats);
     }
 
-    private Outcome applyWithoutCheckpoint(List<Job> batch) {
-        store.transact(
-                transaction -> {
-                    for (Job job : batch) {
-                        transaction.batch(statement.sql(), statement.values(job));
-                    }
-                });
-        return Outcome.DONE;
+    private List<Outcome> applyWithoutCheckpoint(List<Job> batch, Trial trial) {
+        store.transact(transaction -> trial.run(transaction, batch));
+        return batch.stream()
+                .map(trial.failures::get)
+                .map(
+                        failure ->
+                                failure == null
+                                        ? Outcome.DONE
+                                        : new Outcome.Dead(failure.message()))
+                .toList();
     }
 
     @Override
@@ -128,7 +148,12 @@ final class DatabaseOutput implements Output {
                     "the statement has :time or :publisher, which this broker's release does not"
                             + " give; upgrade all of its nodes");
         }
-        return Objects.requireNonNull(interruptibly(() -> write(current, batch)));
+        try {
+            return Objects.requireNonNull(interruptibly(() -> write(current, batch)));
+        } catch (InterruptedException e) {
+            planner.shrink(); // it may have run into --timeout
+            throw e;
+        }
     }
 
     private static boolean lacksDetails(Job job) {
@@ -136,64 +161,33 @@ final class DatabaseOutput implements Output {
     }
 
     private Outcome write(Writer current, List<Job> batch) {
-        for (int tries = 1; ; tries++) {
-            Failure failure;
-            try {
-                return current.apply(batch);
-            } catch (IllegalArgumentException e) {
-                return new Outcome.Misconfigured(String.valueOf(e.getMessage()));
-            } catch (StoreException | HandlerException e) {
-                failure = Failure.of(e);
-            }
-            statement.renew();
-            if (batch.size() > 1 || tries >= triesAlone(failure)) {
-                return judge(failure, current, batch);
-            }
+        try {
+            return new BatchWriter(this, current, verdicts, planner).write(batch);
+        } catch (IllegalArgumentException e) {
+            return new Outcome.Misconfigured(String.valueOf(e.getMessage()));
         }
     }
 
-    /** A job is blamed only for a failure of a statement that has just been prepared. */
-    private static int triesAlone(Failure failure) {
-        return switch (failure.kind()) {
-            case CONTENTION -> TRIES_UNDER_CONTENTION;
-            case BAD_JOB, FAILED_JOB, BAD_STATEMENT -> 2;
-            case UNAVAILABLE -> 1;
-        };
+    @Override
+    public Trial trial(boolean careful) {
+        return new Trial(statement, address.isPostgres(), careful ? planner::isLikelyToFail : null);
     }
 
-    private Outcome judge(Failure failure, Writer current, List<Job> batch) {
-        boolean alone = batch.size() == 1;
-        Outcome retry = new Outcome.Retry(failure.message(), null);
-        return switch (failure.kind()) {
-            case BAD_JOB ->
-                    alone
-                            ? unlessUnavailable(
-                                    () -> current.refuse(batch.getFirst(), failure.message()))
-                            : new Outcome.Dead(failure.message());
-            // The statement was accepted, so a syntax error now is in a value, such as a tsquery.
-            case FAILED_JOB, BAD_STATEMENT -> retry;
-            // Smaller batches hold fewer locks.
-            case CONTENTION -> alone ? new Outcome.Unavailable(cause(failure)) : retry;
-            case UNAVAILABLE -> unlessUnavailable(() -> unavailable(failure));
-        };
-    }
-
-    private Outcome unavailable(Failure failure) {
+    @Override
+    public Outcome unavailable(Failure failure) {
         if (!failure.isLockTimeout()) {
             return new Outcome.Unavailable(cause(failure));
         }
-        store.endExpiredLeases();
+        try {
+            if (checkpointName != null) {
+                store.endExpiredLeases();
+            }
+        } catch (StoreException e) {
+            return new Outcome.Unavailable(cause(Failure.of(e)));
+        }
         return new Outcome.Unavailable(
                 "another transaction, perhaps a frozen runner's, holds a lock in "
                         + cause(failure));
-    }
-
-    private Outcome unlessUnavailable(Supplier<Outcome> step) {
-        try {
-            return step.get();
-        } catch (StoreException | HandlerException e) {
-            return new Outcome.Unavailable(cause(Failure.of(e)));
-        }
     }
 
     /** Only on a virtual thread does an interrupt end the wait for a socket, by closing it. */

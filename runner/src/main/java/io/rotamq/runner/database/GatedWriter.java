@@ -1,96 +1,153 @@
 package io.rotamq.runner.database;
 
-import static io.rotamq.worker.gate.Outcome.COMMITTED;
-import static io.rotamq.worker.gate.Outcome.CONFLICT;
-
 import io.rotamq.runner.handler.Job;
 import io.rotamq.runner.handler.Outcome;
 import io.rotamq.worker.event.DeviceKey;
-import io.rotamq.worker.gate.Gate;
-import io.rotamq.worker.gate.Prepared;
 import io.rotamq.worker.jdbc.JdbcStore;
 import io.rotamq.worker.jdbc.JdbcTransaction;
+import io.rotamq.worker.position.AppliedJobs;
 import io.rotamq.worker.position.JobCheckpoints;
+import io.rotamq.worker.position.Match;
 import io.rotamq.worker.store.Checkpoint;
+import io.rotamq.worker.store.Lease;
+import io.rotamq.worker.store.StoreException;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
-/** Applies each job once: the worker library's gate commits a checkpoint with the rows. */
+/** Applies each job once, by committing its checkpoint with the rows. */
 final class GatedWriter implements Writer {
     private static final String OVERTAKEN =
             "it was never applied, and later jobs have been; redrive it to apply it now";
 
     private final JdbcStore store;
-    private final Gate<JdbcTransaction> gate;
-    private final JobStatement statement;
     private final Checkpoints checkpoints;
+    private final LostCommits lostCommits;
     private final RepeatLog repeats;
 
     GatedWriter(
-            JdbcStore store, JobStatement statement, Checkpoints checkpoints, RepeatLog repeats) {
+            JdbcStore store, Checkpoints checkpoints, LostCommits lostCommits, RepeatLog repeats) {
         this.store = store;
-        this.statement = statement;
         this.checkpoints = checkpoints;
+        this.lostCommits = lostCommits;
         this.repeats = repeats;
-        gate = Gate.forJobs(store);
     }
 
     @Override
-    public Outcome apply(List<Job> batch) {
-        return commit(batch.stream().map(this::prepare).toList());
-    }
-
-    /** The refusal is stored first, so it holds even if the broker never hears of it. */
-    @Override
-    public Outcome refuse(Job job, String reason) {
-        return commit(List.of(prepare(job).refused(reason)));
-    }
-
-    private Prepared<JdbcTransaction> prepare(Job job) {
-        checkpoints.checkKind(job, store);
-        return Prepared.job(
-                checkpoints.position(job),
-                checkpoints.origin(job),
-                (_, transaction) -> transaction.batch(statement.sql(), statement.values(job)));
-    }
-
-    private Outcome commit(List<Prepared<JdbcTransaction>> batch) {
-        var results = gate.commit(batch).outcomes();
-        List<DeviceKey> passed = new ArrayList<>();
-        for (int i = 0; i < batch.size(); i++) {
-            if (results.get(i) != COMMITTED) {
-                passed.add(JobCheckpoints.key(batch.get(i).original()));
+    public List<Outcome> apply(List<Job> batch, Trial trial) {
+        List<PlacedJob> jobs = new ArrayList<>(batch.size());
+        Set<DeviceKey> keys = new TreeSet<>();
+        for (Job job : batch) {
+            checkpoints.checkKind(job, store);
+            PlacedJob placed = checkpoints.place(job);
+            AppliedJobs.keys(placed.position(), placed.origin(), keys::add);
+            jobs.add(placed);
+        }
+        List<Outcome> replays = lostCommits.replays(jobs);
+        if (replays != null) {
+            return replays;
+        }
+        List<LostCommits.Commit> expected = lostCommits.expected(jobs, checkpoints);
+        List<DeviceKey> read =
+                expected.stream()
+                        .map(each -> each.position().key())
+                        .filter(key -> !keys.contains(key))
+                        .distinct()
+                        .toList();
+        List<LostCommits.Commit> lost;
+        List<Match> matches = List.of();
+        try (Lease<JdbcTransaction> lease = store.acquire(List.copyOf(keys), read)) {
+            lost = expected.stream().filter(each -> each.isMissingFrom(lease)).toList();
+            if (lost.isEmpty()) {
+                matches = commit(jobs, trial, lease);
             }
         }
-        if (passed.isEmpty()) {
-            repeats.add(0);
-            return Outcome.DONE;
+        if (!lost.isEmpty()) {
+            lostCommits.found(lost, checkpoints.isPerKey());
+            return batch.stream().map(_ -> Outcome.DEFERRED).toList();
         }
-        Map<DeviceKey, String> refusals = refusals(passed);
-        List<Outcome> outcomes = new ArrayList<>(batch.size());
-        int repeated = 0;
-        for (int i = 0; i < batch.size(); i++) {
-            String reason =
-                    refusals.getOrDefault(
-                            JobCheckpoints.key(batch.get(i).original()),
-                            results.get(i) == CONFLICT ? OVERTAKEN : null);
-            boolean applied = results.get(i) == COMMITTED;
-            outcomes.add(applied || reason == null ? Outcome.DONE : new Outcome.Dead(reason));
-            repeated += applied || reason != null ? 0 : 1;
-        }
-        repeats.add(repeated);
-        return new Outcome.Each(outcomes);
+        lostCommits.committed(jobs, matches);
+        return outcomes(jobs, matches, trial);
     }
 
-    /** One query for each partition, since a replay may have millions of jobs. */
-    private Map<DeviceKey, String> refusals(List<DeviceKey> jobs) {
+    private static List<Match> commit(
+            List<PlacedJob> jobs, Trial trial, Lease<JdbcTransaction> lease) {
+        AppliedJobs applied = new AppliedJobs(lease);
+        List<Match> matches = new ArrayList<>(jobs.size());
+        List<Job> due = new ArrayList<>(jobs.size());
+        for (PlacedJob each : jobs) {
+            Match match = applied.match(each.position(), each.origin());
+            if (match == Match.CONFLICT) {
+                throw conflict(each.job());
+            }
+            if (match == Match.NEW) {
+                applied.pass(each.position(), each.origin());
+                due.add(each.job());
+            }
+            matches.add(match);
+        }
+        try {
+            trial.run(lease.transaction(), due);
+        } catch (SQLException e) {
+            throw new StoreException("the statement failed", e);
+        }
+        // A refusal is stored first, so it holds even if the broker never hears of it.
+        for (int i = 0; i < jobs.size() && !trial.failures.isEmpty(); i++) {
+            Failure failure = trial.failures.get(jobs.get(i).job());
+            if (failure != null && matches.get(i) == Match.NEW) {
+                applied.refuse(jobs.get(i).original(), failure.message());
+            }
+        }
+        lease.commit(applied.finish());
+        return matches;
+    }
+
+    private static IllegalArgumentException conflict(Job job) {
+        return new IllegalArgumentException(
+                "job "
+                        + job.id()
+                        + " does not match the jobs that the database has applied under such ids."
+                        + " Two brokers that began with one copy of a data directory give their"
+                        + " jobs the same ids. Start this broker's runners with a --checkpoint NAME"
+                        + " of their own, or make such a copy with rotamq restore");
+    }
+
+    private List<Outcome> outcomes(List<PlacedJob> jobs, List<Match> matches, Trial trial) {
+        Map<DeviceKey, String> refusals = refusals(jobs, matches);
+        List<Outcome> outcomes = new ArrayList<>(jobs.size());
+        int repeated = 0;
+        for (int i = 0; i < jobs.size(); i++) {
+            String reason;
+            if (matches.get(i) == Match.NEW) {
+                Failure failure = trial.failures.get(jobs.get(i).job());
+                reason = failure == null ? null : failure.message();
+            } else {
+                reason =
+                        refusals.getOrDefault(
+                                JobCheckpoints.key(jobs.get(i).original()),
+                                matches.get(i) == Match.LEFT_OUT ? OVERTAKEN : null);
+                repeated += reason == null ? 1 : 0;
+            }
+            outcomes.add(reason == null ? Outcome.DONE : new Outcome.Dead(reason));
+        }
+        repeats.add(repeated);
+        return outcomes;
+    }
+
+    /** Of the jobs that are not new. One query for each partition, since a replay has many. */
+    private Map<DeviceKey, String> refusals(List<PlacedJob> jobs, List<Match> matches) {
         Map<String, LongSummaryStatistics> offsets = new HashMap<>();
-        for (DeviceKey job : jobs) {
-            offsets.computeIfAbsent(job.device(), _ -> new LongSummaryStatistics())
-                    .accept(job.generation());
+        for (int i = 0; i < jobs.size(); i++) {
+            if (matches.get(i) != Match.NEW) {
+                DeviceKey job = JobCheckpoints.key(jobs.get(i).original());
+                offsets.computeIfAbsent(job.device(), _ -> new LongSummaryStatistics())
+                        .accept(job.generation());
+            }
         }
         Map<DeviceKey, String> reasons = new HashMap<>();
         offsets.forEach(

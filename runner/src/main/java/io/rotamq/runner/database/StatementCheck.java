@@ -86,8 +86,9 @@ final class StatementCheck {
             store.transact(transaction -> transaction.batch("EXPLAIN " + statement.sql(), nulls));
         } catch (StoreException e) {
             // The nulls themselves may be refused.
-            if (Failure.of(e).kind() == Failure.Kind.UNAVAILABLE) {
-                throw e;
+            switch (Failure.of(e).kind()) {
+                case UNCLEAR, INTERRUPTED, UNAVAILABLE -> throw e;
+                case BAD_JOB, FAILED_JOB, NO_PARTITION, CONTENTION, BAD_STATEMENT -> {}
             }
         }
     }

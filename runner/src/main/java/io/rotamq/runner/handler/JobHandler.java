@@ -31,6 +31,11 @@ public interface JobHandler extends AutoCloseable {
     /** Throws IllegalArgumentException if it cannot work in that group. On the event loop. */
     default void joined(JobGroup group) {}
 
+    /** The name of the checkpoints that it keeps; null if it keeps none. */
+    default @Nullable String checkpointName() {
+        return null;
+    }
+
     @Override
     default void close() {}
 }

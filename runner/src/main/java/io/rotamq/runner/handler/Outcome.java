@@ -9,6 +9,8 @@ public sealed interface Outcome {
     /** Success without a reply. */
     Outcome DONE = new Done(null);
 
+    Outcome DEFERRED = new Deferred();
+
     /**
      * The job succeeded.
      *
@@ -34,6 +36,16 @@ public sealed interface Outcome {
     /** The job can never succeed. */
     record Dead(String cause) implements Outcome {}
 
+    /** The handler has left the job out of its batch, and is to get it again. */
+    record Deferred() implements Outcome {}
+
+    /**
+     * The job goes back, and its partition is to be delivered again.
+     *
+     * @param from the offset at which to begin
+     */
+    record Replay(long from) implements Outcome {}
+
     /** The job did not reach the handler, so it is not at fault. */
     record Unavailable(String cause) implements Outcome {}
 
@@ -51,7 +63,8 @@ public sealed interface Outcome {
     /**
      * The jobs of a batch have ended differently.
      *
-     * @param outcomes for each job in turn: {@link Done}, {@link Dead} or {@link Unavailable}
+     * @param outcomes for each job in turn. The jobs that must not overtake one that is unfinished
+     *     are unfinished too
      */
     record Each(List<Outcome> outcomes) implements Outcome {}
 

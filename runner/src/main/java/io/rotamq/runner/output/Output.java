@@ -24,6 +24,11 @@ public interface Output extends AutoCloseable {
      */
     default void joined(JobGroup group) {}
 
+    /** The name of the checkpoints that it keeps; null if it keeps none. */
+    default @Nullable String checkpointName() {
+        return null;
+    }
+
     /**
      * Writes jobs in the order given. Up to {@code --concurrency} calls run at once, which share no
      * key and, where partitions are ordered, no partition. An interrupt asks it to give up.

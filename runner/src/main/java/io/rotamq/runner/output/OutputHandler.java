@@ -51,6 +51,11 @@ public final class OutputHandler implements JobHandler {
     }
 
     @Override
+    public @Nullable String checkpointName() {
+        return output.checkpointName();
+    }
+
+    @Override
     public boolean canStopJobs() {
         return true;
     }

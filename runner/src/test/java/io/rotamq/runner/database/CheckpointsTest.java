@@ -28,10 +28,11 @@ class CheckpointsTest {
 
     @Test
     void keepsTheStoredKeys(@TempDir Path directory) {
-        assertThat(of("failover").position(JOB).key())
+        assertThat(of("failover").place(JOB).position().key())
                 .isEqualTo(new DeviceKey("partition:3", GENERATION));
-        assertThat(of("key_shared").position(JOB).key()).isEqualTo(new DeviceKey("a", GENERATION));
-        assertThat(JobCheckpoints.key(of("failover").position(JOB)))
+        assertThat(of("key_shared").place(JOB).position().key())
+                .isEqualTo(new DeviceKey("a", GENERATION));
+        assertThat(JobCheckpoints.key(of("failover").place(JOB).position()))
                 .isEqualTo(new DeviceKey("job:" + GENERATION, 9));
         try (JdbcStore store = JdbcStore.open(directory.resolve("store.db"))) {
             of("key_shared").checkKind(JOB, store);

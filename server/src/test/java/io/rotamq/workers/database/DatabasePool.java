@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.Admin;
+import io.rotamq.testkit.ClusterNode;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.PublishPacket;
@@ -42,21 +43,33 @@ final class DatabasePool {
     }
 
     DatabasePool(int port, Admin admin, String url) {
-        this(Fresh.topic(), port, admin, url);
+        this(Fresh.topic(), port, closed(admin), url);
     }
 
-    private DatabasePool(String name, int port, Admin admin, String url) {
+    DatabasePool(ClusterNode node, String url) {
+        this(Fresh.topic(), node.port(), node.admin().url(), url);
+    }
+
+    private DatabasePool(String name, int port, String admin, String url) {
         this.name = name;
         this.port = port;
         this.url = url;
+        this.admin = admin;
+    }
+
+    private static String closed(Admin admin) {
         try (admin) {
-            this.admin = admin.url();
+            return admin.url();
         }
     }
 
     /** The same pool after its broker has been restarted. */
     DatabasePool at(int newPort, Admin newAdmin) {
-        return new DatabasePool(name, newPort, newAdmin, url);
+        return new DatabasePool(name, newPort, closed(newAdmin), url);
+    }
+
+    DatabasePool at(ClusterNode node) {
+        return new DatabasePool(name, node.port(), node.admin().url(), url);
     }
 
     /** With one attempt, so that a job which is charged one becomes a dead letter. */
@@ -176,6 +189,37 @@ final class DatabasePool {
 
     void redrive() {
         rotamq("groups", "dead-letters", name, "--redrive=all");
+    }
+
+    /** The ids of the jobs that are listed as failing. */
+    List<String> failing() {
+        return json("groups", "jobs", name, "--state=failing")
+                .required("items")
+                .findValuesAsString("id");
+    }
+
+    /** Copies all tables of the schema at one moment, as a backup or a lagging standby has them. */
+    void saveDatabase() throws SQLException {
+        execute(
+                """
+                BEGIN ISOLATION LEVEL REPEATABLE READ;
+                DROP TABLE IF EXISTS saved_job, saved_checkpoint;
+                CREATE TABLE saved_job AS TABLE job;
+                CREATE TABLE saved_checkpoint AS TABLE rotamq_checkpoint;
+                COMMIT
+                """);
+    }
+
+    /** Takes the database back to {@link #saveDatabase}, without ending any session. */
+    void restoreDatabase() throws SQLException {
+        execute(
+                """
+                BEGIN;
+                TRUNCATE rotamq_checkpoint, job;
+                INSERT INTO job TABLE saved_job;
+                INSERT INTO rotamq_checkpoint TABLE saved_checkpoint;
+                COMMIT
+                """);
     }
 
     private JsonNode json(Object... arguments) {

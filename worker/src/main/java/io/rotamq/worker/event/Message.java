@@ -82,7 +82,8 @@ public record Message(
     }
 
     /** A durable group's properties begin at the last {@code stream}. */
-    private Optional<String> brokerProperty(String name) {
+    @Internal
+    public Optional<String> brokerProperty(String name) {
         String value = null;
         for (int i = userProperties.size() - 1; i >= 0; i--) {
             Map.Entry<String, String> property = userProperties.get(i);

@@ -6,7 +6,6 @@ import io.rotamq.worker.event.Event;
 import io.rotamq.worker.event.Message;
 import io.rotamq.worker.event.Printable;
 import io.rotamq.worker.gate.GateSettings.Mode;
-import io.rotamq.worker.position.JobOrigin;
 import io.rotamq.worker.store.CheckpointStore;
 import io.rotamq.worker.store.Lease;
 import io.rotamq.worker.store.StoreException;
@@ -75,20 +74,6 @@ public final class Gate<T extends Transaction> {
     }
 
     /**
-     * The gate by stream position as {@code rotamq work} uses it, to {@link #commit} jobs that
-     * {@linkplain Prepared#job bring their effects}. A checkpoint may stand for a whole partition.
-     * A job that was overtaken is not applied, and is a {@link Outcome#CONFLICT}.
-     */
-    @Internal
-    public static <T extends Transaction> Gate<T> forJobs(CheckpointStore<T> store) {
-        return new GateBuilder<>(store, Mode.JOBS, key -> OptionalLong.empty())
-                .build(
-                        (event, transaction) -> {
-                            throw new IllegalStateException("a job brings its own effect");
-                        });
-    }
-
-    /**
      * Handles a record, and the parked records that it releases, on the calling thread. After an
      * exception, do not acknowledge the record; offering it again is safe.
      *
@@ -124,8 +109,7 @@ public final class Gate<T extends Transaction> {
                         throw e;
                     };
         }
-        JobOrigin origin = usesStreamPositions() ? JobOrigin.of(event) : JobOrigin.NONE;
-        return new Prepared<>(event, released, effect, origin, null);
+        return new Prepared<>(event, released, effect);
     }
 
     /**

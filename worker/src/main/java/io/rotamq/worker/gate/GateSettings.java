@@ -17,13 +17,11 @@ record GateSettings(
     enum Mode {
         ORDERED,
         LATEST_STATE,
-        STREAM_POSITION,
-        /** By stream position, for {@link Gate#forJobs}. */
-        JOBS
+        STREAM_POSITION
     }
 
     boolean usesPositions() {
-        return mode == Mode.STREAM_POSITION || mode == Mode.JOBS;
+        return mode == Mode.STREAM_POSITION;
     }
 
     CopyPolicy onCopy(Outcome kind) {

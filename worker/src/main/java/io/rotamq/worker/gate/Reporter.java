@@ -2,7 +2,6 @@ package io.rotamq.worker.gate;
 
 import io.rotamq.worker.event.DeviceKey;
 import io.rotamq.worker.event.Event;
-import io.rotamq.worker.position.Offsets;
 import java.lang.System.Logger.Level;
 import java.util.EnumMap;
 import java.util.Map;
@@ -85,8 +84,8 @@ final class Reporter {
                 nextOvertakenWarning,
                 "Applied "
                         + event.id()
-                        + " after a later record of its key. For order, give the group the type"
-                        + " key_shared");
+                        + " after a later record of its key. A seek has gone back to a job that was"
+                        + " passed over, or the group's type keeps no order");
     }
 
     void forgotten(Event event) {
@@ -94,9 +93,8 @@ final class Reporter {
                 nextForgottenWarning,
                 "Skipped "
                         + event.id()
-                        + " as a replay: "
-                        + Offsets.DEPTH
-                        + " later records of its key are applied");
+                        + " as a replay: it is older than what release 1.0.0 remembered of its"
+                        + " key");
     }
 
     private static void warnAtIntervals(AtomicLong next, String message) {

@@ -15,8 +15,15 @@ interface Dialect {
 
     boolean hasSchema(Sql sql);
 
-    /** Starts a transaction that locks the devices' rows, creating those that are missing. */
-    List<Schema.Locked> lock(Sql sql, List<DeviceKey> keys);
+    /**
+     * Starts a transaction that locks the devices' rows, creating those that are missing.
+     *
+     * @param read further rows, which are returned without a lock if they exist
+     */
+    List<Schema.Locked> lock(Sql sql, List<DeviceKey> keys, List<DeviceKey> read);
+
+    /** Inserts or replaces rows that are not locked. */
+    void store(Sql sql, List<Checkpoint> checkpoints);
 
     /** Writes each checkpoint whose row still has its expected token; returns how many did. */
     int write(Sql sql, List<Checkpoint> checkpoints, long[] expectedTokens, long token);

@@ -7,9 +7,11 @@ import io.rotamq.worker.store.Checkpoint;
 import io.rotamq.worker.store.Lease;
 import io.rotamq.worker.store.StoreException;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** One database transaction that holds its devices' checkpoint rows. Used by one thread. */
 final class JdbcLease implements Lease<JdbcTransaction> {
@@ -22,12 +24,18 @@ final class JdbcLease implements Lease<JdbcTransaction> {
     private final Map<DeviceKey, Schema.Locked> rows = new HashMap<>();
     private final JdbcTransaction transaction;
 
-    JdbcLease(Connections connections, Dialect dialect, Sql sql, List<DeviceKey> keys) {
+    JdbcLease(
+            Connections connections,
+            Dialect dialect,
+            Sql sql,
+            List<DeviceKey> keys,
+            List<DeviceKey> read) {
         this.connections = connections;
         this.dialect = dialect;
         this.sql = sql;
         long token = 0;
-        for (Schema.Locked row : dialect.lock(sql, keys)) {
+        read.forEach(key -> rows.put(key, new Schema.Locked(Checkpoint.initial(key), 0, 0)));
+        for (Schema.Locked row : dialect.lock(sql, keys, read)) {
             rows.put(row.checkpoint().key(), row);
             token = Math.max(token, row.newToken());
         }
@@ -50,6 +58,25 @@ final class JdbcLease implements Lease<JdbcTransaction> {
             throw new StoreException("the lease does not hold " + key, null);
         }
         return row;
+    }
+
+    @Override
+    public boolean reachesOtherRows() {
+        return true;
+    }
+
+    @Override
+    public @Nullable Checkpoint ceiling(DeviceKey key) {
+        List<Checkpoint> found =
+                sql.query(
+                        "SELECT "
+                                + Schema.CHECKPOINT
+                                + " FROM {p}checkpoint WHERE device = ? AND generation >= ?"
+                                + " AND next_sequence >= 0 ORDER BY generation LIMIT 1",
+                        Schema::checkpoint,
+                        key.device(),
+                        key.generation());
+        return found.isEmpty() ? null : found.get(0);
     }
 
     @Override
@@ -117,9 +144,15 @@ final class JdbcLease implements Lease<JdbcTransaction> {
         } catch (SQLException e) {
             throw Sql.failure(e);
         }
-        long[] expected = checkpoints.stream().mapToLong(c -> row(c.key()).storedToken()).toArray();
+        List<Checkpoint> owned = new ArrayList<>(checkpoints.size());
+        List<Checkpoint> others = new ArrayList<>();
+        checkpoints.forEach(each -> (rows.containsKey(each.key()) ? owned : others).add(each));
+        if (!others.isEmpty()) {
+            dialect.store(sql, others);
+        }
+        long[] expected = owned.stream().mapToLong(c -> row(c.key()).storedToken()).toArray();
         if (expected.length > 0
-                && dialect.write(sql, checkpoints, expected, transaction.fencingToken())
+                && dialect.write(sql, owned, expected, transaction.fencingToken())
                         != expected.length) {
             throw new StoreException("fenced: another worker has taken over a device", null);
         }

@@ -231,9 +231,19 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
 
     @Override
     public Lease<JdbcTransaction> acquire(List<DeviceKey> keys) {
+        return acquire(keys, List.of());
+    }
+
+    /**
+     * Like {@link #acquire(List)}, and reads further checkpoints in the same statement.
+     *
+     * @param read other keys, which the lease neither locks nor creates, and must not commit
+     */
+    @Internal
+    public Lease<JdbcTransaction> acquire(List<DeviceKey> keys, List<DeviceKey> read) {
         Sql sql = connections.borrow();
         try {
-            return new JdbcLease(connections, dialect, sql, keys);
+            return new JdbcLease(connections, dialect, sql, keys, read);
         } catch (RuntimeException e) {
             connections.release(sql);
             throw e;
@@ -275,6 +285,19 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
     public List<Checkpoint> checkpoints(String device, long first, long last) {
         String query = CHECKPOINTS + " WHERE device = ? AND generation BETWEEN ? AND ?";
         return select(query, Schema::checkpoint, device, first, last);
+    }
+
+    /**
+     * Of the checkpoints of a generation, the one that has come furthest without passing a sequence
+     * number. It reads the whole table.
+     */
+    @Internal
+    public Optional<Checkpoint> furthest(long generation, long sequence) {
+        String query =
+                CHECKPOINTS
+                        + " WHERE generation = ? AND next_sequence BETWEEN 0 AND ?"
+                        + " ORDER BY next_sequence DESC LIMIT 1";
+        return select(query, Schema::checkpoint, generation, sequence).stream().findAny();
     }
 
     @Override

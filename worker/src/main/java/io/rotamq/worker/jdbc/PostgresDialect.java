@@ -42,6 +42,21 @@ final class PostgresDialect implements Dialect {
     private static final String LOCK_SEVERAL =
             LOCK + "WHERE (SELECT set_config('lock_timeout', '2s', true)) IS NOT NULL";
 
+    // The limit keeps the plan to one lookup for each key.
+    private static final String AND_READ =
+            """
+
+            UNION ALL SELECT c.*, 0, NULL FROM unnest(?::text[], ?::bigint[]) AS k(d, g),
+              LATERAL (SELECT %s FROM {p}checkpoint
+                WHERE device = k.d AND generation = k.g LIMIT 1) AS c
+            """
+                    .formatted(Schema.CHECKPOINT);
+
+    private static final String STORE =
+            Schema.INSERT
+                    + "SELECT * FROM unnest(?::text[], ?::bigint[], ?::bigint[], ?::bytea[])"
+                    + Schema.OR_REPLACE;
+
     private static final String CREATE =
             """
             INSERT INTO {p}checkpoint (device, generation)
@@ -129,20 +144,45 @@ final class PostgresDialect implements Dialect {
     }
 
     @Override
-    public List<Schema.Locked> lock(Sql sql, List<DeviceKey> keys) {
-        String[] devices = keys.stream().map(DeviceKey::device).toArray(String[]::new);
-        long[] generations = keys.stream().mapToLong(DeviceKey::generation).toArray();
+    public List<Schema.Locked> lock(Sql sql, List<DeviceKey> keys, List<DeviceKey> read) {
+        String[] devices = devices(keys);
+        long[] generations = generations(keys);
         String timeout = Integer.toString(leaseMillis);
         String lock = limitsEveryWait || keys.size() > 1 ? LOCK_SEVERAL : LOCK;
-        List<Schema.Locked> rows = sql.query(lock, Schema::locked, timeout, devices, generations);
-        if (rows.size() == keys.size()) {
+        Object[] parameters = {timeout, devices, generations};
+        if (!read.isEmpty()) {
+            lock += AND_READ;
+            parameters =
+                    new Object[] {timeout, devices, generations, devices(read), generations(read)};
+        }
+        List<Schema.Locked> rows = sql.query(lock, Schema::locked, parameters);
+        if (rows.stream().filter(Schema.Locked::isOwned).count() == keys.size()) {
             return rows;
         }
         // New rows get their own transaction: inserting them now would break the lock order.
         sql.commit();
         sql.update(CREATE, devices, generations, timeout);
         sql.commit();
-        return sql.query(lock, Schema::locked, timeout, devices, generations);
+        return sql.query(lock, Schema::locked, parameters);
+    }
+
+    private static String[] devices(List<DeviceKey> keys) {
+        return keys.stream().map(DeviceKey::device).toArray(String[]::new);
+    }
+
+    private static long[] generations(List<DeviceKey> keys) {
+        return keys.stream().mapToLong(DeviceKey::generation).toArray();
+    }
+
+    @Override
+    public void store(Sql sql, List<Checkpoint> checkpoints) {
+        List<DeviceKey> keys = checkpoints.stream().map(Checkpoint::key).toList();
+        sql.update(
+                STORE,
+                devices(keys),
+                generations(keys),
+                checkpoints.stream().mapToLong(Checkpoint::next).toArray(),
+                checkpoints.stream().map(Checkpoint::history).toArray(byte[][]::new));
     }
 
     @Override

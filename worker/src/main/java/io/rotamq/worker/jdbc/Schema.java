@@ -19,10 +19,21 @@ final class Schema {
     static final String CHECKPOINT =
             "device, generation, next_sequence, history, parked, waiting_since, stop_reason, token";
 
+    static final String INSERT =
+            "INSERT INTO {p}checkpoint (device, generation, next_sequence, history) ";
+    static final String OR_REPLACE =
+            " ON CONFLICT (device, generation) DO UPDATE SET next_sequence ="
+                    + " excluded.next_sequence, history = excluded.history";
+
     private Schema() {}
 
     /** A checkpoint with the fencing token of its last commit, and a token for the new owner. */
-    record Locked(Checkpoint checkpoint, long storedToken, long newToken) {}
+    record Locked(Checkpoint checkpoint, long storedToken, long newToken) {
+        /** A row that was only read has no new token. */
+        boolean isOwned() {
+            return newToken != 0;
+        }
+    }
 
     /** Creates the tables, given the dialect's column types. */
     static void create(Sql sql, String name, String bytes, String serialKey) {

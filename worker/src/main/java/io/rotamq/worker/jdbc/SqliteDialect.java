@@ -46,7 +46,7 @@ final class SqliteDialect implements Dialect {
     }
 
     @Override
-    public List<Schema.Locked> lock(Sql sql, List<DeviceKey> keys) {
+    public List<Schema.Locked> lock(Sql sql, List<DeviceKey> keys, List<DeviceKey> read) {
         List<Schema.Locked> rows = new ArrayList<>();
         for (DeviceKey key : keys) {
             // Takes the write lock even if the row exists.
@@ -54,17 +54,34 @@ final class SqliteDialect implements Dialect {
                     "INSERT OR IGNORE INTO {p}checkpoint (device, generation) VALUES (?, ?)",
                     key.device(),
                     key.generation());
-            rows.addAll(
-                    sql.query(
-                            "SELECT "
-                                    + Schema.CHECKPOINT
-                                    + ", token + 1 FROM {p}checkpoint WHERE device = ? AND"
-                                    + " generation = ?",
-                            Schema::locked,
-                            key.device(),
-                            key.generation()));
+            rows.addAll(select(sql, key, "token + 1"));
         }
+        read.forEach(key -> rows.addAll(select(sql, key, "0")));
         return rows;
+    }
+
+    private static List<Schema.Locked> select(Sql sql, DeviceKey key, String newToken) {
+        return sql.query(
+                "SELECT "
+                        + Schema.CHECKPOINT
+                        + ", "
+                        + newToken
+                        + " FROM {p}checkpoint WHERE device = ? AND generation = ?",
+                Schema::locked,
+                key.device(),
+                key.generation());
+    }
+
+    @Override
+    public void store(Sql sql, List<Checkpoint> checkpoints) {
+        for (Checkpoint c : checkpoints) {
+            sql.update(
+                    Schema.INSERT + "VALUES (?, ?, ?, ?)" + Schema.OR_REPLACE,
+                    c.key().device(),
+                    c.key().generation(),
+                    c.next(),
+                    c.history());
+        }
     }
 
     @Override

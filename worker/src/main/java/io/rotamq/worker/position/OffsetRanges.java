@@ -1,147 +1,153 @@
 package io.rotamq.worker.position;
 
-import io.rotamq.worker.event.Event;
-import io.rotamq.worker.store.Checkpoint;
-import io.rotamq.worker.store.StoreException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The latest ranges of consecutive offsets that the gate of {@code rotamq work} has passed. A whole
- * partition is usually one range, so a batch of any size is remembered.
- *
- * <p>Stored as a version byte and unsigned LEB128 numbers: the latest time of a job, then for each
- * range its distance from the end of the previous one, and its length.
+ * Ranges of offsets in which a checkpoint has passed every job, each with the digest of its last
+ * job. Stored as their number, and for each its distance from the previous one, its length and the
+ * digest.
  */
-public final class OffsetRanges implements Offsets {
-    private static final byte VERSION = 2;
-    private static final int MAX_NUMBER_BYTES = 10;
+final class OffsetRanges {
+    static final int UNKNOWN_DIGEST = 0;
+    static final int MAX_NUMBER_BYTES = 10;
 
-    /**
-     * Ascending: the first offset of each range, and the offset after its last. An array, because
-     * each job of a {@code key_shared} group reads and writes all ranges of its key.
-     */
-    private long[] bounds = new long[2 * (DEPTH + 1)];
+    /** Ascending: the first offset of each range, and the offset after its last. */
+    private long[] bounds = new long[4];
 
-    private int length;
-    private long latestTime;
+    private int[] digests = new int[2];
+    private int size;
 
-    public OffsetRanges(byte[] stored) {
-        ByteBuffer bytes = ByteBuffer.wrap(stored);
-        if (!bytes.hasRemaining()) {
-            return;
+    static OffsetRanges read(ByteBuffer bytes) {
+        OffsetRanges ranges = new OffsetRanges();
+        for (long left = readNumber(bytes); left > 0; left--) {
+            long first = ranges.end() + readNumber(bytes);
+            ranges.append(first, first + readNumber(bytes), bytes.getInt());
         }
-        if (bytes.get() != VERSION) {
-            throw new StoreException("a checkpoint has a newer format: upgrade this runner", null);
-        }
-        latestTime = read(bytes);
-        for (long end = 0; bytes.hasRemaining(); ) {
-            long first = end + read(bytes);
-            end = first + read(bytes);
-            insert(length, first, end);
-        }
+        return ranges;
     }
 
-    @Override
-    public Match match(Event event, long time) {
-        long offset = event.sequence();
-        if (offset >= next()) {
-            return Match.NEW;
-        }
-        if (latestTime > 0 && time > latestTime) {
-            // No copy is newer than every job so far. The broker's disk has been rolled back
-            // without a restore, and its offsets from here on name other jobs.
-            length = boundsUpTo(offset - 1);
-            if (length % 2 == 1) {
-                bounds[length++] = offset;
-            }
-            return Match.NEW;
-        }
-        if (contains(offset)) {
-            return Match.COPY;
-        }
-        return offset < bounds[0] ? Match.FORGOTTEN : Match.OVERTAKEN;
+    int size() {
+        return size;
     }
 
-    @Override
-    public boolean contains(long offset) {
+    /** The lowest offset; 0 if there is none. */
+    long first() {
+        return size == 0 ? 0 : bounds[0];
+    }
+
+    /** The offset after the highest; 0 if there is none. */
+    long end() {
+        return size == 0 ? 0 : bounds[2 * size - 1];
+    }
+
+    boolean contains(long offset) {
         return boundsUpTo(offset) % 2 == 1;
+    }
+
+    /** The digest of the job at an offset, which only the last of a range has. */
+    int digest(long offset) {
+        int at = boundsUpTo(offset);
+        return at % 2 == 1 && bounds[at] == offset + 1 ? digests[at / 2] : UNKNOWN_DIGEST;
     }
 
     /** How many bounds are at or below the offset; odd if it lies within a range. */
     private int boundsUpTo(long offset) {
-        int count = length;
+        int count = 2 * size;
         while (count > 0 && bounds[count - 1] > offset) {
             count--;
         }
         return count;
     }
 
-    @Override
-    public void add(Event event, long time) {
-        long offset = event.sequence();
-        latestTime = Math.max(latestTime, time);
+    /**
+     * @param previous there is no job between this offset and the new one, so a range that reaches
+     *     it can go on
+     */
+    void add(long offset, long previous, int digest) {
         int at = boundsUpTo(offset);
-        // A range below the first would make the forgotten offsets between them look overtaken.
-        if (at % 2 == 1 || (at == 0 && length > 0)) {
+        if (at % 2 == 1) {
             return;
         }
-        insert(at, offset, offset + 1);
-        if (at + 2 < length && bounds[at + 2] == offset + 1) {
-            removeTwo(at + 1);
+        int range = at / 2;
+        if (range > 0 && bounds[at - 1] > previous) {
+            bounds[at - 1] = offset + 1;
+            digests[--range] = digest;
+        } else {
+            insert(range, offset, offset + 1, digest);
         }
-        if (at > 0 && bounds[at - 1] == offset) {
-            removeTwo(at - 1);
-        }
-        if (length > 2 * DEPTH) {
-            removeTwo(0);
+        if (range + 1 < size && bounds[2 * range + 2] == offset + 1) {
+            bounds[2 * range + 2] = bounds[2 * range];
+            remove(range, range + 1);
         }
     }
 
-    private void insert(int at, long first, long end) {
-        if (length == bounds.length) {
-            bounds = Arrays.copyOf(bounds, 2 * length);
+    void append(long first, long end, int digest) {
+        insert(size, first, end, digest);
+    }
+
+    /** Forgets the offsets from this one on. */
+    void truncate(long offset) {
+        int at = boundsUpTo(offset - 1);
+        size = (at + 1) / 2;
+        if (at % 2 == 1 && bounds[at] > offset) {
+            bounds[at] = offset;
+            digests[size - 1] = UNKNOWN_DIGEST;
         }
-        System.arraycopy(bounds, at, bounds, at + 2, length - at);
-        bounds[at] = first;
-        bounds[at + 1] = end;
-        length += 2;
     }
 
-    private void removeTwo(int at) {
-        length -= 2;
-        System.arraycopy(bounds, at + 2, bounds, at, length - at);
-    }
-
-    @Override
-    public long next() {
-        return length == 0 ? Checkpoint.UNKNOWN : bounds[length - 1];
-    }
-
-    @Override
-    public boolean isUnordered() {
-        return false;
-    }
-
-    @Override
-    public byte[] toBytes() {
-        ByteBuffer bytes = ByteBuffer.allocate(1 + (1 + length) * MAX_NUMBER_BYTES);
-        write(bytes.put(VERSION), latestTime);
-        for (int i = 0; i < length; i++) {
-            write(bytes, bounds[i] - (i == 0 ? 0 : bounds[i - 1]));
+    /** Takes out all ranges but the last. */
+    OffsetRanges removeOlder() {
+        OffsetRanges older = new OffsetRanges();
+        for (int i = 0; i < size - 1; i++) {
+            older.append(bounds[2 * i], bounds[2 * i + 1], digests[i]);
         }
-        return Arrays.copyOf(bytes.array(), bytes.position());
+        remove(0, older.size);
+        return older;
     }
 
-    private static void write(ByteBuffer bytes, long number) {
+    private void insert(int range, long first, long end, int digest) {
+        if (size == digests.length) {
+            bounds = Arrays.copyOf(bounds, 4 * size);
+            digests = Arrays.copyOf(digests, 2 * size);
+        }
+        System.arraycopy(bounds, 2 * range, bounds, 2 * range + 2, 2 * (size - range));
+        System.arraycopy(digests, range, digests, range + 1, size - range);
+        bounds[2 * range] = first;
+        bounds[2 * range + 1] = end;
+        digests[range] = digest;
+        size++;
+    }
+
+    private void remove(int from, int to) {
+        System.arraycopy(bounds, 2 * to, bounds, 2 * from, 2 * (size - to));
+        System.arraycopy(digests, to, digests, from, size - to);
+        size -= to - from;
+    }
+
+    int maxBytes() {
+        return MAX_NUMBER_BYTES + size * (2 * MAX_NUMBER_BYTES + Integer.BYTES);
+    }
+
+    void write(ByteBuffer bytes) {
+        writeNumber(bytes, size);
+        for (int i = 0; i < size; i++) {
+            writeNumber(bytes, bounds[2 * i] - (i == 0 ? 0 : bounds[2 * i - 1]));
+            writeNumber(bytes, bounds[2 * i + 1] - bounds[2 * i]);
+            bytes.putInt(digests[i]);
+        }
+    }
+
+    /** In unsigned LEB128. */
+    static void writeNumber(ByteBuffer bytes, long number) {
         long rest = number;
-        for (; rest >= 0x80; rest >>>= 7) {
+        for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
             bytes.put((byte) (rest | 0x80));
         }
         bytes.put((byte) rest);
     }
 
-    private static long read(ByteBuffer bytes) {
+    static long readNumber(ByteBuffer bytes) {
         long number = 0;
         for (int shift = 0; ; shift += 7) {
             byte next = bytes.get();

@@ -1,9 +1,11 @@
 package io.rotamq.worker.store;
 
+import io.rotamq.worker.annotation.Internal;
 import io.rotamq.worker.event.DeviceKey;
 import io.rotamq.worker.event.Event;
 import io.rotamq.worker.event.Message;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Exclusive ownership of some devices for one transaction, used by one thread. Closing it without a
@@ -16,6 +18,24 @@ public interface Lease<T extends Transaction> extends AutoCloseable {
 
     /** The checkpoint of an owned device, as of the start of the lease. */
     Checkpoint checkpoint(DeviceKey key);
+
+    /**
+     * Whether it has {@link #ceiling}, and {@link #commit} also stores checkpoints that it does not
+     * own. Each of those belongs to a device that it owns, which keeps other leases from it.
+     */
+    @Internal
+    default boolean reachesOtherRows() {
+        return false;
+    }
+
+    /**
+     * The checkpoint of that device with the lowest generation from the key's on, leaving out those
+     * whose {@code next} is unknown.
+     */
+    @Internal
+    default @Nullable Checkpoint ceiling(DeviceKey key) {
+        throw new UnsupportedOperationException("this store reads only what a lease owns");
+    }
 
     /** Parked records with {@code from <= sequence < to}, in ascending order. */
     List<Event> parked(DeviceKey key, long from, long to);

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A store for one process whose state is in memory too. Parked records and checkpoints end with the
@@ -21,6 +22,10 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 public final class MemoryStore implements CheckpointStore<Transaction> {
     private final Map<DeviceKey, Row> rows = new ConcurrentHashMap<>();
+
+    /** Those that were stored without being owned. */
+    private final NavigableMap<DeviceKey, Row> otherRows = new ConcurrentSkipListMap<>();
+
     private final Map<DeviceKey, NavigableMap<Long, Event>> parked = new ConcurrentHashMap<>();
     private final Map<Long, DeadLetter> deadLetters = new ConcurrentSkipListMap<>();
     private final AtomicLong counter = new AtomicLong();
@@ -156,6 +161,26 @@ public final class MemoryStore implements CheckpointStore<Transaction> {
         }
 
         @Override
+        public boolean reachesOtherRows() {
+            return true;
+        }
+
+        @Override
+        public @Nullable Checkpoint ceiling(DeviceKey key) {
+            Row exact = rows.get(key);
+            if (exact != null && exact.checkpoint.next() != Checkpoint.UNKNOWN) {
+                return exact.checkpoint;
+            }
+            DeviceKey last = new DeviceKey(key.device(), Long.MAX_VALUE);
+            for (Row row : otherRows.subMap(key, last).values()) {
+                if (row.checkpoint.next() != Checkpoint.UNKNOWN) {
+                    return row.checkpoint;
+                }
+            }
+            return null;
+        }
+
+        @Override
         public List<Event> parked(DeviceKey key, long from, long to) {
             return List.copyOf(buffer(key).subMap(from, to).values());
         }
@@ -208,13 +233,25 @@ public final class MemoryStore implements CheckpointStore<Transaction> {
 
         @Override
         public void commit(List<Checkpoint> checkpoints) {
-            for (Checkpoint checkpoint : checkpoints) {
-                row(checkpoint.key()).checkpoint = checkpoint;
+            // First what can fail.
+            List<Row> targets = checkpoints.stream().map(each -> anyRow(each.key())).toList();
+            for (int i = 0; i < targets.size(); i++) {
+                targets.get(i).checkpoint = checkpoints.get(i);
             }
             undo.clear();
             if (unparked > 0) {
                 freeMessages.release(unparked);
             }
+        }
+
+        private Row anyRow(DeviceKey key) {
+            int at = Collections.binarySearch(keys, key);
+            if (at >= 0) {
+                return owned[at];
+            }
+            Row row = rows.computeIfAbsent(key, MemoryStore.this::newRow);
+            otherRows.put(key, row);
+            return row;
         }
 
         @Override

@@ -251,14 +251,15 @@ abstract class GateContract<T extends Transaction> {
     @Test
     void aGateByPositionSkipsAReplayButLosesNoOvertakenRecord() {
         var gate = recording(Gate.streamPosition(store));
-        at(gate, "s", LongStream.range(1, 41).map(i -> 2 * i).toArray());
+        long[] offsets = LongStream.range(1, 81).map(i -> 2 * i).toArray();
+        at(gate, "s", offsets);
+        assertThat(at(gate, "s", offsets)).containsOnly(DUPLICATE);
         try (CapturedLog log = new CapturedLog()) {
-            assertThat(at(gate, "s", 2, 4)).containsOnly(STALE);
-            assertThat(at(gate, "s", 77, 77, 3))
-                    .containsExactly(COMMITTED, DUPLICATE, DEAD_LETTERED);
-            assertThat(log.lines).hasSize(2);
+            assertThat(at(gate, "s", 157, 157, 3, 3))
+                    .containsExactly(COMMITTED, DUPLICATE, COMMITTED, DUPLICATE);
+            assertThat(log.lines).hasSize(1);
         }
-        assertThat(gate.count(GateCounter.OUT_OF_ORDER)).isOne();
+        assertThat(gate.count(GateCounter.OUT_OF_ORDER)).isEqualTo(2);
     }
 
     @Test

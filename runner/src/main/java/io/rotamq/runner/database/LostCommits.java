@@ -1,0 +1,186 @@
+package io.rotamq.runner.database;
+
+import io.rotamq.runner.database.Checkpoints.Source;
+import io.rotamq.runner.handler.Outcome;
+import io.rotamq.worker.event.Event;
+import io.rotamq.worker.jdbc.JdbcStore;
+import io.rotamq.worker.position.AppliedJobs;
+import io.rotamq.worker.position.Match;
+import io.rotamq.worker.position.Progress;
+import io.rotamq.worker.store.Checkpoint;
+import io.rotamq.worker.store.Lease;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Notices that the database has gone back in time, and has the broker deliver again what it lacks.
+ * A restore or a failover loses the latest commits, so each transaction first looks for the latest
+ * jobs that are known to be committed: those that the broker names, and this runner's own last one,
+ * which jobs that were already on their way cannot name. Thread-safe.
+ */
+final class LostCommits {
+    private final JdbcStore store;
+    private final Consumer<String> log;
+
+    /** This runner's last commit in each partition. */
+    private final Map<Source, Event> own = new HashMap<>();
+
+    /** The losses whose replay has not begun. */
+    private final Map<Partition, Loss> losses = new HashMap<>();
+
+    /** With the jobs from before and after a restore of the broker, which share a cursor. */
+    private record Partition(@Nullable String stream, int index) {
+        static Partition of(PlacedJob job) {
+            return new Partition(job.job().stream(), job.source().partition());
+        }
+    }
+
+    /**
+     * A job that the database must have.
+     *
+     * @param witness a job of the same partition that is about to be written
+     */
+    record Commit(Event position, PlacedJob witness) {
+        boolean isMissingFrom(Lease<?> lease) {
+            return AppliedJobs.lacks(lease.checkpoint(position.key()), position.sequence());
+        }
+    }
+
+    /**
+     * @param from the database has every job before this offset
+     * @param certain it has none from this offset on
+     * @param progress as it was when the loss was found
+     */
+    private record Loss(long from, long certain, Progress progress) {
+        boolean isBefore(Progress now) {
+            return now.run() != progress.run() || now.cursor() > progress.cursor();
+        }
+    }
+
+    LostCommits(JdbcStore store, Consumer<String> log) {
+        this.store = store;
+        this.log = log;
+    }
+
+    /** What the transaction of these jobs must find. */
+    synchronized List<Commit> expected(List<PlacedJob> jobs, Checkpoints checkpoints) {
+        Map<Source, PlacedJob> latest = new HashMap<>();
+        jobs.forEach(job -> latest.put(job.source(), job));
+        List<Commit> commits = new ArrayList<>();
+        for (PlacedJob job : latest.values()) {
+            Event last = own.get(job.source());
+            if (last != null && last.generation() == job.position().generation()) {
+                commits.add(new Commit(last, job));
+            }
+            Progress progress = job.origin().progress();
+            for (Progress.Done done :
+                    progress == null ? List.<Progress.Done>of() : progress.done()) {
+                commits.add(new Commit(checkpoints.position(done, job.source().partition()), job));
+            }
+        }
+        return commits;
+    }
+
+    synchronized void committed(List<PlacedJob> jobs, List<Match> matches) {
+        for (int i = 0; i < jobs.size(); i++) {
+            if (matches.get(i) == Match.NEW) {
+                own.put(jobs.get(i).source(), jobs.get(i).position());
+            }
+        }
+    }
+
+    /** Finds out how far back the database has gone. */
+    void found(List<Commit> lost, boolean perKey) {
+        Map<Source, Commit> oldest = new HashMap<>();
+        for (Commit each : lost) {
+            oldest.merge(
+                    each.witness().source(),
+                    each,
+                    (a, b) -> a.position().sequence() <= b.position().sequence() ? a : b);
+        }
+        for (Commit each : oldest.values()) {
+            Event position = each.position();
+            Checkpoint furthest =
+                    store.furthest(position.generation(), position.sequence()).orElse(null);
+            long certain = furthest == null ? 0 : furthest.next();
+            // Keys advance unevenly, so only the group's position of that time is safe for all.
+            found(
+                    each,
+                    perKey && furthest != null ? AppliedJobs.position(furthest) : certain,
+                    certain);
+        }
+    }
+
+    private synchronized void found(Commit lost, long from, long certain) {
+        Source source = lost.witness().source();
+        Progress progress = lost.witness().origin().progress();
+        own.remove(source);
+        String lacks =
+                "the database has gone back in time, as after a restore or a failover: it lacks"
+                        + " finished jobs of partition "
+                        + source.partition();
+        if (progress == null) {
+            log.accept(
+                    "%s, from offset %d on. This broker's release cannot replay them by itself; use rotamq groups seek"
+                            .formatted(lacks, certain));
+            return;
+        }
+        long start = progress.firstDone() < 0 ? from : Math.max(from, progress.firstDone());
+        Partition partition = Partition.of(lost.witness());
+        Loss known = losses.get(partition);
+        if (known == null || start < known.from()) {
+            losses.put(partition, new Loss(start, certain, progress));
+            log.accept(lacks + ". Replaying the partition from offset " + start);
+        }
+    }
+
+    /**
+     * The outcomes of a batch that has jobs which were sent before their partition's replay began;
+     * null if it has none. Each of those asks for the replay, and the broker heeds the first.
+     */
+    synchronized @Nullable List<Outcome> replays(List<PlacedJob> jobs) {
+        if (losses.isEmpty()) {
+            return null;
+        }
+        List<Outcome> outcomes = new ArrayList<>(jobs.size());
+        for (PlacedJob job : jobs) {
+            Loss loss = losses.get(Partition.of(job));
+            Progress progress = job.origin().progress();
+            boolean stale = loss != null && progress != null && !loss.isBefore(progress);
+            outcomes.add(
+                    stale
+                            ? new Outcome.Replay(Objects.requireNonNull(loss).from())
+                            : Outcome.DEFERRED);
+        }
+        if (outcomes.stream().anyMatch(Outcome.Replay.class::isInstance)) {
+            return outcomes;
+        }
+        jobs.forEach(this::replayBegan);
+        return null;
+    }
+
+    private void replayBegan(PlacedJob job) {
+        Loss loss = losses.remove(Partition.of(job));
+        Progress progress = job.origin().progress();
+        if (loss == null || progress == null || progress.cursorStart() <= loss.from()) {
+            return;
+        }
+        long last = progress.cursorStart() - 1;
+        long certain = Math.max(loss.from(), loss.certain());
+        String named =
+                certain > last
+                        ? "perhaps some at offsets %d to %d".formatted(loss.from(), last)
+                        : "those at offsets %d to %d".formatted(certain, last);
+        if (loss.from() < certain && certain <= last) {
+            named += ", and perhaps some from offset %d on".formatted(loss.from());
+        }
+        log.accept(
+                "jobs stay missing from the database, because partition %d of stream %s no longer has them: %s. A group keeps finished jobs with --keep"
+                        .formatted(job.source().partition(), job.job().stream(), named));
+    }
+}
