@@ -147,6 +147,11 @@ record Failure(Kind kind, String message, String state) {
         return kind != Kind.CONTENTION && kind != Kind.INTERRUPTED && kind != Kind.UNAVAILABLE;
     }
 
+    /** Whether text could not be read as a number, a time, JSON or the like. */
+    boolean isMalformedValue() {
+        return isIn(state, "22007", "22008", "22021", "22P02", "22P05");
+    }
+
     Failure asBadJob() {
         return new Failure(Kind.BAD_JOB, message, state);
     }

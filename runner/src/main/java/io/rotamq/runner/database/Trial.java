@@ -95,9 +95,10 @@ final class Trial {
         }
     }
 
-    private void runCarefully(Connection connection, List<Job> jobs, Predicate<Job> alone)
+    private void runCarefully(Connection connection, List<Job> due, Predicate<Job> alone)
             throws SQLException {
         command(connection, "SAVEPOINT rotamq_jobs");
+        List<Job> jobs = postgres ? withoutMalformed(connection, due, alone) : due;
         int from = 0;
         for (int i = 0; i < jobs.size(); i++) {
             if (alone.test(jobs.get(i))) {
@@ -109,13 +110,60 @@ final class Trial {
         search(connection, jobs.subList(from, jobs.size()));
     }
 
+    /**
+     * A value that cannot be parsed fails whatever has run before it. So the likely jobs are first
+     * tried out of turn, each in one round trip, and rolled back.
+     */
+    private List<Job> withoutMalformed(Connection connection, List<Job> jobs, Predicate<Job> likely)
+            throws SQLException {
+        List<Job> suspects = jobs.stream().filter(likely).toList();
+        if (suspects.isEmpty()) {
+            return jobs;
+        }
+        renewed = true;
+        statement.renew();
+        String sql = "ROLLBACK TO rotamq_jobs;\n" + statement.sql();
+        try (PreparedStatement prepared = connection.prepareStatement(sql)) {
+            prepared.setQueryTimeout(seconds);
+            for (Job job : suspects) {
+                checkTime();
+                Failure failure = attemptAlone(prepared, job);
+                if (failure == null || !failure.isMalformedValue()) {
+                    break; // the rest are tried in their turn
+                }
+                failures.put(job, failure.explained(job));
+            }
+        }
+        command(connection, "ROLLBACK TO rotamq_jobs");
+        return jobs.stream().filter(job -> !failures.containsKey(job)).toList();
+    }
+
+    private @Nullable Failure attemptAlone(PreparedStatement prepared, Job job)
+            throws SQLException {
+        try {
+            bind(prepared, job);
+            prepared.execute();
+            return null;
+        } catch (SQLException e) {
+            Failure failure = Failure.of(e);
+            if (!failure.isSearchable()) {
+                throw e;
+            }
+            return failure;
+        }
+    }
+
+    private void checkTime() throws SQLException {
+        if (seconds == BATCH_SECONDS && System.nanoTime() - startedAt > MAX_SEARCH_NANOS) {
+            throw new SQLException("the batch takes too long", Failure.CANCELLED);
+        }
+    }
+
     private void search(Connection connection, List<Job> jobs) throws SQLException {
         if (jobs.isEmpty()) {
             return;
         }
-        if (seconds == BATCH_SECONDS && System.nanoTime() - startedAt > MAX_SEARCH_NANOS) {
-            throw new SQLException("the batch takes too long", Failure.CANCELLED);
-        }
+        checkTime();
         Failure failure = attempt(connection, jobs);
         if (failure == null) {
             succeeded.addAll(jobs);
@@ -159,13 +207,17 @@ final class Trial {
                 prepared.setQueryTimeout(seconds);
             }
             for (Job job : jobs) {
-                @Nullable Object[] values = statement.values(job);
-                for (int i = 0; i < values.length; i++) {
-                    prepared.setObject(i + 1, values[i]);
-                }
+                bind(prepared, job);
                 prepared.addBatch();
             }
             prepared.executeBatch();
+        }
+    }
+
+    private void bind(PreparedStatement prepared, Job job) throws SQLException {
+        @Nullable Object[] values = statement.values(job);
+        for (int i = 0; i < values.length; i++) {
+            prepared.setObject(i + 1, values[i]);
         }
     }
 
