@@ -56,6 +56,7 @@ class GrowingIT {
         cluster.launch("n2");
 
         assertWholeFromTheFirstMoment(export);
+        assertAFileAppliesOnAllNodes(export);
     }
 
     /** {@link #keepsEverythingWhenTheNodeWithTheDataStartsLast} stays in the short run. */
@@ -153,6 +154,32 @@ class GrowingIT {
             assertThat(client.receive().text()).isEqualTo("" + job);
         }
         assertThat(Cli.output("users", "list", "--admin", cluster.url("n3"))).contains("meter");
+    }
+
+    private void assertAFileAppliesOnAllNodes(String export) throws IOException {
+        String edited =
+                export.replace("partitions: 2\n", "partitions: 2\n    keep: 7d\n")
+                                .replace(
+                                        "acl:",
+                                        "streams:\n"
+                                                + "  - name: s\n"
+                                                + "    topics: [t]\n"
+                                                + "    partitions: 2\n"
+                                                + "    slots: 2\n\n"
+                                                + "acl:")
+                        + "  - topic: \"$SYS/#\"\n";
+        String file = Files.writeString(directory.resolve("groups.yaml"), edited).toString();
+
+        assertThat(Cli.output("apply", file, "--admin", cluster.url("n1")))
+                .contains("Made 3 changes");
+
+        eventually()
+                .untilAsserted(
+                        () ->
+                                assertThat(Cli.output("export", "--admin", cluster.url("n2")))
+                                        .isEqualTo(edited));
+        assertThat(Cli.output("apply", file, "--prune", "--admin", cluster.url("n2")))
+                .isEqualTo("Nothing to change.\n");
     }
 
     /** A node refuses a client while it waits for etcd or for the session. */

@@ -40,7 +40,9 @@ public record DeclarationFile(
     private static final Setting<List<RawValue.Entry>> GROUPS =
             section("groups", DeclaredGroup.SCHEMA);
     private static final Setting<List<RawValue.Entry>> STREAMS =
-            section("streams", schemaOf(StreamSettings.STREAMS).with(flagsOf(StreamOption.ALL)));
+            section(
+                    "streams",
+                    schemaOf(StreamSettings.STREAMS).with(DeclaredGroup.flagsOf(StreamOption.ALL)));
     private static final Setting<List<RawValue.Entry>> ACL =
             section("acl", schemaOf(SecuritySettings.ACL));
     private static final List<Setting<?>> SECTIONS = List.of(GROUPS, STREAMS, ACL);
@@ -55,14 +57,6 @@ public record DeclarationFile(
 
     private static Schema schemaOf(Setting<List<RawValue.Entry>> section) {
         return ((EntryListType) section.type()).entry();
-    }
-
-    /** An option may also be written as its flag is, as in {@code max-age}. */
-    static Map<String, Setting<?>> flagsOf(List<StreamOption<?>> options) {
-        Map<String, Setting<?>> flags = new HashMap<>();
-        options.forEach(
-                option -> option.flags().forEach(flag -> flags.put(flag, option.setting())));
-        return flags;
     }
 
     /** Fails at the first mistake, and names its line. */

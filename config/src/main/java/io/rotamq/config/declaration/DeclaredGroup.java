@@ -91,10 +91,18 @@ public record DeclaredGroup(
         OF_STREAM.forEach(option -> settings.add(option.setting()));
         settings.addAll(OptionSettings.of(GroupOption.OF_SUBSCRIPTIONS));
         settings.addAll(OptionSettings.of(OF_RULE));
-        Map<String, Setting<?>> aliases = DeclarationFile.flagsOf(OF_STREAM);
+        Map<String, Setting<?>> aliases = flagsOf(OF_STREAM);
         aliases.put("share", NAME);
         aliases.put("strategy", StreamOptions.typeSetting());
         return Schema.ofEntry("sharing.", settings).with(aliases);
+    }
+
+    /** An option may also be written as its flag is, as in {@code max-age}. */
+    static Map<String, Setting<?>> flagsOf(List<StreamOption<?>> options) {
+        Map<String, Setting<?>> flags = new HashMap<>();
+        options.forEach(
+                option -> option.flags().forEach(flag -> flags.put(flag, option.setting())));
+        return flags;
     }
 
     public String name() {
