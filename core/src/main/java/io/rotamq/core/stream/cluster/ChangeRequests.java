@@ -119,7 +119,8 @@ final class ChangeRequests implements ChangeNodes {
         flushing--;
     }
 
-    void sessionChanged() {
+    /** That node may have reported without knowing of this one. */
+    void sessionBegan() {
         if (flushing > 0) {
             forwarders.stream()
                     .filter(each -> !each.isIdle())

@@ -227,7 +227,9 @@ final class ClusterStream {
 
     void sessionChanged(String name, @Nullable StreamPeer next) {
         cutovers.sessionChanged();
-        changes.sessionChanged();
+        if (next != null) {
+            changes.sessionBegan();
+        }
         peers.sessionChanged(name, next);
         peersChanged();
     }
