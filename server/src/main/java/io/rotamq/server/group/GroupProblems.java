@@ -14,6 +14,7 @@ import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.formats.text.Durations;
 import io.rotamq.mqtt.topic.TopicName;
+import io.rotamq.server.stream.KeyProblems;
 import io.rotamq.server.stream.conversion.Namesakes;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,6 +86,11 @@ final class GroupProblems {
                             + argument
                             + " --state failing");
         }
+        return this;
+    }
+
+    GroupProblems unmatchedKeys() {
+        Optional.ofNullable(group.status()).flatMap(KeyProblems::unowned).ifPresent(found::add);
         return this;
     }
 

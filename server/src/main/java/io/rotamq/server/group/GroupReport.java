@@ -194,6 +194,7 @@ final class GroupReport {
                         .ofStream(durable == null ? List.of() : statuses.problems(durable))
                         .changing(connected)
                         .namesakes(groups)
+                        .unmatchedKeys()
                         .failing()
                         .progress(connected)
                         .moving(groups.streams().importProgress(group.name().subscription()))
