@@ -75,7 +75,8 @@ final class Subscription {
         }
         if (whole == null) {
             return Objects.requireNonNullElse(
-                    Packets.text(subAck, MqttProperties.REASON_STRING), "no such group");
+                            Packets.text(subAck, MqttProperties.REASON_STRING), "no such group")
+                    + AccessRule.toSubscribe(settings.source()).advice(subAck);
         }
         filter = whole;
         request(offersExplicit);

@@ -13,13 +13,16 @@ import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.TestBroker;
 import io.rotamq.testkit.process.Commands;
 import io.rotamq.workers.runner.Pool;
+import io.rotamq.workers.runner.RunningWork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.RoundRobinPartitioner;
 import org.apache.kafka.common.acl.AclOperation;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -29,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code rotamq work --kafka}. Each pool gives a job up at its first failure. */
@@ -139,6 +143,49 @@ class KafkaOutputIT {
         assertThat(pool.drain(to(kafka))).contains("0 done, 0 retried, 3 dead");
 
         pool.awaitDeadLetter("imestamp");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "CreateTime, stored, true",
+        "CreateTime, sent, false",
+        "LogAppendTime, stored, false"
+    })
+    void aBacklogOlderThanTheRetentionGetsAWarningUnlessItIsStampedAnew(
+            String type, String timestamp, boolean warns) throws Exception {
+        create("failover", Map.of("retention.ms", "1000", "message.timestamp.type", type));
+        pool.publishInTurn(1, Pool.jobs(0, 3));
+        long old = System.currentTimeMillis() + 2_100;
+        RunningWork.eventually(() -> assertThat(System.currentTimeMillis()).isGreaterThan(old));
+
+        String log = pool.drain(to(kafka), "--kafka-timestamp", timestamp);
+
+        assertThat(log).contains("3 done");
+        assertThat(log.contains("the topic " + topic + " deletes a record 1 second after"))
+                .as(log)
+                .isEqualTo(warns);
+    }
+
+    @Test
+    void aRecordThatIsStampedWhenSentHasTheJobsTimeInAHeader() throws Exception {
+        create("failover", Map.of());
+        pool.publishInTurn(1, Pool.jobs(0, 1));
+        long published = System.currentTimeMillis();
+
+        pool.drain(to(kafka), "--kafka-timestamp=sent");
+
+        ConsumerRecord<String, String> record = kafka.read(topic).getFirst();
+        String stored = new String(record.headers().lastHeader("rotamq-time").value(), UTF_8);
+        assertThat(record.timestamp()).isGreaterThan(published);
+        assertThat(Instant.parse(stored).toEpochMilli()).isLessThan(published + 20);
+    }
+
+    @Test
+    void aPartitionerThatIgnoresKeysGetsAWarning() throws Exception {
+        create("failover", Map.of());
+        String file = config("partitioner.class=" + RoundRobinPartitioner.class.getName());
+
+        assertThat(pool.drain(to(kafka), file)).containsOnlyOnce("their order is lost");
     }
 
     @Test
