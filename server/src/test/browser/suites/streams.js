@@ -180,6 +180,21 @@ test("creates a durable group and its stream in one form, keeps the input after 
   assert.equal((await api("GET", "/streams?search=pool")).total, 0);
 });
 
+test("changes a group's key and filter, and says what the change waits for", async () => {
+  await api("POST", "/groups", { share: "rekey", filter: "rekey/#", key: "topic" });
+  await api("POST", "/publish", { topic: "rekey/a", payload: "{}" });
+  await open("group", { share: "rekey", filter: "rekey/#" });
+  const entered = { "Keep order by": "json:id", "Topic filter": "rekey/+" };
+  await confirm("Change key or filter", entered, { submit: "Change" });
+  await see("The group is changing to the filter rekey/+ and the key json:id. It first finishes 1 job");
+  await checkLayout("group-changing");
+
+  await api("POST", "/group/seek?share=rekey", { to: "latest" });
+  await see("$share/rekey/rekey/+");
+  await confirm("Delete group");
+  assert.equal((await api("GET", "/streams?search=rekey")).total, 0);
+});
+
 test("creates, edits and deletes a stream, and keeps the input after a refusal", async () => {
   await open("streams");
   await button("Create stream").click();

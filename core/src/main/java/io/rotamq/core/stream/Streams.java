@@ -213,6 +213,9 @@ public final class Streams {
             Callback<SeekResult> then)
             throws StreamException {
         StreamDefinition stream = catalog.get(name);
+        if (request.replay()) {
+            ChangePlan.checkReplay(subscription(name, group));
+        }
         boolean understood = allNodesHave(SeekRequest.FEATURE_LEVEL);
         if (!understood && (request.replay() || request.dryRun())) {
             throw StreamException.conflict("a replay needs a newer RotaMQ on every node");

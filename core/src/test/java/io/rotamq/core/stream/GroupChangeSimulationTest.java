@@ -2,15 +2,19 @@ package io.rotamq.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.change.NewDefinition;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.purge.PurgeRequest;
+import io.rotamq.core.stream.seek.SeekRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,6 +39,8 @@ class GroupChangeSimulationTest {
     /** Each of these gives every device its own key, and matches all of its topics. */
     private static final List<RoutingKey> KEYS =
             List.of(new RoutingKey.TopicLevel(2), RoutingKey.BY_TOPIC);
+
+    private static final String PURGED = "d0";
 
     private static final List<String> FILTERS = List.of("orders/#", "orders/+", "orders/+/#");
 
@@ -62,6 +68,9 @@ class GroupChangeSimulationTest {
         /** Whether another group reads the first stream too. */
         private final boolean shared;
 
+        /** Whether it keeps finished jobs, and an operator replays them and purges a device. */
+        private final boolean operated;
+
         private final int answering;
         private final List<StreamClient> publishers = new ArrayList<>();
         private final List<StreamClient> workers = new ArrayList<>();
@@ -75,6 +84,7 @@ class GroupChangeSimulationTest {
         Run(boolean cluster, boolean faults, int seed) {
             this.faults = faults;
             shared = seed % 2 == 1;
+            operated = faults && seed % 3 > 0;
             random = new Random(seed * 0x9E3779B97F4A7C15L);
             world = cluster ? new StreamCluster(random) : new StreamWorld(3, 1 << 20);
             // From workers that keep up to a growing backlog.
@@ -82,7 +92,8 @@ class GroupChangeSimulationTest {
         }
 
         void play() {
-            GroupOptions options = StreamWorld.policy(0, 0);
+            GroupOptions options =
+                    StreamWorld.policy(0, 0).with(GroupOption.KEEP, operated ? 3_600_000L : 0L);
             StreamDefinition first = ChangingGroup.ownStream(1 + random.nextInt(3), options);
             world.declare(
                     shared
@@ -136,6 +147,8 @@ class GroupChangeSimulationTest {
                     join();
                 } else if (lot < 52 && faults) {
                     fail();
+                } else if (lot < 54 && operated) {
+                    operate();
                 } else if (lot < 52 + answering) {
                     open(workers).stream()
                             .filter(each -> !each.unanswered.isEmpty() && random.nextBoolean())
@@ -144,6 +157,30 @@ class GroupChangeSimulationTest {
                 } else {
                     world.step(random, lagging);
                 }
+            }
+        }
+
+        private void operate() {
+            Streams streams = world.node.streams();
+            StreamDefinition stream = ChangingGroup.stream(world.node);
+            String key = stream.key().equals(RoutingKey.BY_TOPIC) ? "orders/" + PURGED : PURGED;
+            try {
+                if (random.nextBoolean()) {
+                    streams.purge(
+                            stream.name(),
+                            Stream.partitionOf(key, stream.partitions()),
+                            new PurgeRequest(key, List.of(), 0, Long.MAX_VALUE),
+                            Callback.of(_ -> {}, _ -> {}));
+                } else {
+                    streams.move(
+                            stream.name(),
+                            ChangingGroup.group(world.node).group(),
+                            null,
+                            SeekRequest.replay(new Position.Ago(500)),
+                            Callback.of(_ -> {}, _ -> {}));
+                }
+            } catch (StreamException e) {
+                assertThat(e).hasMessageContaining("is changing");
             }
         }
 
@@ -265,6 +302,7 @@ class GroupChangeSimulationTest {
             Set<String> confirmed =
                     publishers.stream()
                             .flatMap(each -> each.confirmed.stream())
+                            .filter(each -> !operated || !each.startsWith(PURGED))
                             .collect(Collectors.toSet());
             List<String> acknowledged =
                     events.stream()
@@ -292,6 +330,7 @@ class GroupChangeSimulationTest {
                 assertThat(auditor.payloads()).doesNotHaveDuplicates().containsAll(confirmed);
             }
             assertThat(world.node.streams().catalog().streams())
+                    .filteredOn(each -> each.retention().maxAge() == 0)
                     .as("with that of the dead letters")
                     .hasSizeLessThanOrEqualTo(shared ? 3 : 2);
         }

@@ -17,6 +17,7 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.seek.SeekRequest;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
@@ -274,6 +275,19 @@ class GroupChangeTest {
                 .hasMessageContaining("collects the later jobs");
         assertThatThrownBy(() -> world.change(all -> all.with(all.get("orders").with(other))))
                 .hasMessageContaining("is leaving stream orders");
+
+        SeekRequest replay = SeekRequest.replay(Position.EARLIEST);
+        assertThatThrownBy(
+                        () ->
+                                world.node
+                                        .streams()
+                                        .move(
+                                                "orders",
+                                                group().group(),
+                                                null,
+                                                replay,
+                                                Callback.of(_ -> {}, _ -> {})))
+                .hasMessageContaining("is changing");
 
         GroupOptions next = StreamWorld.policy(0, 7);
         world.change(

@@ -156,6 +156,16 @@ public final class ChangePlan {
         complete(catalog, subscription).resolve(previous, () -> 0);
     }
 
+    /** The change could end in the middle of a replay, whose jobs would then overlap later ones. */
+    public static void checkReplay(SubscriptionDefinition group) throws StreamException {
+        if (group.change() != null) {
+            throw StreamException.conflict(
+                    group.group()
+                            + " is changing, so the jobs from before that cannot be replayed; see"
+                            + " rotamq groups show");
+        }
+    }
+
     /** Records where the earlier jobs end, unless another node has. */
     static Catalog seal(Catalog catalog, long subscription, List<Long> ends) {
         for (StreamDefinition stream : catalog.streams()) {
