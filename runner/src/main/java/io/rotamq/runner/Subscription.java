@@ -100,6 +100,10 @@ final class Subscription {
             String name = client.keyFilters().isEmpty() ? checkpointName : "";
             Packets.properties(connect).add(new UserProperty(Progress.PROPERTY, name));
         }
+        if (source.isShared()) {
+            String running = Integer.toString(settings.jobs().running());
+            Packets.properties(connect).add(new UserProperty("rotamq-concurrency", running));
+        }
         if (endpoint.password() != null) {
             LoginRenewal.offer(connect);
         }

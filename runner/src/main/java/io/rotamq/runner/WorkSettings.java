@@ -95,7 +95,12 @@ record WorkSettings(Source source, Choice choice, Client client, Jobs jobs, Dura
             Reply reply) {
         /** The most jobs that the runner holds. */
         int window() {
-            return Math.min(concurrency * Math.max(1, batch) + prefetch, 65_535);
+            return Math.min(running() + prefetch, 65_535);
+        }
+
+        /** The most jobs that it runs at once. */
+        int running() {
+            return concurrency * Math.max(1, batch);
         }
 
         boolean batches() {

@@ -10,6 +10,7 @@ import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.memory.DispatchBudget;
 import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -84,7 +85,8 @@ class TightDispatchSimulationTest {
         for (MemoryLog log : world.logs.values()) {
             if (random.nextInt(4) == 0) {
                 log.offload();
-                log.setColdTier(ColdTier.values()[random.nextInt(ColdTier.values().length)]);
+                List<ColdTier> states = List.of(ColdTier.values());
+                log.setColdTier(states.get(random.nextInt(states.size())));
             }
         }
     }

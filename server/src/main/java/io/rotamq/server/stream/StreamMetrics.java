@@ -57,6 +57,14 @@ public final class StreamMetrics implements MetricsSource {
                 "rotamq_stream_subscriptions_omitted",
                 "Durable groups without series of their own because of the cardinality limit",
                 all.size() - selected.size());
+        sink.gauge(
+                "rotamq_stream_dispatch_memory_bytes",
+                "Estimated heap of all durable groups",
+                streams.dispatchBudget().used());
+        sink.gauge(
+                "rotamq_stream_dispatch_memory_limit_bytes",
+                "The budget of heap for all durable groups",
+                streams.dispatchBudget().capacity());
     }
 
     private static void stream(MetricsSink sink, StreamStatus stream) {

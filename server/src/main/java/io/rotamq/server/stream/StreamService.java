@@ -16,6 +16,7 @@ import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.conversion.ImportProgress;
 import io.rotamq.core.stream.delay.DelayedReply;
 import io.rotamq.core.stream.delay.DelayedRequest;
+import io.rotamq.core.stream.memory.DispatchBudget;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DelayedStream;
 import io.rotamq.core.stream.model.Position;
@@ -226,6 +227,10 @@ public final class StreamService {
         found.addAll(KeyProblems.of(stream));
         found.addAll(SlotViews.problems(name, slotStatus(name)));
         return found;
+    }
+
+    DispatchBudget dispatchBudget() {
+        return streams.parking().budget();
     }
 
     @Internal

@@ -10,6 +10,7 @@ import io.rotamq.workers.trial.TrialBrokers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -43,6 +44,26 @@ class NamedPoolIT {
                         (request, _) -> request.header("Job-Attempt").equals("1") ? 500 : 200)) {
             assertThat(pool.drain(endpoint.option()))
                     .contains("working on " + pool.filter, "1 done, 1 retried");
+        }
+    }
+
+    /** The first runner would otherwise prefetch a job, and leave the second none. */
+    @Test
+    void everyPlaceOfMaxRunningGoesToAJobThatRuns() throws IOException {
+        pool.create("--key=topic-level:2", "--max-running=2");
+        try (var endpoint =
+                        new ScriptedEndpoint(
+                                (_, _) -> {
+                                    new CountDownLatch(1).await();
+                                    return 200;
+                                });
+                var _ = pool.work("--drain-timeout=0s", endpoint.option())) {
+            pool.publishInTurn(20, Pool.jobs(0, 20));
+            endpoint.awaitRequests(1);
+
+            try (var _ = pool.work("--drain-timeout=0s", endpoint.option())) {
+                endpoint.awaitRequests(2);
+            }
         }
     }
 

@@ -263,8 +263,14 @@ public final class Catalog {
      */
     public Catalog resolve(Catalog previous, LongSupplier ids) throws StreamException {
         Catalog next = new Catalog(streams.values());
+        // Looking for a topic's store takes a pass over all streams.
+        boolean storesStay = previous.streams.values().stream().allMatch(this::hasSameTopics);
         for (StreamDefinition stream : streams.values()) {
-            CatalogRules.checkStream(stream, previous.streams.get(stream.name()));
+            StreamDefinition old = previous.streams.get(stream.name());
+            if (storesStay && stream.equals(old)) {
+                continue;
+            }
+            CatalogRules.checkStream(stream, old);
             for (TopicName topic : deadLetterTopics(stream)) {
                 if (next.lacksStoreFor(topic)) {
                     next.captureDeadLetters(stream.name(), topic, stream.clientSubscriptions());
@@ -276,6 +282,10 @@ public final class Catalog {
         next.streams.replaceAll(
                 (name, stream) -> identified(stream, previous.streams.get(name), ids));
         return next;
+    }
+
+    private boolean hasSameTopics(StreamDefinition old) {
+        return find(old.name()).filter(now -> now.topics().equals(old.topics())).isPresent();
     }
 
     public static List<TopicName> deadLetterTopics(StreamDefinition stream) {
