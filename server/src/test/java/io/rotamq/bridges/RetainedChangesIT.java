@@ -5,8 +5,10 @@ import static io.rotamq.server.api.ApiBroker.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.DropReason;
+import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.WillMessage;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -31,6 +33,21 @@ class RetainedChangesIT extends RetainedFixture {
         line.refuse(false);
 
         awaitOnBothSides(Map.of("s/a", "new"));
+    }
+
+    @Test
+    void aDeletionAtQos0WhileTheBrokerStopsCrossesAfterTheRestart() throws Exception {
+        connect("out");
+        try (RawClient device = RawClient.connect(site.api().port("mqtt"))) {
+            device.connect(
+                    ConnectPacket.v5("device").will(WillMessage.of("s/online", "").retain()));
+            retain(device, "s/online", "yes", 0);
+            awaitOnBothSides(Map.of("s/online", "yes"));
+
+            site.restart();
+        }
+
+        awaitOnBothSides(Map.of());
     }
 
     /** The remote queue also holds each message whose acknowledgement the outage has lost. */
