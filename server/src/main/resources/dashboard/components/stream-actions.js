@@ -80,8 +80,8 @@ export function spreadStreamButton(stream, page) {
   );
 }
 
-/** @param {Api.Stream} stream @param {Page} page */
-export function purgeKeyButton(stream, page) {
+/** @param {Api.Stream} stream @param {() => void} done */
+export function purgeKeyButton(stream, done) {
   return actionButton({
     label: "Purge a key",
     confirm: "Purge",
@@ -102,7 +102,7 @@ export function purgeKeyButton(stream, page) {
         cursor = step["next-cursor"] ?? undefined;
         patch(outcome, notice("info", `${number(total.messages)} so far, with ${number(step.remaining)} left to scan`));
       } while (cursor);
-      page.refresh();
+      done();
       const others = `${plural(total.unfinished, "unfinished job")} and ${plural(total.letters, "dead letter")}`;
       return `Purged ${plural(total.messages, "message")}, with ${others}.`;
     },

@@ -63,6 +63,11 @@ export function streamView(page) {
   const { stream: streamName = "" } = page.params;
   const [content, details, messages] = [h("div.stack"), h("div.columns"), card("Browse a partition")];
   let browsing = false;
+  function readAgain() {
+    messages.lastElementChild?.remove();
+    browsing = false;
+    page.refresh();
+  }
   page.poll(2000, async (get) => {
     /** @type {Api.Stream} */
     const stream = await get(streamPath(streamName));
@@ -76,7 +81,7 @@ export function streamView(page) {
         createGroupButton(stream.topics[0]),
         editStreamButton(stream, page),
         spreadStreamButton(stream, page),
-        purgeKeyButton(stream, page),
+        purgeKeyButton(stream, readAgain),
         deleteStreamButton(stream),
       ),
       warnings(stream),

@@ -145,6 +145,17 @@ class RocksDbLogTest extends LogContract {
     }
 
     @Test
+    void saysThatSpaceIsShortBeforeItRefusesAppends() {
+        RocksDbLog log = Objects.requireNonNull(store).log("test");
+        assertThat(log.space()).isEqualTo(Log.Space.AMPLE);
+
+        freeBytes = RESERVE + RESERVE / 4;
+        await().until(() -> log.space() == Log.Space.SHORT);
+        freeBytes = RESERVE - 1;
+        await().until(() -> log.space() == Log.Space.NEARLY_FULL);
+    }
+
+    @Test
     void keepsLogsApart() {
         RocksDbStore both = Objects.requireNonNull(store);
         RocksDbLog log = both.log("test");

@@ -195,7 +195,8 @@ public final class MemoryLog implements Log {
                                 }));
     }
 
-    private void change(RowChange change) {
+    /** Changes the committed rows, past the owner. */
+    public void change(RowChange change) {
         switch (change) {
             case Row(byte[] key, byte[] value) -> rows.put(key.clone(), value.clone());
             case RowChange.Delete(byte[] key) -> rows.remove(key);

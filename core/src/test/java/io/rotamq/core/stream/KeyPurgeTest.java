@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
+import io.rotamq.core.port.Log;
+import io.rotamq.core.port.MemoryLog;
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
@@ -200,6 +202,23 @@ class KeyPurgeTest {
         assertThat(letters(DeadLetterRequest.Action.DISCARD, 3).decided()).hasSize(3);
         assertThat(world.deadLetters()).hasSize(1);
         restart();
+
+        assertThat(world.deadLetters()).hasSize(1);
+    }
+
+    @Test
+    void aLetterThatAnEarlierReleaseDiscardedBecomesUnreadableToo() {
+        assumeFalse(world instanceof StreamCluster, "its logs are not at hand");
+        giveUp();
+        letters(DeadLetterRequest.Action.DISCARD, 3);
+        // Such a release has stored the decision, and no mark.
+        for (MemoryLog log : world.logs.values()) {
+            log.rows(RowTable.PURGED.all())
+                    .forEach(row -> log.change(new Log.RowChange.Delete(row.key())));
+        }
+        world.crash();
+        world.pass(1_500);
+        letters(DeadLetterRequest.Action.COUNT, 0);
 
         assertThat(world.deadLetters()).hasSize(1);
     }

@@ -2,10 +2,17 @@ package io.rotamq.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.manual.Sandbox;
 import io.rotamq.server.cli.Cli;
+import io.rotamq.server.cli.Main;
 import io.rotamq.testkit.AckPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
+import io.rotamq.testkit.process.BrokerLauncher;
+import io.rotamq.testkit.process.Child;
+import io.rotamq.testkit.process.Wait;
+import io.rotamq.testkit.process.Workspace;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -109,6 +116,57 @@ class ReplayAndPurgeIT {
         assertThat(group.output("groups job NAME " + job))
                 .contains("dropped")
                 .doesNotContain("done");
+    }
+
+    @Test
+    void onATerminalASeekAsksFirstAndNoChangesNothing(@TempDir Path directory) throws IOException {
+        TestGroup group = TestGroup.pool(api, "--key topic");
+        group.publish(3, 1);
+        String seek =
+                Sandbox.quote(
+                        BrokerLauncher.forTests(Main.class)
+                                .command("groups", "seek", group.name, "0s", "--admin", api.url()));
+
+        try (Workspace workspace = new Workspace(directory)) {
+            for (String answer : List.of("n", "y")) {
+                // The program script gives its command a terminal.
+                Child terminal =
+                        workspace.spawn(
+                                answer,
+                                List.of(
+                                        "sh",
+                                        "-c",
+                                        "echo " + answer + " | script -qec \"$0\" /dev/null",
+                                        seek));
+                terminal.awaitOutput("This drops 3 unfinished jobs");
+                assertThat(terminal.awaitStatus(Wait.LIMIT)).isEqualTo(answer.equals("y") ? 0 : 1);
+                group.await("/waiting/messages", answer.equals("y") ? 0 : 3);
+            }
+        }
+    }
+
+    @Test
+    void aBackupHasTheKeptJobsAndShowsNoPurgedOne(@TempDir Path directory) {
+        TestGroup group = TestGroup.pool(api, "--key topic-level:2 --keep 7d");
+        RawClient first = group.worker("a");
+        group.publish(4, 2);
+        finish(group, first, 4);
+        group.output("streams purge NAME --key 0");
+        Path backup = directory.resolve("backup");
+        Path data = directory.resolve("restored");
+        group.output("backup " + backup);
+        Cli.output("restore", backup.toString(), "--data", data.toString());
+
+        try (ApiBroker restored = TestGroup.broker(data)) {
+            restored.call("POST", "/group/replay?share=" + group.name, "{'since':'earliest'}");
+            RawClient worker = restored.worker("b", group.subscription);
+            for (String job : List.of("job 1", "job 3")) {
+                Received delivery = worker.delivery();
+                assertThat(delivery.text()).isEqualTo(job);
+                worker.acknowledge(delivery);
+            }
+            restored.awaitValue("/group?share=" + group.name, "/waiting/messages", 0);
+        }
     }
 
     @ParameterizedTest

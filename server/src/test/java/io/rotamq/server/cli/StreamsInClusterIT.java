@@ -268,7 +268,7 @@ class StreamsInClusterIT {
     }
 
     @Test
-    void seeksAndDeletesAtAnyNode() {
+    void seeksPurgesReplaysAndDeletesAtAnyNode() {
         declare("shared", 3, "");
         publish(1, keys(30));
         join("a", 0, 10);
@@ -280,6 +280,20 @@ class StreamsInClusterIT {
 
         nodes.operator(2).streams("seek " + name + " g earliest");
         workers.await(() -> workers.seen.size() == 60);
+        workers.await(() -> subscription(0).path("lag").asInt() == 0);
+        assertThat(nodes.operator(0).streams("purge " + name + " --key k7"))
+                .contains("Purged 1 message of");
+        assertThat(
+                        StreamOperator.rotamq(
+                                        "groups",
+                                        "replay",
+                                        "$share/g/" + name + "/#",
+                                        "--since=1h",
+                                        "--admin",
+                                        nodes.operator(1).url())
+                                .text())
+                .contains("Replaying 29 finished jobs");
+        workers.await(() -> workers.seen.size() == 89);
         nodes.operator(1).streams("delete " + name);
         assertThat(nodes.operator(0).attempt("show " + name).text()).contains("there is no stream");
     }
