@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.storage.Backup;
 import io.rotamq.storage.cold.SeaweedFs;
+import io.rotamq.testkit.AckPacket;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
@@ -162,6 +163,38 @@ class ColdStreamsIT {
                                 .singleElement()
                                 .asString()
                                 .startsWith(".rotamq-marker-"));
+    }
+
+    @Test
+    void anOffloadedFailingJobHoldsUpNoOtherKeyInAnOutageAndCanBeSkipped() throws IOException {
+        restart();
+        groups("create eu-orders orders/# --key topic");
+        RawClient worker = broker.v5();
+        worker.subscribe("$share/eu-orders/orders/#", 1);
+        publish("orders/bad", 0, 1);
+        worker.send(
+                AckPacket.puback(worker.delivery().packetId())
+                        .code(0x80)
+                        .user("rotamq-settle", "retry 1h"));
+        publish("orders/good", 1, 2);
+        eventually(
+                () ->
+                        assertThat(groups("show eu-orders --json"))
+                                .containsPattern("\"parked\" *: *1"));
+        stop();
+        Files.move(archive, directory.resolve("unmounted"));
+        restart();
+
+        RawClient next = broker.v5();
+        next.subscribe("$share/eu-orders/orders/#", 1);
+        assertReceives(next, 1, 2);
+        assertThat(groups("jobs eu-orders --state failing")).contains("orders/bad");
+        groups("jobs eu-orders --skip all");
+        assertThat(groups("dead-letters eu-orders")).contains("orders/bad");
+    }
+
+    private String groups(String line) {
+        return Cli.output(("groups " + line + " --admin " + admin.url()).split(" "));
     }
 
     @Test
