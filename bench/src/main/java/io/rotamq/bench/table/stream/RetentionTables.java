@@ -22,8 +22,8 @@ public final class RetentionTables {
     public static void keep(Harness harness) throws IOException {
         harness.header("CPU", "CPU, `--keep`", "Ratio", "Rate", "Rate, `--keep`");
         String load = "stream --topic-prefix t --type key_shared";
-        Node plain = pool(harness.build().withHeap("256m").node(), "0s");
-        Node keeping = pool(harness.build().withHeap("256m").node(), "7d");
+        Node plain = pool(harness.build().withHeap("256m").node(), "bench", "0s");
+        Node keeping = pool(harness.build().withHeap("256m").node(), "bench", "7d");
         harness.warmUp(plain, load);
         harness.warmUp(keeping, load);
         List<Sample> without = new ArrayList<>();
@@ -60,7 +60,8 @@ public final class RetentionTables {
     /** Purges one of ten keys. The command prints its progress after each of these requests. */
     private static void addPurge(Harness harness, String label, Target broker) throws IOException {
         int jobs = harness.scaled(10_000_000);
-        Node node = pool(broker.nodes().getFirst(), "0s");
+        // The load that fills it has workers, in a group of another name.
+        Node node = pool(broker.nodes().getFirst(), "idle", "0s");
         harness.fill(broker, 10, jobs);
         long begun = System.nanoTime();
         long purged = 0;
@@ -71,7 +72,7 @@ public final class RetentionTables {
             JsonNode step =
                     node.request(
                             "POST",
-                            "/api/v1/streams/bench/purge",
+                            "/api/v1/streams/idle/purge",
                             cursor.isEmpty()
                                     ? "{\"key\": \"0\"}"
                                     : "{\"key\": \"0\", \"cursor\": \"" + cursor + "\"}");
@@ -83,7 +84,7 @@ public final class RetentionTables {
         double seconds = Wait.secondsSince(begun);
 
         long left =
-                node.request("GET", "/api/v1/group?share=bench", null)
+                node.request("GET", "/api/v1/group?share=idle", null)
                         .at("/waiting/messages")
                         .asLong();
         if (purged == 0 || left + purged != jobs) {
@@ -102,14 +103,14 @@ public final class RetentionTables {
         harness.row(label, jobs, purged, seconds, longest, peakKibibytes >> 10);
     }
 
-    private static Node pool(Node node, String keep) throws IOException {
+    private static Node pool(Node node, String name, String keep) throws IOException {
         node.request(
                 "POST",
                 "/api/v1/groups",
                 """
-                {"share": "bench", "filter": "t/#", "key": "topic-level:2", "keep": "%s"}
+                {"share": "%s", "filter": "t/#", "key": "topic-level:2", "keep": "%s"}
                 """
-                        .formatted(keep));
+                        .formatted(name, keep));
         return node;
     }
 }
