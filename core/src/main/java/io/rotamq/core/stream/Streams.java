@@ -57,6 +57,7 @@ public final class Streams {
     private final StreamHost host;
     private final long seed;
     private final BacklogImports imports;
+    private final PausedWorkers pausedWorkers = new PausedWorkers();
     private final RunningChanges changes;
     private final DelayedStore delayed = new DelayedStore(this);
     private final ParkingPolicy parking = new ParkingPolicy(level -> backend().allNodesHave(level));
@@ -213,6 +214,9 @@ public final class Streams {
             Callback<SeekResult> then)
             throws StreamException {
         StreamDefinition stream = catalog.get(name);
+        if (request.replay()) {
+            ChangePlan.checkReplay(subscription(name, group));
+        }
         boolean understood = allNodesHave(SeekRequest.FEATURE_LEVEL);
         if (!understood && (request.replay() || request.dryRun())) {
             throw StreamException.conflict("a replay needs a newer RotaMQ on every node");
@@ -369,6 +373,11 @@ public final class Streams {
     @Internal
     public BacklogImports imports() {
         return imports;
+    }
+
+    @Internal
+    public PausedWorkers pausedWorkers() {
+        return pausedWorkers;
     }
 
     @Internal
