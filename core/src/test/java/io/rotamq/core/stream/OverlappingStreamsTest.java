@@ -222,6 +222,19 @@ class OverlappingStreamsTest {
                 .containsExactly("orders", "orders-dead");
     }
 
+    @Test
+    void aKeyInAnArrayIsRefusedWhileANodeWouldNotFindIt() {
+        StreamCluster cluster = new StreamCluster();
+        cluster.instances.get("n3").registry.registerOlderNode(3);
+        cluster.pass(500);
+
+        assertThatThrownBy(
+                        () ->
+                                cluster.declare(
+                                        stream("meters", new RoutingKey.Json("a[0]"), "meters/#")))
+                .hasMessageContaining("an index into a JSON array needs a newer RotaMQ");
+    }
+
     private StreamDefinition definition(String name) {
         return world.node.streams().catalog().find(name).orElseThrow();
     }

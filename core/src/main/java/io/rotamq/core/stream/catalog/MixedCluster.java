@@ -24,6 +24,8 @@ public record MixedCluster(IntFunction<List<String>> nodesBelow) {
     /** An older node stores a message in only one of the streams that capture it. */
     private static final int OVERLAP_LEVEL = 3;
 
+    private static final String INDEX_NEEDS = "an index into a JSON array needs";
+
     public void check(Catalog after, Catalog before) throws StreamException {
         for (StreamDefinition next : after.streams()) {
             StreamDefinition old = before.find(next.name()).orElse(null);
@@ -38,10 +40,13 @@ public record MixedCluster(IntFunction<List<String>> nodesBelow) {
     private void checkOptions(StreamDefinition next, @Nullable StreamDefinition old)
             throws StreamException {
         if (old == null && next.key() instanceof RoutingKey.Json) {
+            int level = RoutingKeys.featureLevel(next.key());
             require(
-                    RoutingKeys.featureLevel(next.key()),
+                    level,
                     next,
-                    "a key of the form json:FIELD needs");
+                    level == JsonPath.INDEX_LEVEL
+                            ? INDEX_NEEDS
+                            : "a key of the form json:FIELD needs");
         }
         if (next.leaving().isPresent() && (old == null || old.leaving().isEmpty())) {
             require(
@@ -51,7 +56,7 @@ public record MixedCluster(IntFunction<List<String>> nodesBelow) {
         }
         if (next.gate().isOn() && (old == null || !old.gate().equals(next.gate()))) {
             if (next.gate().sources().anyMatch(FieldSource::hasIndex)) {
-                require(JsonPath.INDEX_LEVEL, next, "an index into a JSON array needs");
+                require(JsonPath.INDEX_LEVEL, next, INDEX_NEEDS);
             }
             GateOptions.Sequence sequence = next.gate().sequence();
             if (sequence != null && sequence.modulus() > 0) {
