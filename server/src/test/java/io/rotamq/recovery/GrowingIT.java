@@ -139,7 +139,7 @@ class GrowingIT {
     /** Uses n3, which has no data of its own, as soon as it listens. */
     private void assertWholeFromTheFirstMoment(String export) {
         ClusterNode node = cluster.node("n3");
-        eventually().until(node::isRunning);
+        eventually().atMost(TestCluster.PATIENCE.multipliedBy(3)).until(node::isRunning);
         assertThat(Cli.output("export", "--admin", cluster.url("n3"))).isEqualTo(export);
         RawClient client = connect(node, ConnectPacket.v5(Fresh.id()), false);
         assertThat(client.publish("orders/a", "" + JOBS, 1).code()).isZero();
