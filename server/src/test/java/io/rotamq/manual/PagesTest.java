@@ -143,6 +143,20 @@ class PagesTest {
     }
 
     @Test
+    void theMonitoringPageSaysWhatToDoForEveryAlert() {
+        String page = read(DOCS.resolve("operations/monitoring.md"));
+        String rules = read(DOCS.resolveSibling("deploy/monitoring/alerts.yaml"));
+
+        assertThat(
+                        Pattern.compile("alert: RotaMQ(\\w+)")
+                                .matcher(rules)
+                                .results()
+                                .map(alert -> alert.group(1)))
+                .isNotEmpty()
+                .allSatisfy(alert -> assertThat(page).contains("`" + alert + "`"));
+    }
+
+    @Test
     void theIndexListsEveryPage() throws IOException {
         String index = read(DOCS.resolve("README.md"));
         assertThat(pages())
