@@ -53,7 +53,7 @@ final class SetGroupCommand extends JsonApiCommand {
             names = "--wait",
             description =
                     "With a new key, filter or partitions: wait until the group has finished its"
-                        + " earlier jobs. Interrupting it does no harm.")
+                            + " earlier jobs. Interrupting it does no harm.")
     private boolean waits;
 
     SetGroupCommand(CommandContext context) {

@@ -131,8 +131,8 @@ public final class PoolText {
                 scope,
                 key.equals("client-id")
                         ? "The same id from another client identifier is a new job. To deduplicate"
-                              + " across publishers, give the group a key with rotamq groups set,"
-                              + " such as --key topic."
+                                + " across publishers, give the group a key with rotamq groups set,"
+                                + " such as --key topic."
                         : "The same id with another key is a new job. The key is chosen with --key"
                                 + " when the stream is created.");
     }

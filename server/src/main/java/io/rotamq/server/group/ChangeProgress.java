@@ -92,7 +92,7 @@ record ChangeProgress(
                     case NODES ->
                             nodes.isEmpty()
                                     ? "It goes on by itself once every partition has a leader, and"
-                                          + " its earlier jobs are stored"
+                                            + " its earlier jobs are stored"
                                     : "It waits for an answer from "
                                             + String.join(", ", nodes)
                                             + "; see rotamq cluster status";
@@ -102,7 +102,7 @@ record ChangeProgress(
                                     + argument;
                     case FAILING_JOBS ->
                             "It also waits for the jobs that are failing. List, retry or skip them"
-                                + " with rotamq groups jobs "
+                                    + " with rotamq groups jobs "
                                     + argument
                                     + " --state failing";
                     case JOBS -> "It goes on by itself when the workers have finished those";

@@ -54,7 +54,7 @@ record GroupChanges(GroupDirectory groups) {
                 && (options.containsKey("filter") || options.containsKey("partitions"))) {
             throw ApiException.badRequest(
                     "only a durable group can be given a filter or partitions. A plain one is what"
-                        + " its workers subscribe to; see rotamq groups make-durable");
+                            + " its workers subscribe to; see rotamq groups make-durable");
         }
         if (durable == null) {
             return setRule(withPatterns(name, options), true).warnings();

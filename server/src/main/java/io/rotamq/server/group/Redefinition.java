@@ -195,12 +195,12 @@ final class Redefinition {
         if (stream.gate().deduplicate() != null) {
             warnings.add(
                     "The new stream deduplicates too, but does not know the ids from before this"
-                        + " change");
+                            + " change");
         }
         if (group.get(GroupOption.KEEP) > 0) {
             warnings.add(
                     "A replay will not reach back beyond this change. The jobs from before it stay"
-                        + " in stream "
+                            + " in stream "
                             + stream.name());
         }
         if (stays && stream.subscriptions().size() == 1 && !service.isInFile(stream.name())) {

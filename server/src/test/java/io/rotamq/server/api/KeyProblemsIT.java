@@ -46,7 +46,7 @@ class KeyProblemsIT {
         assertThat(status())
                 .contains(
                         "5 of 5 recent messages in stream misspelt lack its key"
-                            + " json:values[0].deveui");
+                                + " json:values[0].deveui");
     }
 
     @Test

@@ -52,7 +52,7 @@ class RedefineGroupIT {
                 .contains(
                         named(
                                 "changing to the filter @/+/kwh and the key topic-level:2 and 4"
-                                    + " partitions"),
+                                        + " partitions"),
                         "first finishes 2 jobs",
                         "waits for a worker");
         publish("a/kwh", "3");
@@ -157,7 +157,7 @@ class RedefineGroupIT {
                         directory.resolve("rotamq.yaml"),
                         named(
                                 "streams: [{name: @, topics: ['@/#'], subscriptions: [{share: @,"
-                                    + " filter: '"
+                                        + " filter: '"
                                         + filter
                                         + "'}]}]"));
         return new ApiBroker(

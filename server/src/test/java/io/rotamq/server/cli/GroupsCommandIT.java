@@ -55,7 +55,9 @@ class GroupsCommandIT {
             assertThat(groups("list")).isZero();
 
             List<String> lines = out.toString().lines().toList();
-            assertThat(lines.get(0)).startsWith("SHARE  FILTER  STRATEGY ").endsWith("DEAD LETTERS");
+            assertThat(lines.get(0))
+                    .startsWith("SHARE  FILTER  STRATEGY ")
+                    .endsWith("DEAD LETTERS");
             assertThat(lines.get(1)).startsWith("other  x       round_robin_per_group  1 ");
             assertThat(lines.get(2)).startsWith("work   t/#     round_robin_per_group  1 ");
             assertThat(lines.get(3)).isEqualTo("2 groups");

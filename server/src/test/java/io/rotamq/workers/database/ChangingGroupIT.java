@@ -42,7 +42,7 @@ class ChangingGroupIT {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
     private static final String INSERT =
             "INSERT INTO job (device, n) SELECT j.id, j.n FROM jsonb_to_record(:payload) AS j(id"
-                + " text, n int), pg_sleep(0.003)";
+                    + " text, n int), pg_sleep(0.003)";
 
     @TempDir private Path directory;
     private final List<Integer> ports = NODES.stream().map(_ -> FreePort.take()).toList();

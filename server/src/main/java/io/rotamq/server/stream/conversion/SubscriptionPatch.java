@@ -25,7 +25,7 @@ public final class SubscriptionPatch {
         if (!next.group().equals(old.group()) || !next.start().equals(old.start())) {
             throw StreamException.invalid(
                     "share, filter and start cannot be changed here; rotamq groups set NAME"
-                        + " --filter gives a group another filter, and seek moves it");
+                            + " --filter gives a group another filter, and seek moves it");
         }
         return next.withPaused(old.paused());
     }
