@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -186,32 +187,39 @@ class RetainedStateIT extends RetainedFixture {
         RawClient far = remote.client();
         retain(far, "s/a", "old", 0);
         retain(far, "s/gone", "old", 0);
+        List<String> large = IntStream.range(0, 10).mapToObj(i -> "s/" + i).toList();
+        large.forEach(topic -> retain(far, topic, "x".repeat(900_000), 0));
         try (SmallDisk disk = SmallDisk.mount(Files.createDirectory(directory.resolve("d")), 256);
                 BrokerProcess broker =
                         disk.start(
                                 "--config=" + file,
                                 BrokerProcess.ADMINISTERED,
-                                "storage.reserve=64MiB");
+                                "storage.reserve=128MiB");
                 Admin admin = broker.admin()) {
             Supplier<RawClient> near = clientsOf(broker.port());
+            eventually(() -> assertThat(retained(near)).hasSize(large.size() + 2));
+            // These letters use up the part of the reserve that a nearly full disk gives them.
+            line.refuse(true);
+            large.forEach(topic -> retain(far, topic, "", 0));
+            disk.fill(30); // below half of the reserve, also after a flush has freed a log
+            eventually(() -> assertThat(admin.ready().text()).startsWith("degraded"));
+            line.refuse(false);
             eventually(() -> assertThat(retained(near)).containsOnlyKeys("s/a", "s/gone"));
             line.refuse(true);
             retain(far, "s/a", "", 0);
             retain(far, "s/gone", "", 0);
-            disk.fill(40);
-            eventually(() -> assertThat(admin.ready().text()).startsWith("degraded"));
             line.refuse(false);
             eventually(
                     () ->
                             assertThat(Cli.output("bridges", "show", "far", "--admin", admin.url()))
-                                    .contains("is to be deleted"));
+                                    .containsPattern("s/(a|gone) is to be deleted"));
             assertThat(retained(near)).containsOnlyKeys("s/a", "s/gone");
             retain(far, "s/a", "newer", 1);
 
             disk.empty();
 
             String letters = "rotamq_bridge_dead_letters_total{bridge=\"far\"}";
-            eventually(() -> assertThat(admin.metric(letters)).isEqualTo(2));
+            eventually(() -> assertThat(admin.metric(letters)).isEqualTo(large.size() + 2));
             eventually(() -> assertThat(retained(near)).isEqualTo(Map.of("s/a", "newer")));
         }
     }
