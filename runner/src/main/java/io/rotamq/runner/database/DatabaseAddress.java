@@ -11,6 +11,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +81,22 @@ public final class DatabaseAddress {
 
     public boolean isPostgres() {
         return postgres != null;
+    }
+
+    /**
+     * Tells this SQLite file from those of other runners, whose commits it does not have. Empty for
+     * PostgreSQL, where a failover changes the address and must still be noticed.
+     */
+    String scope() {
+        return isPostgres() ? "" : "@" + Integer.toHexString(Objects.hash(hostName(), url));
+    }
+
+    private static String hostName() {
+        try {
+            return Files.readString(Path.of("/proc/sys/kernel/hostname"));
+        } catch (IOException notLinux) {
+            return "";
+        }
     }
 
     /** The JDBC URL, without a login. */

@@ -80,7 +80,7 @@ final class DatabaseOutput implements Output, BatchWriter.Database {
 
     @Override
     public @Nullable String checkpointName() {
-        return checkpointName == null ? null : tablePrefix + ":" + checkpointName;
+        return checkpointName == null ? null : tablePrefix + ":" + checkpointName + address.scope();
     }
 
     /** Only at the start: tables that vanish later must not come back empty unnoticed. */

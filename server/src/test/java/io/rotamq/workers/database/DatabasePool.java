@@ -63,6 +63,11 @@ final class DatabasePool {
         }
     }
 
+    /** The same group with another database. */
+    DatabasePool into(String otherUrl) {
+        return new DatabasePool(name, port, admin, otherUrl);
+    }
+
     /** The same pool after its broker has been restarted. */
     DatabasePool at(int newPort, Admin newAdmin) {
         return new DatabasePool(name, newPort, closed(newAdmin), url);
