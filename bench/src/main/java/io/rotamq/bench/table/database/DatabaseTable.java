@@ -1,5 +1,6 @@
 package io.rotamq.bench.table.database;
 
+import io.rotamq.bench.measure.Build;
 import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Sample;
 import io.rotamq.bench.measure.Table;
@@ -37,53 +38,71 @@ public final class DatabaseTable implements Table {
 
     @Override
     public void measure(Harness harness) throws IOException, SQLException {
-        harness.header("Pool", "Rows", "Runner, rows/s", "Plain JDBC, rows/s", "Ratio, %");
+        harness.header(
+                "Group", "Build", "Rows", "Runner, rows/s", "Plain JDBC, rows/s", "Ratio, %");
         try (PostgresServer server = new PostgresServer(harness);
                 Connection database = DriverManager.getConnection(server.url())) {
             execute(database, "CREATE TABLE reading (time timestamptz, meter text, kwh float8)");
-            measure(harness, harness.rotamq(), server, database);
-        }
-    }
-
-    private static void measure(
-            Harness harness, Node node, PostgresServer server, Connection database)
-            throws IOException, SQLException {
-        for (String name : List.of("failover", "key_shared", "backlog", "delay")) {
-            if (!harness.wants(name)) {
-                continue;
-            }
-            String type = name.equals("key_shared") ? name : "failover";
-            try (Pool pool = new Pool(harness, node, server, database, name, type)) {
-                switch (name) {
-                    case "backlog" ->
-                            addRates(
-                                    harness,
-                                    pool,
-                                    "failover, one backlog",
-                                    harness.scaled(BACKLOG),
-                                    1);
-                    case "delay" -> addDelay(harness, pool);
-                    default -> addRates(harness, pool, type, harness.scaled(ROWS), harness.runs());
+            for (String name : List.of("failover", "key_shared", "backlog", "delay")) {
+                if (harness.wants(name)) {
+                    measure(harness, name, server, database);
                 }
             }
         }
     }
 
-    private static void addRates(Harness harness, Pool pool, String label, int rows, int runs)
+    private static void measure(
+            Harness harness, String name, PostgresServer server, Connection database)
             throws IOException, SQLException {
-        pool.drain(harness.scaled(ROWS));
-        insertPlainly(pool.database, harness.scaled(ROWS));
-        List<Turn> turns = new ArrayList<>();
-        for (int run = 0; run < runs; run++) {
-            turns.add(new Turn(pool.drain(rows), insertPlainly(pool.database, rows)));
-            harness.progress("  " + label + ": " + turns.getLast());
+        String type = name.equals("key_shared") ? name : "failover";
+        List<Pool> pools = new ArrayList<>();
+        try {
+            for (Build build : harness.builds()) {
+                pools.add(new Pool(harness, build, server, database, name, type));
+            }
+            switch (name) {
+                case "backlog" ->
+                        addRates(
+                                harness,
+                                pools,
+                                "failover, one backlog",
+                                harness.scaled(BACKLOG),
+                                1);
+                case "delay" -> addDelay(harness, pools.getFirst());
+                default -> addRates(harness, pools, type, harness.scaled(ROWS), harness.runs());
+            }
+        } finally {
+            for (Pool pool : pools) {
+                pool.close();
+            }
         }
-        harness.row(
-                label,
-                rows,
-                Sample.median(turns, Turn::runner),
-                Sample.median(turns, Turn::jdbc),
-                Sample.median(turns, turn -> 100 * turn.runner() / turn.jdbc()));
+    }
+
+    private static void addRates(
+            Harness harness, List<Pool> pools, String label, int rows, int runs)
+            throws IOException, SQLException {
+        for (Pool pool : pools) {
+            pool.drain(harness.scaled(ROWS));
+        }
+        Connection database = pools.getFirst().database;
+        insertPlainly(database, harness.scaled(ROWS));
+        for (int run = 0; run < runs; run++) {
+            double jdbc = insertPlainly(database, rows);
+            for (Pool pool : pools) {
+                pool.turns.add(new Turn(pool.drain(rows), jdbc));
+                harness.progress(
+                        "  " + label + ", " + pool.node.name() + ": " + pool.turns.getLast());
+            }
+        }
+        for (Pool pool : pools) {
+            harness.row(
+                    label,
+                    pool.node.name(),
+                    rows,
+                    Sample.median(pool.turns, Turn::runner),
+                    Sample.median(pool.turns, Turn::jdbc),
+                    Sample.median(pool.turns, turn -> 100 * turn.runner() / turn.jdbc()));
+        }
     }
 
     private static void addDelay(Harness harness, Pool pool) throws IOException, SQLException {
@@ -144,27 +163,28 @@ public final class DatabaseTable implements Table {
         }
     }
 
-    /** A pool as the guide creates it, with its runner. */
+    /** A pool as the guide creates it, with its broker and runner. */
     private static final class Pool implements AutoCloseable {
         final Connection database;
         final Meters meters;
+        final Node node;
+        final List<Turn> turns = new ArrayList<>();
 
-        private final Node node;
         private final String path;
         private final Child runner;
 
         Pool(
                 Harness harness,
-                Node node,
+                Build build,
                 PostgresServer server,
                 Connection database,
                 String name,
                 String type)
                 throws IOException {
-            this.node = node;
+            node = build.node();
             this.database = database;
             path = "/api/v1/streams/" + name + "/subscriptions/" + name;
-            var launcher = harness.build().launcher().withJavaOptions(List.of("-Xmx128m"));
+            var launcher = build.launcher().withJavaOptions(List.of("-Xmx128m"));
             String create =
                     "groups create %1$s %1$s/# --key topic-level:2 --type %2$s --max-inflight 1000"
                             .formatted(name, type);
@@ -216,6 +236,7 @@ public final class DatabaseTable implements Table {
         public void close() throws IOException {
             meters.close();
             runner.kill();
+            node.wipe();
         }
     }
 }
