@@ -46,6 +46,7 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
     private @Nullable Accepted accepted;
     private @Nullable Terms terms;
     private @Nullable Future<?> timer;
+    private @Nullable String checkpointName;
 
     /** Set once the runner has begun to leave. */
     private @Nullable Kind leaving;
@@ -96,7 +97,8 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
      */
     void start(Connection opened, Endpoint endpoint, boolean resume) {
         connection = opened;
-        send(Subscription.connect(settings, endpoint, resume, dispatcher.checkpointName()));
+        checkpointName = dispatcher.checkpointName();
+        send(Subscription.connect(settings, endpoint, resume, checkpointName));
         awaitSubAck(0);
     }
 
@@ -183,8 +185,7 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
         }
         limitReading();
         if (leaving == null && dispatcher.pause.isOn() && status.running == 0 && takesJobsBack()) {
-            leaving = Kind.PAUSED;
-            dispatcher.leaving(true);
+            leaveAsPaused();
         }
         if (leaving == null || accepted().subscription().isPending()) {
             return;
@@ -204,6 +205,11 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
         } else if (keepAlive.arePingsAnswered()) {
             disconnect();
         }
+    }
+
+    private void leaveAsPaused() {
+        leaving = Kind.PAUSED;
+        dispatcher.leaving(true);
     }
 
     /** Leaves normally, so that the broker returns the remaining jobs without blaming them. */
@@ -321,6 +327,10 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
             status.subscribed = true;
             status.explicit = terms.explicit();
             listener.subscribed(subscription);
+        }
+        if (before == null && !Objects.equals(checkpointName, dispatcher.checkpointName())) {
+            // The database was first reached after the CONNECT, which should have named it.
+            leaveAsPaused();
         }
         if (before == null && settings.source().untilEmpty()) {
             askIfEmpty();

@@ -11,7 +11,6 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
@@ -81,22 +80,6 @@ public final class DatabaseAddress {
 
     public boolean isPostgres() {
         return postgres != null;
-    }
-
-    /**
-     * Tells this SQLite file from those of other runners, whose commits it does not have. Empty for
-     * PostgreSQL, where a failover changes the address and must still be noticed.
-     */
-    String scope() {
-        return isPostgres() ? "" : "@" + Integer.toHexString(Objects.hash(hostName(), url));
-    }
-
-    private static String hostName() {
-        try {
-            return Files.readString(Path.of("/proc/sys/kernel/hostname"));
-        } catch (IOException notLinux) {
-            return "";
-        }
     }
 
     /** The JDBC URL, without a login. */

@@ -31,7 +31,10 @@ final class DatabaseOutput implements Output, BatchWriter.Database {
     private final String tablePrefix;
     private final StoreLog storeLog;
     private final boolean needsDetails;
-    private volatile boolean hasTables;
+
+    /** How the broker knows these checkpoints. Empty until the database has been reached. */
+    private volatile String qualifiedName = "";
+
     private volatile @Nullable Writer writer;
 
     /**
@@ -62,7 +65,7 @@ final class DatabaseOutput implements Output, BatchWriter.Database {
         return interruptibly(
                 () -> {
                     String problem = problem();
-                    return problem != null || checkpointName == null || hasTables
+                    return problem != null || checkpointName == null || !qualifiedName.isEmpty()
                             ? problem
                             : createTables();
                 });
@@ -80,14 +83,16 @@ final class DatabaseOutput implements Output, BatchWriter.Database {
 
     @Override
     public @Nullable String checkpointName() {
-        return checkpointName == null ? null : tablePrefix + ":" + checkpointName + address.scope();
+        return checkpointName == null ? null : qualifiedName;
     }
 
     /** Only at the start: tables that vanish later must not come back empty unnoticed. */
     private @Nullable String createTables() {
         try {
             store.createSchema();
-            hasTables = true;
+            qualifiedName =
+                    "%s:%s@%x"
+                            .formatted(tablePrefix, checkpointName, DatabaseId.of(store, address));
             return null;
         } catch (StoreException e) {
             return "cannot create the tables for checkpoints: " + cause(Failure.of(e));

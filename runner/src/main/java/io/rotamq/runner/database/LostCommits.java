@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * which jobs that were already on their way cannot name. Thread-safe.
  */
 final class LostCommits {
+    /** In a minute and a partition. No database is restored so often. */
+    private static final int MAX_REPLAYS = 10;
+
     private final JdbcStore store;
     private final Consumer<String> log;
 
@@ -32,6 +36,14 @@ final class LostCommits {
 
     /** The losses whose replay has not begun. */
     private final Map<Partition, Loss> losses = new HashMap<>();
+
+    /** When each partition's replays of the last minute began, by {@link System#nanoTime}. */
+    private final Map<Partition, List<Long>> recentReplays = new HashMap<>();
+
+    /**
+     * Another runner writes to a copy of this database, so the broker names that one's jobs too.
+     */
+    private boolean hasCopy;
 
     /** With the jobs from before and after a restore of the broker, which share a cursor. */
     private record Partition(@Nullable String stream, int index) {
@@ -79,7 +91,7 @@ final class LostCommits {
             }
             Progress progress = job.origin().progress();
             for (Progress.Done done :
-                    progress == null ? List.<Progress.Done>of() : progress.done()) {
+                    progress == null || hasCopy ? List.<Progress.Done>of() : progress.done()) {
                 commits.add(new Commit(checkpoints.position(done, job.source().partition()), job));
             }
         }
@@ -164,10 +176,28 @@ final class LostCommits {
         return null;
     }
 
+    private void countReplay(Partition partition) {
+        long now = System.nanoTime();
+        List<Long> recent = recentReplays.computeIfAbsent(partition, _ -> new ArrayList<>());
+        recent.removeIf(began -> now - began > TimeUnit.MINUTES.toNanos(1));
+        recent.add(now);
+        if (recent.size() >= MAX_REPLAYS && !hasCopy) {
+            hasCopy = true;
+            log.accept(
+                    "the database keeps lacking finished jobs, so another runner must be writing to"
+                            + " a copy of it. From now on, only this runner's own commits are"
+                            + " checked. Give each copy a --checkpoint NAME of its own");
+        }
+    }
+
     private void replayBegan(PlacedJob job) {
         Loss loss = losses.remove(Partition.of(job));
+        if (loss == null) {
+            return;
+        }
+        countReplay(Partition.of(job));
         Progress progress = job.origin().progress();
-        if (loss == null || progress == null || progress.cursorStart() <= loss.from()) {
+        if (progress == null || progress.cursorStart() <= loss.from()) {
             return;
         }
         long last = progress.cursorStart() - 1;

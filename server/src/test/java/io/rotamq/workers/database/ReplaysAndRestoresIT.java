@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.testkit.ClusterNode;
 import io.rotamq.testkit.TestBroker;
 import io.rotamq.testkit.TestCluster;
+import io.rotamq.worker.jdbc.JdbcStore;
 import io.rotamq.worker.testkit.Fixtures;
 import io.rotamq.worker.testkit.Postgres;
 import io.rotamq.workers.runner.RunningWork;
@@ -143,6 +144,80 @@ class ReplaysAndRestoresIT {
             pool.awaitNoLag();
         }
         assertThat(pool.jobs()).hasSize(20).contains(jobs(20, 30));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"failover", "key_shared"})
+    void runnersWithDatabasesOfTheirOwnDoNotReplayEachOthersJobs(String type) throws Exception {
+        DatabasePool first = pool().create(type);
+        DatabasePool second = first.into(Postgres.shared().newSchema()).execute(TABLE);
+
+        first.publish("a1", "b1");
+        first.drain(INSERT);
+        first.publish("b2");
+        second.drain(INSERT);
+        first.publish("a2");
+        first.drain(INSERT);
+
+        assertThat(first.jobs()).containsExactlyInAnyOrder("a1", "b1", "a2");
+        assertThat(second.jobs()).containsExactly("b2");
+    }
+
+    /** As a dump that is restored in another place. */
+    private static DatabasePool copyOf(DatabasePool pool) throws Exception {
+        DatabasePool copy = pool.into(Postgres.shared().newSchema()).execute(TABLE);
+        JdbcStore.open(copy.url).close();
+        String schema = pool.column("SELECT current_schema()").getFirst();
+        return copy.execute("INSERT INTO job TABLE " + schema + ".job")
+                .execute("INSERT INTO rotamq_checkpoint TABLE " + schema + ".rotamq_checkpoint");
+    }
+
+    @Test
+    void aDumpThatIsRestoredElsewhereGetsTheRowsThatItLacks() throws Exception {
+        DatabasePool pool = pool().create("key_shared");
+        pool.publish(jobs(0, 10));
+        pool.drain(INSERT);
+        DatabasePool restored = copyOf(pool);
+        pool.publish(jobs(10, 20));
+        pool.drain(INSERT);
+
+        pool.publish(jobs(20, 21));
+        restored.drain(INSERT);
+
+        assertThat(restored.jobs()).containsExactlyInAnyOrder(jobs(0, 21));
+    }
+
+    @Test
+    void aRestoreFromBeforeTheFirstCheckpointIsNoticed() throws Exception {
+        DatabasePool pool = pool().create("failover");
+        pool.publish(jobs(0, 10));
+        pool.drain(INSERT);
+
+        pool.execute("TRUNCATE job, rotamq_checkpoint").publish(jobs(10, 11));
+        pool.drain(INSERT);
+
+        assertThat(pool.jobs()).containsExactly(jobs(0, 11));
+    }
+
+    @Test
+    void runnersOnTwoCopiesOfADatabaseStopReplayingAndSayWhy() throws Exception {
+        DatabasePool pool = pool().create("key_shared");
+        pool.drain(INSERT);
+        DatabasePool copy = copyOf(pool);
+        String[] jobs =
+                IntStream.range(0, 1_000)
+                        .mapToObj(n -> (char) ('a' + n % 26) + "" + n)
+                        .toArray(String[]::new);
+        try (RunningWork one = pool.work(INSERT);
+                RunningWork other = copy.work(INSERT)) {
+            one.awaitLog("working on");
+            other.awaitLog("working on");
+            pool.publish(jobs);
+            pool.awaitNoLag();
+
+            assertThat(one.log() + other.log()).contains("writing to a copy of it");
+        }
+        assertThat(Stream.concat(pool.jobs().stream(), copy.jobs().stream())).contains(jobs);
     }
 
     @Test
