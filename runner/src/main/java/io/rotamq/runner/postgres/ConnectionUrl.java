@@ -98,7 +98,7 @@ final class ConnectionUrl {
         if (jdbc) {
             parameters.addFirst(Map.entry("sslmode", "verify-full"));
         } else {
-            parameters.add(Map.entry("sslmode", "require"));
+            parameters.add(Map.entry("ssl", "true"));
         }
     }
 

@@ -39,7 +39,7 @@ final class Limitations {
 
     /** The driver reads these only where it opens the connection itself. */
     private static final List<String> DRIVER_TRANSPORT =
-            List.of("localSocketAddress", "sslhostnameverifier", "sslpasswordcallback");
+            List.of("sslhostnameverifier", "sslpasswordcallback");
 
     private Limitations() {}
 
@@ -60,6 +60,12 @@ final class Limitations {
 
     static List<String> warnings(Parameters given) {
         List<String> warnings = new ArrayList<>();
+        if (given.hasSslShorthand()) {
+            // In a JDBC URL, the same words ask for every check.
+            warnings.add(
+                    "ssl=true encrypts, but does not check the database's host name; write"
+                            + " sslmode=verify-full or sslmode=require");
+        }
         withoutEffect(given)
                 .forEach(each -> warnings.add("the database parameter " + each + " has no effect"));
         for (Keyword each :

@@ -34,6 +34,7 @@ final class Parameters {
     private final Map<Keyword, String> values = new EnumMap<>(Keyword.class);
     private final Map<String, String> ofDriver = new HashMap<>();
     private final Environment environment;
+    private boolean sslShorthand;
 
     private Parameters(Environment environment) {
         this.environment = environment;
@@ -81,6 +82,12 @@ final class Parameters {
         }
         boolean on = Tokens.bool(value).orElse(false);
         switch (name) {
+            case "ssl" -> {
+                if (on && !values.containsKey(Keyword.SSLMODE)) {
+                    sslShorthand = true;
+                    fill(Keyword.SSLMODE, "require");
+                }
+            }
             case "requiressl" -> fill(Keyword.SSLMODE, on ? "require" : "prefer");
             case "tcpKeepAlive" -> fill(Keyword.KEEPALIVES, on ? "1" : "0");
             case "loadBalanceHosts" -> fill(Keyword.LOAD_BALANCE_HOSTS, on ? "random" : "disable");
@@ -135,6 +142,11 @@ final class Parameters {
     Path file(Keyword keyword, String inHome) {
         String named = get(keyword);
         return named == null ? environment.inHome(inHome) : Path.of(named);
+    }
+
+    /** Whether {@code ssl=true} has set {@code sslmode} to {@code require}. */
+    boolean hasSslShorthand() {
+        return sslShorthand;
     }
 
     String user() {

@@ -1,6 +1,7 @@
 package io.rotamq.runner.postgres;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketOption;
@@ -89,6 +90,10 @@ final class Sockets {
 
     private void connect(Socket socket, SocketAddress address) throws IOException {
         if (!socket.isConnected()) {
+            String local = given.ofDriver().get("localSocketAddress");
+            if (local != null) {
+                socket.bind(new InetSocketAddress(local, 0));
+            }
             socket.connect(address, connectSeconds * 1000);
         }
         socket.setTcpNoDelay(true);

@@ -2,8 +2,12 @@ package io.rotamq.runner.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -101,6 +105,32 @@ class DatabaseAddressTest {
                 .singleElement()
                 .asString()
                 .contains(parameter.replaceFirst("=.*", ""));
+    }
+
+    @Test
+    void warnsThatSslTrueChecksLessThanInAJdbcUrl(@TempDir Path home) {
+        Map<String, String> variables = Map.of("HOME", home.toString());
+        assertThat(DatabaseAddress.parse("postgresql://db?ssl=true", variables).warnings())
+                .singleElement()
+                .asString()
+                .contains("sslmode=verify-full");
+        assertThat(DatabaseAddress.parse("jdbc:postgresql://db?ssl=true", variables).warnings())
+                .isEmpty();
+    }
+
+    @Test
+    void connectsFromTheDriversLocalSocketAddress() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+            String url =
+                    "jdbc:postgresql://127.0.0.1:%d/db?localSocketAddress=127.0.0.2&loginTimeout=1"
+                            .formatted(silent.getLocalPort());
+            assertThatThrownBy(DatabaseAddress.parse(url, Map.of())::connect)
+                    .hasMessageContaining("cannot connect");
+
+            try (Socket client = silent.accept()) {
+                assertThat(client.getInetAddress().getHostAddress()).isEqualTo("127.0.0.2");
+            }
+        }
     }
 
     @Test
