@@ -2,7 +2,7 @@ paths:
   /api/v1/acl:
     get:
       operationId: listAclRules
-      summary: List the ACL rules in the order in which they decide
+      summary: List the access rules in the order in which they decide
       x-answer:
         type: object
         required: [items, otherwise, warnings]

@@ -30,7 +30,7 @@ components:
         delay: {type: integer, description: "Seconds, for $delayed/SECONDS/TOPIC. The other fields then describe TOPIC."}
         ingress: {type: string, description: The node at which the publish is taken to arrive.}
         text: {type: string}
-        deliveries: {type: array, description: Copies by plain subscriptions., items: {$ref: "#/components/schemas/ExpectedDelivery"}}
+        deliveries: {type: array, description: Copies by non-shared subscriptions., items: {$ref: "#/components/schemas/ExpectedDelivery"}}
         groups: {type: array, items: {$ref: "#/components/schemas/GroupExplanation"}}
         subscribers:
           type: array

@@ -45,7 +45,7 @@ components:
       required: [time, backlog, sent]
       properties:
         time: {type: integer, description: Epoch milliseconds.}
-        backlog: {type: integer, description: Includes the lag of durable groups.}
+        backlog: {type: integer, description: Includes the backlogs of durable groups.}
         sent: {type: number}
         failed: {type: number, description: Attempts that workers rejected or did not answer in time. Absent while a node runs an earlier release.}
         job-seconds: {type: number, description: "The recent mean time of a group's jobs, if it was working."}

@@ -59,7 +59,7 @@ components:
         version: {type: string}
         connections: {type: integer}
         sessions: {type: integer}
-        backlog: {type: integer, description: Includes the lag of durable groups.}
+        backlog: {type: integer, description: Includes the backlogs of durable groups.}
         memory-bytes: {type: integer}
         memory-limit: {type: integer}
         disk-bytes: {type: [integer, "null"], description: Queued messages that were moved to disk.}

@@ -88,7 +88,7 @@ components:
         type: {type: string, enum: [connect, publish, match, exclude, queue, choose, forward, receive, send, ack, return, drop, refuse, disconnect,
                                     dead_letter, delay, release, cancel, gate, bridge]}
         text: {type: string}
-        message: {type: string, description: The same for all copies; STREAM/PARTITION/OFFSET for a record of a stream.}
+        message: {type: string, description: The same for all copies; STREAM/PARTITION/OFFSET for a message in a stream.}
         job: {type: string, description: "The id of a durable group's job, which a redrive does not change."}
         topic: {type: string}
         publisher: {type: string}

@@ -262,7 +262,7 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
     }
 
     private static String peerLimitProblem(List<String> peers) {
-        return "plain subscribers at %s get nothing that is published here (groups do): more than %d other nodes"
+        return "non-shared subscriptions at %s get nothing that is published here (groups do): more than %d other nodes"
                 .formatted(String.join(", ", peers), Cluster.MAXIMUM_PEERS);
     }
 
@@ -438,7 +438,8 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
                 status.peers().stream().filter(Peer::reachable).count());
         sink.gauge(
                 "peers_beyond",
-                "Other nodes whose plain subscribers get nothing from here, for there are too many",
+                "Other nodes whose non-shared subscriptions get nothing from here, for there are"
+                    + " too many",
                 status.peers().stream().filter(Peer::overPeerLimit).count());
         sink.gauge(
                 "facts_not_held",

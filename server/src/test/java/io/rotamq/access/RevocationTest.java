@@ -149,7 +149,7 @@ class RevocationTest {
         admin.subscribe("$share/billing/north/jobs", 1);
 
         broker.reload("{topic: '$share/billing/#', permission: deny}, " + OWN);
-        log.awaitLine("subscription_revoked", "denied by ACL rule 3");
+        log.awaitLine("subscription_revoked", "denied by access rule 3");
         assertThat(
                         north.trySubscribe(
                                         SubscribePacket.id(9)

@@ -274,7 +274,7 @@ class FaultyRemoteIT {
             }
 
             remote.next().accept("").send(burst.toArray());
-            site.awaitText("/problem", "the backlog of a share group is full");
+            site.awaitText("/problem", "the backlog of a group is full");
 
             assertThat(worker.receive(4)).map(Received::text).containsExactly("1", "2", "3", "4");
             assertThat(watcher.receive(5))

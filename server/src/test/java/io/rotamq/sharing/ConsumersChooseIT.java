@@ -89,7 +89,7 @@ class ConsumersChooseIT {
 
         member(TYPE, "key_shared");
         member(TYPE, "key_shared", KEY, "Topic-Level:2");
-        assertRefused("key is topic-level:2: an earlier member chose", KEY, "topic");
+        assertRefused("key is topic-level:2: an earlier worker chose", KEY, "topic");
         assertRefused("the group is key_shared, not failover", TYPE, "failover");
         assertThat(broker.v5().trySubscribe(SubscribePacket.id(1).filter(group, 0)).code())
                 .isEqualTo(CONFLICT);

@@ -27,7 +27,7 @@ final class AdmissionRace {
     private static final Refused UNCONFIRMED =
             new Refused(
                     ReasonCode.QUOTA_EXCEEDED,
-                    "the cluster has not confirmed that no other consumer came first; try again");
+                    "the cluster has not confirmed that no other worker came first; try again");
 
     private record Entrant(int position, Applicant applicant, Member member) {}
 

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * members of other nodes can change during a call.
  */
 record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) {
-    private static final String OCCUPIED = "the group is exclusive and has its member";
+    private static final String OCCUPIED = "the group is exclusive and has its worker";
     private static final String NEEDS_ACKNOWLEDGEMENTS =
             "the group keeps order by acknowledgements (key_shared): subscribe with QoS 1 or 2";
 
@@ -115,7 +115,7 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
             return new Refused(
                     ReasonCode.QUOTA_EXCEEDED,
                     settings.maximumMembers() == 1
-                            ? "the group has as many members as it may: 1"
+                            ? "the group has as many workers as it may: 1"
                             : OCCUPIED);
         }
         return new Accepted(choice, first, cluster != null && (chooses || exclusive));
@@ -195,7 +195,7 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
                                                 .toLowerCase(Locale.ROOT),
                                         asked.type().label())
                         : "the group's key is " + RoutingKeyText.of(settings.choice().key());
-        String why = choice == null ? "its members joined it so" : "an earlier member chose that";
+        String why = choice == null ? "its workers joined it so" : "an earlier worker chose that";
         return inForce + ": " + (named ? "an operator's rule says so" : why);
     }
 

@@ -151,7 +151,7 @@ final class GroupJoins {
             case GROUP_FULL ->
                     new Answer(
                             ReasonCode.QUOTA_EXCEEDED,
-                            "the group has as many members as it may: "
+                            "the group has as many workers as it may: "
                                     + admission.routes().settingsOf(filter).maximumMembers());
         };
     }

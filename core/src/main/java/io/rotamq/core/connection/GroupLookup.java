@@ -191,11 +191,11 @@ final class GroupLookup {
         String reason;
         if (unknown) {
             reason =
-                    "there is no pool %s; rotamq groups lists them, and rotamq groups create makes one"
+                    "there is no durable group %s; rotamq groups lists them, and rotamq groups create makes one"
                             .formatted(quoted(name));
         } else if (allowed.isEmpty()) {
             code = ReasonCode.NOT_AUTHORIZED;
-            reason = "this client may not subscribe to the pool " + quoted(name);
+            reason = "this client may not subscribe to the group " + quoted(name);
         } else {
             List<String> some =
                     allowed.stream()
@@ -204,7 +204,7 @@ final class GroupLookup {
                             .limit(MAX_NAMED_GROUPS)
                             .toList();
             reason =
-                    "%d pools are named %s; give one of their filters, such as %s"
+                    "%d durable groups are named %s; give one of their filters, such as %s"
                             .formatted(allowed.size(), quoted(name), String.join(" or ", some));
         }
         return notFound(code, reason);

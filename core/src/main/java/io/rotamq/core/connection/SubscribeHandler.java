@@ -41,7 +41,7 @@ public final class SubscribeHandler {
     private static final List<ReasonCode> GRANTED =
             List.of(ReasonCode.SUCCESS, ReasonCode.GRANTED_QOS_1, ReasonCode.GRANTED_QOS_2);
 
-    private static final String NOT_STORED = "the durable subscription could not be stored";
+    private static final String NOT_STORED = "the durable group could not be stored";
     private static final int MAX_POSTPONED = 256;
 
     private final EventLoop loop;

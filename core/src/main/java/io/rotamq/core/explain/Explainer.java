@@ -156,7 +156,8 @@ public final class Explainer {
                     new Exclusion(
                             DropReason.NOT_AUTHORIZED.label(),
                             null,
-                            "the ACL refuses the client a subscription to this topic: " + why));
+                            "the access rules refuse the client a subscription to this topic: "
+                                    + why));
         }
         return new SessionExplanation(session.isOnline(), deliveries, shared, excluded);
     }

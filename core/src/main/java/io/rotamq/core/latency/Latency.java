@@ -6,7 +6,7 @@ import java.util.Locale;
 public enum Latency {
     DELIVERY(
             "Time from a message's arrival at this node to its first PUBLISH to a subscriber,"
-                    + " without retained replays and durable subscriptions"),
+                    + " without retained replays and the jobs of durable groups"),
     ACK("Time from a PUBLISH to the subscriber's PUBACK or PUBCOMP"),
     COMMIT("Time from submitting a batch of session records to the store to its commit");
 

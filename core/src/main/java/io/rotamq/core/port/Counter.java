@@ -33,7 +33,8 @@ public enum Counter {
     LATE_ACKS("late_acks", "Acknowledgements for deliveries that are no longer in flight"),
     WILLS_PUBLISHED("wills_published", "Will messages published"),
     CLUSTER_DIRECTED("cluster_directed", "Group messages sent to workers on other nodes"),
-    CLUSTER_PLAIN("cluster_plain", "Messages sent to other nodes for their plain subscribers"),
+    CLUSTER_PLAIN(
+            "cluster_plain", "Messages sent to other nodes for their non-shared subscriptions"),
     CLUSTER_ARRIVED("cluster_arrived", "Messages that other nodes sent, repeats excluded"),
     CLUSTER_REPEATED("cluster_repeated", "Messages that other nodes sent again"),
     CLUSTER_RETAINED(

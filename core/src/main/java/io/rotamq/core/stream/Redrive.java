@@ -239,7 +239,7 @@ public final class Redrive implements DeadLetterQueue.Groups {
                     then.failed(
                             StreamException.conflict(
                                     group
-                                            + " has no member that could take a message; start a"
+                                            + " has no worker that could take a message; start a"
                                             + " worker, or make the group durable. The dead letters"
                                             + " are kept"));
             case REFUSED ->

@@ -176,7 +176,7 @@ public final class StreamSubscribe {
             }
             if (asked != null && asked != existing.type()) {
                 throw StreamException.conflict(
-                        "the durable subscription is "
+                        "the durable group is "
                                 + existing.type().label()
                                 + ", not "
                                 + asked.label());
@@ -186,8 +186,7 @@ public final class StreamSubscribe {
             boolean exclusive = existing.type() == SubscriptionType.EXCLUSIVE;
             return exclusive && hasOtherConsumer(existing)
                     ? new Admission.Refused(
-                            ReasonCode.QUOTA_EXCEEDED,
-                            "the subscription is exclusive and has its consumer")
+                            ReasonCode.QUOTA_EXCEEDED, "the group is exclusive and has its worker")
                     : new Admission.Durable(exclusive);
         } catch (StreamException e) {
             return new Admission.Refused(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, e.getMessage());
@@ -292,7 +291,7 @@ public final class StreamSubscribe {
                         .toList();
         if (fitting.isEmpty()) {
             throw StreamException.conflict(
-                    "stream %s does not let clients declare subscriptions (client-subscriptions)"
+                    "stream %s does not let clients create durable groups (client-subscriptions)"
                             .formatted(covering.getFirst().name()));
         }
         if (fitting.size() > 1) {

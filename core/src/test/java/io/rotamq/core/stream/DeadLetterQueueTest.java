@@ -152,7 +152,7 @@ class DeadLetterQueueTest {
     void lettersAreKeptWhileTheGroupHasNoMember() {
         giveUp(false, 2).kill();
 
-        assertThatThrownBy(() -> ask(Action.REDRIVE)).hasMessageContaining("has no member");
+        assertThatThrownBy(() -> ask(Action.REDRIVE)).hasMessageContaining("has no worker");
 
         world.crash();
         assertThat(count()).isEqualTo(2);

@@ -66,13 +66,14 @@ final class JvmMetrics implements MetricsSource {
             MetricsSink ofPool = sink.with("pool", pool.getName());
             ofPool.gauge(
                     "jvm_memory_pool_used_bytes",
-                    "Memory in use in a pool.",
+                    "Memory in use in a memory pool of the JVM.",
                     pool.getUsage().getUsed());
             MemoryUsage live = pool.getCollectionUsage();
             if (live != null) {
                 ofPool.gauge(
                         "jvm_memory_pool_collection_used_bytes",
-                        "Memory in use in a pool after its last garbage collection.",
+                        "Memory in use in a memory pool of the JVM after its last garbage"
+                            + " collection.",
                         live.getUsed());
             }
         }

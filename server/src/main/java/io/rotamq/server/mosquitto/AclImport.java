@@ -60,7 +60,7 @@ final class AclImport {
         AclRule rule = parse(line);
         String topic = rule.topic();
         if (user != null && user.contains("*")) {
-            report.add(line, "left out: an ACL rule cannot name a user with *");
+            report.add(line, "left out: an access rule cannot name a user with *");
             return;
         }
         if (hasPlaceholder(topic) && rule.permission() == Permission.ALLOW) {

@@ -32,7 +32,7 @@ final class PasswordImport {
             } else if (!UsersFile.isMosquittoHash(parts[1].trim())) {
                 report.add(line, subject, "left out: no valid hash; use rotamq passwd");
             } else if (hasAcl && name.contains("*")) {
-                report.add(line, subject, "left out: an ACL rule cannot name a user with *");
+                report.add(line, subject, "left out: an access rule cannot name a user with *");
             } else {
                 hashes.put(name, parts[1].trim());
             }

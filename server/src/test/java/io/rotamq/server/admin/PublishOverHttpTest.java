@@ -256,6 +256,6 @@ class PublishOverHttpTest {
         accepted("{\"topic\":\"t\"}", true);
         Admin.Answer answer = admin.publish("{\"topic\":\"t\"}");
         assertThat(answer.status()).isEqualTo(503);
-        assertThat(answer.text()).contains("the backlog of a share group is full");
+        assertThat(answer.text()).contains("the backlog of a group is full");
     }
 }

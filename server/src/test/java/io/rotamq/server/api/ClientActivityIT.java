@@ -69,9 +69,10 @@ class ClientActivityIT {
 
         assertThat(refusals).hasSize(1);
         assertThat(refusals.at("/0/detail").asString())
-                .isEqualTo("denied by ACL rule 1: $share/g/secret/#");
+                .isEqualTo("denied by access rule 1: $share/g/secret/#");
         assertThat(refusals.at("/0/count").asInt()).isEqualTo(2);
-        assertThat(run("clients show denied")).contains("denied by ACL rule 1", "not_authorized");
+        assertThat(run("clients show denied"))
+                .contains("denied by access rule 1", "not_authorized");
     }
 
     @Test

@@ -75,7 +75,7 @@ class ClusterCommandIT {
                 new Membership.Status(
                         "N1",
                         1,
-                        "plain subscribers at N66 get nothing",
+                        "non-shared subscriptions at N66 get nothing",
                         3,
                         4,
                         0,
@@ -112,7 +112,7 @@ class ClusterCommandIT {
         serve(full());
         assertThat(status()).isZero();
         assertThat(out.toString())
-                .contains("degraded: plain subscribers at N66 get nothing")
+                .contains("degraded: non-shared subscriptions at N66 get nothing")
                 .containsPattern("records +3 from other nodes, 4 from this node\n")
                 .containsPattern("N2 +N2:7883 +1.0 +yes +up +closed")
                 .containsPattern("N66 +N66:7883 +1.0 +yes +up, groups only +closed");
@@ -152,7 +152,7 @@ class ClusterCommandIT {
         serve(full());
         assertThat(get("/health/ready").statusCode()).isEqualTo(200);
         assertThat(get("/health/ready").body())
-                .isEqualTo("degraded: plain subscribers at N66 get nothing\n");
+                .isEqualTo("degraded: non-shared subscriptions at N66 get nothing\n");
         assertThat(get("/cluster").body())
                 .containsOnlyOnce("\"beyond-limit\":true")
                 .containsOnlyOnce("\"beyond-limit\":false");

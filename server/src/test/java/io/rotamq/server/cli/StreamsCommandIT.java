@@ -217,7 +217,7 @@ class StreamsCommandIT {
                     PUT | /fixed | {} | 405 | PATCH
                     GET | /fixed/messages?limit | "" | 400 | limit
                     POST | /fixed/subscriptions/g/seek | {'to': 0, 'part': 1} | 400 | unknown
-                    POST | /fixed/subscriptions/nobody/pause | "" | 404 | no subscription
+                    POST | /fixed/subscriptions/nobody/pause | "" | 404 | no durable group
                     """)
     void refusesABadRequest(String method, String path, String body, int status, String cause)
             throws Exception {

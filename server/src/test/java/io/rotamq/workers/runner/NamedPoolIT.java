@@ -81,7 +81,8 @@ class NamedPoolIT {
                             Commands.of(
                                     source, "-b", "localhost:" + broker.port(), "--", "true"))) {
                 assertThat(work.exitStatus()).isEqualTo(1);
-                assertThat(work.log()).contains("there is no pool", "rotamq groups create");
+                assertThat(work.log())
+                        .contains("there is no durable group", "rotamq groups create");
             }
         }
         assertThat(pool.rotamq("groups", "list")).doesNotContain(pool.name);
@@ -99,7 +100,8 @@ class NamedPoolIT {
                         pool.name + "-2");
         try (var work = pool.workByName("--", "true")) {
             assertThat(work.exitStatus()).isEqualTo(1);
-            assertThat(work.log()).contains("2 pools are named", pool.filter, pool.name + "-2/#");
+            assertThat(work.log())
+                    .contains("2 durable groups are named", pool.filter, pool.name + "-2/#");
         }
     }
 

@@ -167,7 +167,7 @@ final class RequestHandler {
     private static SubscriptionDefinition subscription(StreamDefinition stream, Decoder in)
             throws StreamException {
         return stream.subscription(in.number())
-                .orElseThrow(() -> StreamException.notFound("the subscription has been deleted"));
+                .orElseThrow(() -> StreamException.notFound("the group has been deleted"));
     }
 
     private static Position position(Decoder in) throws StreamException {

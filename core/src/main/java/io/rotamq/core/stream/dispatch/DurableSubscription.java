@@ -197,7 +197,7 @@ public final class DurableSubscription {
 
     /** Moves the cursors of some partitions; the result follows their commit. */
     public void seek(List<Partition> chosen, SeekRequest request, Callback<SeekResult> then) {
-        StreamException stopped = StreamException.unavailable("the subscription is not running");
+        StreamException stopped = StreamException.unavailable("the group is not running");
         if (chosen.stream().anyMatch(each -> find(each) == null)) {
             then.failed(stopped);
             return;

@@ -158,13 +158,13 @@ public record StreamDefinition(
                         .toList();
         if (found.isEmpty()) {
             throw StreamException.notFound(
-                    "stream %s has no subscription \"%s\"%s"
+                    "stream %s has no durable group \"%s\"%s"
                             .formatted(
                                     name, share, filter == null ? "" : " with filter " + filter));
         }
         if (found.size() > 1) {
             throw StreamException.invalid(
-                    "several subscriptions are named \"%s\"; give the filter, one of %s"
+                    "several durable groups are named \"%s\"; give the filter, one of %s"
                             .formatted(
                                     share,
                                     found.stream().map(SubscriptionDefinition::filter).toList()));

@@ -78,7 +78,7 @@ final class ClientRules {
         Decision decision =
                 rule.permission() == Permission.ALLOW
                         ? Decision.ALLOWED
-                        : new Decision.Denied("denied by ACL rule " + number);
+                        : new Decision.Denied("denied by access rule " + number);
         SharePattern share = SharePattern.parse(filter.toString());
         if (share == null && rule.action() != Action.SUBSCRIBE) {
             publishRules.add(new TopicRule(filter, decision, number));

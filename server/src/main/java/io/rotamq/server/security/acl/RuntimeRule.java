@@ -40,7 +40,8 @@ public record RuntimeRule(AclRule rule, BigDecimal rank, AccessRecord record) {
                                 new BigDecimal(stored.rank()),
                                 record));
             } catch (ConfigurationException | JacksonException | NumberFormatException e) {
-                LOG.error("The ACL rule {} cannot be applied: {}", record.name(), e.getMessage());
+                LOG.error(
+                        "The access rule {} cannot be applied: {}", record.name(), e.getMessage());
             }
         }
         rules.sort(Comparator.comparing(RuntimeRule::rank).thenComparing(RuntimeRule::id));

@@ -26,8 +26,8 @@ public record AccessMetrics(AccessStore store, ReloadableSecurity security, Bans
         String users = "Users with a password";
         file.gauge("users", users, security.usersOfFile().size());
         runtime.gauge("users", users, store.records().entries(AccessRecord.USER).count());
-        file.gauge("rules", "ACL rules", acl.ofFile().size());
-        runtime.gauge("rules", "ACL rules", acl.runtime().size());
+        file.gauge("rules", "Access rules", acl.ofFile().size());
+        runtime.gauge("rules", "Access rules", acl.runtime().size());
         sink.gauge("bans", "Bans in force", bans.inForce());
         sink.gauge(
                 "unmirrored_records",

@@ -96,8 +96,8 @@ record AclTestHandler(ReloadableSecurity security) implements Route.Handler {
         }
         if (isPlainSubscription && security.filtersDeliveries()) {
             notes.add(
-                    "security.filter-deliveries accepts every plain subscription; test a topic to"
-                            + " see whether it is delivered");
+                    "security.filter-deliveries accepts every non-shared subscription; test a topic"
+                        + " to see whether it is delivered");
         }
         return notes;
     }
