@@ -46,7 +46,7 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
     /** With a JSON key, so that an earlier release calls it newer, and not damaged. */
     private static final int JSON_KEY_VERSION = 3;
 
-    /** With a group that is changing or has had another filter, which no release may ignore. */
+    /** With a group that is changing or has changed, which no release may ignore. */
     private static final int CHANGE_VERSION = 5;
 
     private static final String BACKLOG = "plain-backlog";

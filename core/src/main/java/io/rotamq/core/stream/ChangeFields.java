@@ -1,7 +1,9 @@
 package io.rotamq.core.stream;
 
+import io.rotamq.core.choice.RoutingKeyText;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition.Change;
+import io.rotamq.core.stream.model.SubscriptionDefinition.FormerStream;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.ArrayList;
@@ -11,9 +13,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** A subscription's former filters and its change, as names and values of a stored definition. */
+/**
+ * A subscription's former filters and streams and its change, as names and values of a stored
+ * definition.
+ */
 final class ChangeFields {
     private static final String FORMER_FILTER = "former-filter";
+
+    private static final String FORMER_STREAM = "former-stream";
+
+    /** Joins the parts of a former stream. Only its key, which comes last, may contain it. */
+    private static final String SEPARATOR = "\0";
 
     /** The filter comes last, because it may contain spaces. */
     private static final String CHANGE = "change";
@@ -27,6 +37,9 @@ final class ChangeFields {
         subscription
                 .formerFilters()
                 .forEach(each -> fields.add(Map.entry(FORMER_FILTER, each.toString())));
+        subscription
+                .formerStreams()
+                .forEach(each -> fields.add(Map.entry(FORMER_STREAM, encode(each))));
         Change change = subscription.change();
         if (change != null) {
             fields.add(
@@ -52,6 +65,9 @@ final class ChangeFields {
 
     /** With one field of {@link #of}; other names change nothing. */
     static SubscriptionDefinition apply(SubscriptionDefinition to, String name, String value) {
+        if (name.equals(FORMER_STREAM)) {
+            return to.withFormerStream(decode(value));
+        }
         List<TopicFilter> former = new ArrayList<>(to.formerFilters());
         Change change = to.change();
         if (name.equals(FORMER_FILTER)) {
@@ -69,6 +85,33 @@ final class ChangeFields {
             change = change.sealedAt(Arrays.stream(value.split(" ")).map(Long::valueOf).toList());
         }
         return to.withChange(former, change);
+    }
+
+    private static String encode(FormerStream stream) {
+        return String.join(
+                SEPARATOR,
+                Long.toString(stream.id()),
+                stream.name(),
+                Long.toString(stream.subscription()),
+                stream.filter().toString(),
+                stream.type().name(),
+                Long.toString(stream.sealedAt()),
+                String.join(" ", stream.lastJobs()),
+                RoutingKeyText.of(stream.key()));
+    }
+
+    private static FormerStream decode(String value) {
+        String[] parts = value.split(SEPARATOR, 8);
+        return new FormerStream(
+                Long.parseLong(parts[0]),
+                parts[1],
+                Optional.ofNullable(RoutingKeyText.parse(parts[7]))
+                        .orElseThrow(IllegalArgumentException::new),
+                Long.parseLong(parts[2]),
+                filter(parts[3]),
+                SubscriptionType.valueOf(parts[4]),
+                Long.parseLong(parts[5]),
+                parts[6].isEmpty() ? List.of() : List.of(parts[6].split(" ")));
     }
 
     private static TopicFilter filter(String text) {

@@ -106,6 +106,7 @@ public final class OwnedPartitions {
                         definition,
                         loop,
                         home.streams().gateBudget(),
+                        new IdRouter(home.streams(), loop),
                         () -> home.host().deadLetters(loop.index()));
     }
 
@@ -169,6 +170,10 @@ public final class OwnedPartitions {
                 List.copyOf(subscriptions.values()),
                 (each, saved) -> each.save(partition, saved),
                 then);
+    }
+
+    public StreamGates gates() {
+        return gates;
     }
 
     public RetentionEnforcer retention() {

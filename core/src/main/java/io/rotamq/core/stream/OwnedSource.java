@@ -37,4 +37,18 @@ public record OwnedSource(Stream capture, OwnedPartitions owned) implements Sour
             then.failed(e);
         }
     }
+
+    @Override
+    public long streamId(int partition, long offset) {
+        return owned.partitions().stream()
+                .filter(each -> each.index() == partition)
+                .mapToLong(each -> each.streamId(offset, capture.id()))
+                .findFirst()
+                .orElse(capture.id());
+    }
+
+    @Override
+    public void fence(long subscription, Callback<List<Boolean>> then) {
+        owned.gates().fence(subscription, then);
+    }
 }

@@ -209,10 +209,16 @@ public final class Redrive implements DeadLetterQueue.Groups {
                         job ->
                                 new RedrivenJob(job, letter.jobTime(), id)
                                         .encode(letter.original(), letter.publisher(), key, target))
-                .orElseGet(
-                        () ->
-                                StreamRecord.encode(
-                                        letter.redriven(id), letter.publisher(), key, target));
+                .orElseGet(() -> withoutId(letter, id, key, target));
+    }
+
+    private static byte[] withoutId(StoredDeadLetter letter, String id, String key, long target) {
+        byte[] record = StreamRecord.encode(letter.redriven(id), letter.publisher(), key, target);
+        // During a change it has no target, by which the gate would know that it is no repeat.
+        if (target == 0 && !letter.publisher().startsWith("$")) {
+            StreamRecord.exempt(record);
+        }
+        return record;
     }
 
     /**

@@ -13,6 +13,7 @@ import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.delay.DelayedReply;
 import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.gate.GapRequest;
+import io.rotamq.core.stream.gate.IdQuery;
 import io.rotamq.core.stream.gate.WaitingKey;
 import io.rotamq.core.stream.jobs.JobReply;
 import io.rotamq.core.stream.jobs.JobRequest;
@@ -285,6 +286,13 @@ final class StandaloneStreams implements StreamBackend {
             Callback<List<WaitingKey>> then) {
         OwnedPartitions owned = stream(stream).owned();
         owned.gaps(owned.partitions().get(partition), request, then);
+    }
+
+    @Override
+    public void ids(
+            StreamDefinition stream, int partition, IdQuery query, Callback<List<Integer>> then) {
+        OwnedPartitions owned = owned(stream);
+        owned.gates().answer(owned.partitions().get(partition), query, then);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.delay.DelayedReply;
 import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.gate.GapRequest;
+import io.rotamq.core.stream.gate.IdQuery;
 import io.rotamq.core.stream.gate.WaitingKey;
 import io.rotamq.core.stream.jobs.JobReply;
 import io.rotamq.core.stream.jobs.JobRequest;
@@ -73,6 +74,8 @@ public interface StreamBackend {
             int partition,
             GapRequest request,
             Callback<List<WaitingKey>> then);
+
+    void ids(StreamDefinition stream, int partition, IdQuery query, Callback<List<Integer>> then);
 
     void jobs(StreamDefinition stream, int partition, JobRequest request, Callback<JobReply> then);
 

@@ -8,6 +8,8 @@ import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.change.NewDefinition;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.FieldSource;
+import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
@@ -15,6 +17,8 @@ import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.purge.PurgeRequest;
 import io.rotamq.core.stream.seek.SeekRequest;
+import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.UserProperties;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -39,6 +43,12 @@ class GroupChangeSimulationTest {
     /** Each of these gives every device its own key, and matches all of its topics. */
     private static final List<RoutingKey> KEYS =
             List.of(new RoutingKey.TopicLevel(2), RoutingKey.BY_TOPIC);
+
+    private static final GateOptions DEDUPLICATE =
+            new GateOptions(
+                    new GateOptions.Deduplicate(
+                            FieldSource.parse("user-property:id").orElseThrow(), 3_600_000),
+                    null);
 
     private static final String PURGED = "d0";
 
@@ -71,6 +81,10 @@ class GroupChangeSimulationTest {
         /** Whether it keeps finished jobs, and an operator replays them and purges a device. */
         private final boolean operated;
 
+        /** Whether the stream deduplicates, and devices send messages again. */
+        private final boolean resending;
+
+        private final Map<String, String> latestSent = new HashMap<>();
         private final int answering;
         private final List<StreamClient> publishers = new ArrayList<>();
         private final List<StreamClient> workers = new ArrayList<>();
@@ -84,6 +98,7 @@ class GroupChangeSimulationTest {
         Run(boolean cluster, boolean faults, int seed) {
             this.faults = faults;
             shared = seed % 2 == 1;
+            resending = seed % 4 >= 2;
             operated = faults && seed % 3 > 0;
             random = new Random(seed * 0x9E3779B97F4A7C15L);
             world = cluster ? new StreamCluster(random) : new StreamWorld(3, 1 << 20);
@@ -94,7 +109,9 @@ class GroupChangeSimulationTest {
         void play() {
             GroupOptions options =
                     StreamWorld.policy(0, 0).with(GroupOption.KEEP, operated ? 3_600_000L : 0L);
-            StreamDefinition first = ChangingGroup.ownStream(1 + random.nextInt(3), options);
+            StreamDefinition first =
+                    ChangingGroup.ownStream(1 + random.nextInt(3), options)
+                            .with(resending ? DEDUPLICATE : GateOptions.NONE);
             world.declare(
                     shared
                             ? first.with(
@@ -230,8 +247,18 @@ class GroupChangeSimulationTest {
             }
             if (publisher.connected && publisher.unconfirmed.size() < 20) {
                 connections.put(device, publisher);
-                publisher.publish("orders/" + device, world.next(device), 1, -1);
+                String payload = nextPayload(device);
+                byte[] id = UserProperties.append(Publish.NO_PROPERTIES, "id", payload);
+                publisher.publish("orders/" + device, payload, 1, -1, false, id);
             }
+        }
+
+        /** A resend is of the device's latest message, whatever has become of that. */
+        private String nextPayload(String device) {
+            if (!resending || !latestSent.containsKey(device) || random.nextBoolean()) {
+                latestSent.put(device, world.next(device));
+            }
+            return latestSent.get(device);
         }
 
         /** As a runner does, a worker asks its node for the group's filter at each connect. */

@@ -263,6 +263,7 @@ class SequenceTest {
                         stream,
                         loop,
                         new GateBudget(1 << 20, 100),
+                        new IdRouter(world.node.streams(), loop),
                         () -> world.node.streams().host().deadLetters(0))
                 .add(partition);
         world.call(partition::open);

@@ -7,6 +7,7 @@ import io.rotamq.config.settings.SecuritySettings.AclRule;
 import io.rotamq.config.settings.StreamOption;
 import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.stream.change.RetiredStreams;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.Retention;
@@ -54,7 +55,8 @@ record Export(BrokerState state, List<AclRule> acl) {
         }
         boolean untouched =
                 stream.retention().equals(Retention.FOREVER)
-                        || stream.name().equals(DefaultDeadLetters.NAME);
+                        || stream.name().equals(DefaultDeadLetters.NAME)
+                        || RetiredStreams.isRetired(stream);
         return !StreamFields.isTheBrokers(stream)
                 || !untouched
                 || !stream.subscriptions().isEmpty();

@@ -2,6 +2,7 @@ package io.rotamq.server.apply;
 
 import io.rotamq.config.settings.StreamOption;
 import io.rotamq.config.settings.StreamOptions;
+import io.rotamq.core.stream.change.RetiredStreams;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.DelayedStream;
 import io.rotamq.core.stream.model.Retention;
@@ -65,8 +66,13 @@ final class StreamFields {
         return stream.retention().equals(new Retention(0, 0, 0, true));
     }
 
-    /** Whether the broker has made it, for dead letters, rejected or delayed messages. */
+    /**
+     * Whether the broker has made it, for dead letters, rejected or delayed messages, or keeps it
+     * after the change of a group.
+     */
     static boolean isTheBrokers(StreamDefinition stream) {
-        return DelayedStream.isIt(stream) || stream.key().equals(DefaultDeadLetters.KEY);
+        return DelayedStream.isIt(stream)
+                || stream.key().equals(DefaultDeadLetters.KEY)
+                || RetiredStreams.isRetired(stream);
     }
 }

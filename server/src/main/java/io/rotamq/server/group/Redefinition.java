@@ -192,11 +192,6 @@ final class Redefinition {
                     "Workers that were started with --group follow by themselves. Any other must subscribe to %s once the earlier jobs are finished"
                             .formatted(name().argument()));
         }
-        if (stream.gate().deduplicate() != null) {
-            warnings.add(
-                    "The new stream deduplicates too, but does not know the ids from before this"
-                            + " change");
-        }
         if (group.get(GroupOption.KEEP) > 0) {
             warnings.add(
                     "A replay will not reach back beyond this change. The jobs from before it stay"

@@ -98,6 +98,27 @@ class RedefineGroupIT {
     }
 
     @Test
+    void aResendAfterTheChangeIsOneJobAlsoAfterAnExportIsAppliedWithPrune() throws IOException {
+        try (ApiBroker own = TestGroup.broker(directory.resolve("data"))) {
+            api = own;
+            succeed("groups create @ @/# --key topic --deduplicate json:n");
+            publish("a", "{\"n\":1}");
+            succeed("groups set @ --key topic-level:2 --partitions 2");
+            drain();
+            api.awaitValue("/group?share=" + name, "/stream", named("@-2"));
+
+            String exported = succeed("export").out();
+            succeed(
+                    "apply --prune --discard "
+                            + Files.writeString(directory.resolve("groups.yaml"), exported));
+            publish("a", "{\"n\":1}", "{\"n\":2}");
+
+            assertThat(exported).doesNotContain("streams:");
+            assertThat(drain()).containsExactly("{\"n\":1}", "{\"n\":2}");
+        }
+    }
+
+    @Test
     void aKeyMakesASharedGroupKeepOrder() {
         succeed("groups create @ @/#");
 

@@ -59,11 +59,14 @@ class ChangingGroupIT {
         final Thread thread = Thread.ofPlatform().daemon().unstarted(this);
         volatile boolean stopped;
 
-        /** A message without an answer is not repeated, since that would be a second job. */
+        /** Whether its messages have ids, and it repeats the last one on each connection. */
+        private final boolean resends;
+
         private int sent;
 
         Device(String id) {
             this.id = id;
+            this.resends = id.compareTo("c") >= 0;
         }
 
         @Override
@@ -73,7 +76,7 @@ class ChangingGroupIT {
                     client.connect(ConnectPacket.v5(id + "-" + turn));
                     for (int i = 0; i < 10 && !stopped; i++) {
                         Wait.pause(Duration.ofMillis(40));
-                        publish(client, ++sent);
+                        publish(client, resends && i == 0 ? sent : ++sent);
                     }
                 } catch (AssertionError | RuntimeException nodeIsDown) {
                     Wait.pause(Duration.ofMillis(100));
@@ -82,7 +85,9 @@ class ChangingGroupIT {
         }
 
         private void publish(RawClient client, int n) {
-            String payload = "{\"id\": \"%s\", \"n\": %d}".formatted(id, n);
+            String payload =
+                    "{\"id\": \"%s\", \"n\": %d%s}"
+                            .formatted(id, n, resends ? ", \"once\": " + n : "");
             if (client.publish("meters/" + id + "/kwh", payload, 1).codes().stream()
                     .allMatch(code -> code < 0x80)) {
                 confirmed.add(n);
@@ -109,7 +114,7 @@ class ChangingGroupIT {
         cluster.awaitSettled();
         database = Postgres.shared().newSchema();
         Fixtures.execute(database, "CREATE TABLE job (serial serial, device text, n int)");
-        rotamq("groups create db meters/# --key topic-level:2");
+        rotamq("groups create db meters/# --key topic-level:2 --deduplicate json:once");
         working.addAll(List.of(startRunner(), startRunner()));
         List.of("a", "b", "c", "d").forEach(id -> devices.add(new Device(id)));
         devices.forEach(each -> each.thread.start());

@@ -1,15 +1,16 @@
 package io.rotamq.core.stream.change;
 
+import io.rotamq.core.stream.change.ChangeReport.Part;
+import io.rotamq.core.stream.failure.JobId;
 import io.rotamq.core.stream.model.Catalog;
-import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition.Change;
+import io.rotamq.core.stream.model.SubscriptionDefinition.FormerStream;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
-import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -167,14 +168,34 @@ public final class ChangePlan {
     }
 
     /** Records where the earlier jobs end, unless another node has. */
-    static Catalog seal(Catalog catalog, long subscription, List<Long> ends) {
+    static Catalog seal(Catalog catalog, long subscription, List<Part> parts, long now) {
+        List<Long> ends = parts.stream().map(Part::end).toList();
+        List<String> lastJobs =
+                parts.stream()
+                        .filter(each -> each.end() > 0)
+                        .map(
+                                each ->
+                                        new JobId(each.streamId(), each.index(), each.end() - 1)
+                                                .toString())
+                        .toList();
         for (StreamDefinition stream : catalog.streams()) {
             SubscriptionDefinition group = unsealed(stream).orElse(null);
             if (group != null && group.id() == subscription) {
+                FormerStream left =
+                        new FormerStream(
+                                stream.id(),
+                                stream.name(),
+                                stream.key(),
+                                group.id(),
+                                group.filter(),
+                                group.type(),
+                                now,
+                                lastJobs);
+                Change sealed = changeOf(group).sealedAt(ends);
                 return catalog.with(
                         stream.with(
-                                group.withChange(
-                                        group.formerFilters(), changeOf(group).sealedAt(ends))));
+                                group.withChange(group.formerFilters(), sealed)
+                                        .withFormerStream(left)));
             }
         }
         return catalog;
@@ -206,26 +227,10 @@ public final class ChangePlan {
         return catalog;
     }
 
-    /** Jobs that the group has kept can still be searched, until they reach its {@code keep}. */
     private static Catalog retire(Catalog catalog, StreamDefinition old) {
-        if (old.keep() == 0) {
-            return without(catalog, old.name());
-        }
-        Retention limits = old.retention();
-        long age = limits.maxAge() == 0 ? old.keep() : Math.min(limits.maxAge(), old.keep());
-        TopicFilter unused = Objects.requireNonNull(TopicFilter.parse("$kept/" + old.name()));
-        return catalog.with(
-                new StreamDefinition(
-                        old.id(),
-                        old.name(),
-                        List.of(unused),
-                        old.partitions(),
-                        old.key(),
-                        new Retention(age, limits.maxBytes(), limits.maxMessages(), false),
-                        false,
-                        List.of(),
-                        GateOptions.NONE,
-                        old.slots()));
+        return RetiredStreams.isNeeded(old)
+                ? catalog.with(RetiredStreams.of(old))
+                : without(catalog, old.name());
     }
 
     /** Unlike {@link Catalog#without}: a retiring stream has captured nothing that others need. */
@@ -242,7 +247,9 @@ public final class ChangePlan {
         Catalog next = edited;
         for (StreamDefinition old : previous.streams()) {
             for (SubscriptionDefinition group : old.subscriptions()) {
-                if (group.change() != null || !group.formerFilters().isEmpty()) {
+                if (group.change() != null
+                        || !group.formerFilters().isEmpty()
+                        || !group.formerStreams().isEmpty()) {
                     next = carry(next, previous, old, group);
                 }
             }
@@ -273,7 +280,7 @@ public final class ChangePlan {
         if (change != null && now.type() != group.type()) {
             throw unfinished(group);
         }
-        StreamDefinition kept = stream.with(now.withChange(group.formerFilters(), change));
+        StreamDefinition kept = stream.with(now.withChangesOf(group));
         Catalog next = edited.with(kept);
         if (change != null) {
             checkUndisturbed(next, previous, kept, group);

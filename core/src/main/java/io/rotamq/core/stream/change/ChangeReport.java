@@ -25,11 +25,13 @@ public record ChangeReport(boolean flushed, boolean sealed, List<Part> partition
     /**
      * One partition.
      *
+     * @param streamId that of its last record, which differs from the stream's after a restore
      * @param finished whether the group has no job left in it
      */
-    public record Part(int index, long end, boolean finished) {}
+    public record Part(int index, long end, long streamId, boolean finished) {}
 
-    static ChangeReport of(boolean flushed, StreamStatus stream, long subscription) {
+    static ChangeReport of(
+            boolean flushed, SourceStream source, StreamStatus stream, long subscription) {
         Map<Integer, Long> ends = new HashMap<>();
         stream.partitions().forEach(each -> ends.put(each.partition(), each.end()));
         List<Part> parts = new ArrayList<>();
@@ -38,15 +40,12 @@ public record ChangeReport(boolean flushed, boolean sealed, List<Part> partition
             SubscriptionDefinition.Change change = group.definition().change();
             if (group.definition().id() == subscription && change != null) {
                 sealed = change.isSealed();
-                group.partitions()
-                        .forEach(
-                                each ->
-                                        parts.add(
-                                                new Part(
-                                                        each.partition(),
-                                                        Objects.requireNonNull(
-                                                                ends.get(each.partition())),
-                                                        each.lag() == 0)));
+                for (SubscriptionStatus.Progress each : group.partitions()) {
+                    int index = each.partition();
+                    long end = Objects.requireNonNull(ends.get(index));
+                    parts.add(
+                            new Part(index, end, source.streamId(index, end - 1), each.lag() == 0));
+                }
             }
         }
         // The option sequence may have left messages behind, which are appended later.
@@ -61,13 +60,17 @@ public record ChangeReport(boolean flushed, boolean sealed, List<Part> partition
                 .flag(sealed)
                 .list(
                         partitions,
-                        each -> out.number(each.index()).number(each.end()).flag(each.finished()));
+                        each ->
+                                out.number(each.index())
+                                        .number(each.end())
+                                        .number(each.streamId())
+                                        .flag(each.finished()));
     }
 
     public static ChangeReport read(Decoder in) {
         return new ChangeReport(
                 in.flag(),
                 in.flag(),
-                in.list(() -> new Part(in.integer(), in.number(), in.flag())));
+                in.list(() -> new Part(in.integer(), in.number(), in.number(), in.flag())));
     }
 }

@@ -130,11 +130,20 @@ final class GroupChange {
      *     shows that no other node has taken it over
      */
     void report(boolean save, Callback<ChangeReport> then) {
+        if (save && !sealed) {
+            stream.fence(subscription, then.after(_ -> measure(true, then)));
+        } else {
+            measure(save, then);
+        }
+    }
+
+    private void measure(boolean save, Callback<ChangeReport> then) {
         boolean wasFlushed = flushed;
         stream.status(
                 then.after(
                         status -> {
-                            ChangeReport report = ChangeReport.of(wasFlushed, status, subscription);
+                            ChangeReport report =
+                                    ChangeReport.of(wasFlushed, stream, status, subscription);
                             if (save) {
                                 save(report, then);
                             } else {
@@ -207,12 +216,15 @@ final class GroupChange {
     }
 
     /** By partition; a deposed leader may report it too. */
-    private static Map<Integer, Long> ends(Answers answers, boolean onlyFinished) {
-        Map<Integer, Long> ends = new TreeMap<>();
+    private static Map<Integer, Part> ends(Answers answers, boolean onlyFinished) {
+        Map<Integer, Part> ends = new TreeMap<>();
         answers.reports().stream()
                 .flatMap(each -> each.partitions().stream())
                 .filter(each -> each.finished() || !onlyFinished)
-                .forEach(each -> ends.merge(each.index(), each.end(), Math::max));
+                .forEach(
+                        each ->
+                                ends.merge(
+                                        each.index(), each, (a, b) -> a.end() >= b.end() ? a : b));
         return ends;
     }
 
@@ -221,14 +233,15 @@ final class GroupChange {
             pollLater();
             return;
         }
-        List<Long> ends = List.copyOf(ends(saved, false).values());
+        long now = loop.clock().wallMillis();
+        List<Part> ends = List.copyOf(ends(saved, false).values());
         Runnable retry = () -> loop.schedule(loop.now() + RETRY_MILLIS, this::poll);
         try {
             catalog.change(
                     current ->
                             completing
                                     ? ChangePlan.complete(current, subscription)
-                                    : ChangePlan.seal(current, subscription, ends),
+                                    : ChangePlan.seal(current, subscription, ends, now),
                     Callback.of(_ -> loop.execute(this::pollLater), _ -> loop.execute(retry)));
         } catch (StreamException e) {
             retry.run();

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class RunningChanges {
     private final GroupHost host;
     private final CatalogWriter catalog;
+    private final RetiredStreams retired;
     private final Map<Long, GroupChange> running = new ConcurrentHashMap<>();
     private Map<SubscriptionFilter, ReservedFilter> reserved = Map.of();
     private volatile Map<String, String> currentNames = Map.of();
@@ -57,6 +58,7 @@ public final class RunningChanges {
     public RunningChanges(GroupHost host, CatalogWriter catalog) {
         this.host = host;
         this.catalog = catalog;
+        this.retired = new RetiredStreams(catalog);
     }
 
     /**
@@ -154,6 +156,7 @@ public final class RunningChanges {
                                         .forEach(
                                                 each -> then.add(left(old, each, after, streams))));
         then.add(reserve(after));
+        then.add(() -> retired.follow(after, host.loop(0)));
         return () -> then.forEach(Runnable::run);
     }
 

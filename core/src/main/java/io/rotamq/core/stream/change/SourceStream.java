@@ -19,4 +19,10 @@ public interface SourceStream {
 
     /** Fails unless this node still leads the partition. */
     void saveCursors(int partition, Callback<List<Long>> then);
+
+    /** The {@code stream-id} of a record in a partition that this node leads. */
+    long streamId(int partition, long offset);
+
+    /** Call it before the ends are read, so that the gates can tell which ids lie beyond them. */
+    void fence(long subscription, Callback<List<Boolean>> then);
 }

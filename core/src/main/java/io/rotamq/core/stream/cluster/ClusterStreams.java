@@ -14,6 +14,7 @@ import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.delay.DelayedReply;
 import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.gate.GapRequest;
+import io.rotamq.core.stream.gate.IdQuery;
 import io.rotamq.core.stream.gate.WaitingKey;
 import io.rotamq.core.stream.jobs.JobReply;
 import io.rotamq.core.stream.jobs.JobRequest;
@@ -232,6 +233,12 @@ public final class ClusterStreams implements StreamBackend {
             GapRequest request,
             Callback<List<WaitingKey>> then) {
         operate(stream, each -> each.gaps(partition, request, then));
+    }
+
+    @Override
+    public void ids(
+            StreamDefinition stream, int partition, IdQuery query, Callback<List<Integer>> then) {
+        operate(stream, each -> each.ids(partition, query, then));
     }
 
     @Override

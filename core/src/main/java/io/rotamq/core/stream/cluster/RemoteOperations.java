@@ -6,6 +6,7 @@ import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.delay.DelayedReply;
 import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.gate.GapRequest;
+import io.rotamq.core.stream.gate.IdQuery;
 import io.rotamq.core.stream.gate.WaitingKey;
 import io.rotamq.core.stream.jobs.JobReply;
 import io.rotamq.core.stream.jobs.JobRequest;
@@ -233,6 +234,13 @@ final class RemoteOperations {
                 partition,
                 request.writeTo(request(RequestHandler.GAPS).integers(List.of(partition))),
                 then.after(in -> then.done(in.list(() -> WaitingKey.read(in)))));
+    }
+
+    void ids(int partition, IdQuery query, Callback<List<Integer>> then) {
+        askLeader(
+                partition,
+                query.writeTo(request(RequestHandler.IDS).integers(List.of(partition))),
+                then.after(in -> then.done(in.list(in::integer))));
     }
 
     void jobs(int partition, JobRequest request, Callback<JobReply> then) {

@@ -5,6 +5,7 @@ import io.rotamq.core.stream.conversion.BacklogImports;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.gate.GapRequest;
+import io.rotamq.core.stream.gate.IdQuery;
 import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
@@ -40,6 +41,7 @@ final class RequestHandler {
     static final int JOBS = 40;
     static final int PURGE = 50;
     static final int CHANGE = 60;
+    static final int IDS = 61;
 
     private final OwnedPartitions owned;
     private final Supplier<StreamDefinition> definition;
@@ -95,6 +97,7 @@ final class RequestHandler {
                                 in.number(),
                                 reply.after(own -> reply.done(own.writeTo(new Encoder()))));
                 case CHANGE -> changes.answer(in, reply);
+                case IDS -> ids(in, reply);
                 case GAPS -> gaps(in, reply);
                 case JOBS ->
                         owned.jobs(
@@ -140,6 +143,14 @@ final class RequestHandler {
                 partitions(in).getFirst(),
                 GapRequest.read(in),
                 reply.after(keys -> reply.done(out.list(keys, each -> each.writeTo(out)))));
+    }
+
+    private void ids(Decoder in, Callback<Encoder> reply) throws StreamException {
+        owned.gates()
+                .answer(
+                        partitions(in).getFirst(),
+                        IdQuery.read(in),
+                        reply.after(found -> reply.done(new Encoder().integers(found))));
     }
 
     private void redrive(Decoder in, Callback<Encoder> reply) throws StreamException {

@@ -7,6 +7,7 @@ import io.rotamq.core.retry.Timestamps;
 import io.rotamq.core.stream.failure.JobId;
 import io.rotamq.core.stream.failure.RedrivenJob;
 import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.core.stream.progress.ChangeProperties;
 import io.rotamq.core.stream.progress.PartitionProgress;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.UserProperties;
@@ -24,6 +25,7 @@ final class DeliveryProperties {
 
     private final SubscriptionContext context;
     private final PartitionReader reader;
+    private final ChangeProperties changes;
     private final byte[] origin;
 
     /** The latest time that was formatted, which the records of one commit share. */
@@ -34,6 +36,7 @@ final class DeliveryProperties {
     DeliveryProperties(SubscriptionContext context, PartitionReader reader) {
         this.context = context;
         this.reader = reader;
+        this.changes = new ChangeProperties(context.definition(), context.streamId());
         this.origin =
                 UserProperties.append(
                         Publish.NO_PROPERTIES,
@@ -53,6 +56,9 @@ final class DeliveryProperties {
         byte[] key = record.keyBytes();
         long streamId = reader.partition.streamId(record.offset(), context.streamId());
         byte[] job = aboutJob(record, streamId, to.wantsDetails());
+        if (to.checkpointName() != null) {
+            job = changes.addTo(job, record, to);
+        }
         byte[] progress = reader.progress.sending(record, to.checkpointName());
         byte[] last = attempt == 1 ? FIRST_ATTEMPT : attempt(attempt);
         if (streamId != context.streamId()) {

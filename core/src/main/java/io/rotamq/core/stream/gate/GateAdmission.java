@@ -8,6 +8,7 @@ import io.rotamq.core.stream.model.GateOptions.OnGap;
 import io.rotamq.core.stream.model.GateOptions.Reason;
 import io.rotamq.core.stream.model.GateOptions.Sequence;
 import io.rotamq.core.stream.model.StreamRecord;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ final class GateAdmission {
     private final Rules rules;
     private final GateState state;
     private final GateBatch batch;
+    private final EarlierIds earlierIds;
     private final Sequencer sequencer;
     private final Reboots reboots;
     private final Entry[] entries;
@@ -29,6 +31,7 @@ final class GateAdmission {
     private static final class Entry {
         final StreamRecord record;
         final boolean bypasses;
+        boolean repeatsEarlierJob;
         long number = FieldReader.NO_NUMBER;
 
         /** Null if the record is unreadable. */
@@ -47,19 +50,39 @@ final class GateAdmission {
             Rules rules,
             GateState state,
             GateBatch batch,
+            EarlierIds earlierIds,
             List<byte[]> records,
             Consumer<Callback<Boolean>> commitSoFar) {
         this.context = context;
         this.rules = rules;
         this.state = state;
         this.batch = batch;
+        this.earlierIds = earlierIds;
         sequencer = new Sequencer(context, state, batch, rules.options.sequence());
         reboots = new Reboots(state, sequencer, commitSoFar);
         entries = records.stream().map(Entry::new).toArray(Entry[]::new);
     }
 
-    /** Reads the checkpoints that are not in memory all at once, and then decides in order. */
     void run(Callback<Boolean> then) {
+        Deduplicate options = rules.options.deduplicate();
+        if (options == null || !earlierIds.isNeeded(options, batch.now)) {
+            readAndDecide(then);
+            return;
+        }
+        earlierIds.find(
+                state.ids,
+                Arrays.stream(entries).map(each -> each.record).toList(),
+                batch.now - options.window(),
+                then.after(
+                        repeats -> {
+                            repeats.stream()
+                                    .forEach(each -> entries[each].repeatsEarlierJob = true);
+                            readAndDecide(then);
+                        }));
+    }
+
+    /** Reads the checkpoints that are not in memory all at once, and then decides in order. */
+    private void readAndDecide(Callback<Boolean> then) {
         Set<String> absent = new LinkedHashSet<>();
         for (Entry entry : entries) {
             entry.number = entry.bypasses ? FieldReader.NO_NUMBER : rules.number(entry.record);
@@ -122,7 +145,8 @@ final class GateAdmission {
             batch.count(GateFigure.WITHOUT_ID, 1);
             return sequence(entry);
         }
-        if (state.ids.isRepeat(record, id, batch.now - options.window())) {
+        if (entry.repeatsEarlierJob
+                || state.ids.isRepeat(record, id, batch.now - options.window())) {
             batch.count(GateFigure.REPEATS, 1);
             context.trace(batch, record, "repeat", () -> "key " + record.key() + " has had its id");
             return Outcome.SET_ASIDE;
@@ -139,6 +163,7 @@ final class GateAdmission {
         Outcome outcome = sequence(entry);
         if (outcome == Outcome.STORED) {
             state.ids.add(batch.now);
+            earlierIds.mark(state.ids, record, batch.now);
         }
         return outcome;
     }

@@ -25,10 +25,12 @@ final class GateContext {
     final String stream;
     final EventLoop loop;
     final GateBudget budget;
+    final IdQuery.Router router;
     final LogSubject subject;
     final Map<GateFigure, Long> counts = new EnumMap<>(GateFigure.class);
 
-    GateContext(String stream, EventLoop loop, GateBudget budget) {
+    GateContext(String stream, EventLoop loop, GateBudget budget, IdQuery.Router router) {
+        this.router = router;
         this.stream = stream;
         this.loop = loop;
         this.budget = budget;

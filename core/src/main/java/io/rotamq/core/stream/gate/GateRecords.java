@@ -21,7 +21,7 @@ final class GateRecords {
 
     /** What was given up, sent back or queued earlier has an id and a number that are used up. */
     static boolean bypasses(StreamRecord record) {
-        return record.target() > 0 || record.isExempt();
+        return record.target() > 0 || record.isExempt() || record.isRedriven();
     }
 
     /** A copy to be stamped anew; the time that it was parked counts against its expiry. */

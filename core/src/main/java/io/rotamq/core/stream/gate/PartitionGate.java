@@ -46,6 +46,7 @@ final class PartitionGate implements AppendFilter {
     private final GateContext context;
     private final Partition partition;
     private final Rejections rejections;
+    private final EarlierIds earlierIds;
     private final Deque<Job<?>> queue = new ArrayDeque<>();
     private final long openedAt;
     private Rules rules;
@@ -69,6 +70,7 @@ final class PartitionGate implements AppendFilter {
         this.rules = rules;
         this.partition = partition;
         rejections = new Rejections(context, this, sink);
+        earlierIds = new EarlierIds(context, partition);
         openedAt = context.loop.now();
         partition.filter(this);
     }
@@ -102,6 +104,7 @@ final class PartitionGate implements AppendFilter {
                                                 rules,
                                                 loaded,
                                                 batch,
+                                                earlierIds,
                                                 published.records(),
                                                 next -> commitSoFar(loaded, batch, next))
                                         .run(done.after(_ -> done.done(batch.refused))),
@@ -113,6 +116,28 @@ final class PartitionGate implements AppendFilter {
                 (loaded, batch, done) ->
                         new Gaps(context, loaded, batch, sequence()).handle(request, done),
                 then);
+    }
+
+    void answer(IdQuery query, Callback<List<Integer>> then) {
+        submit(
+                (loaded, batch, done) -> {
+                    Deduplicate options = rules.options.deduplicate();
+                    done.done(
+                            options == null
+                                    ? List.of()
+                                    : loaded.ids.answer(query, batch.now - options.window()));
+                },
+                then);
+    }
+
+    /** The callback follows the commit of what was decided before. */
+    void fence(long subscription, Callback<Boolean> then) {
+        earlierIds.fence(subscription);
+        if (isIdle()) {
+            then.done(true);
+        } else {
+            submit((_, _, done) -> done.done(true), then);
+        }
     }
 
     <T> void submit(Step<T> step, Callback<T> then) {

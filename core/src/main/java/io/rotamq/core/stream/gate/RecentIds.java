@@ -1,5 +1,7 @@
 package io.rotamq.core.stream.gate;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.rotamq.core.port.Log;
 import io.rotamq.core.stream.log.OwnedLog;
 import io.rotamq.core.stream.model.Callback;
@@ -8,7 +10,10 @@ import java.nio.ByteBuffer;
 import java.security.DigestException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.LongStream;
 
 /**
  * The ids that a partition stored within the window. All are in memory, since nearly every look-up
@@ -23,6 +28,9 @@ final class RecentIds {
     private static final long BLOCK_SECONDS = 60;
     private static final int SEGMENTS_PER_TICK = 4;
     private static final long MILLIS = 1_000;
+
+    /** An id with a marked offset was stored just before the seal, or after it. */
+    private static final long MAX_PROBES = 1 << 16;
 
     private final GateBudget budget;
     private final IdTable table = new IdTable();
@@ -79,6 +87,21 @@ final class RecentIds {
     boolean isRepeat(StreamRecord record, FieldReader id, long since) {
         int key = record.keyField();
         sha256.update(record.encoded(), key, record.fieldEnd(key) - key);
+        finishDigest(record, id);
+        return table.contains(high, low, since / MILLIS);
+    }
+
+    /** The digest that the record would have with another key. */
+    IdQuery.Digest digest(String key, StreamRecord record, FieldReader id) {
+        byte[] bytes = key.getBytes(UTF_8);
+        sha256.update((byte) (bytes.length >> Byte.SIZE));
+        sha256.update((byte) bytes.length);
+        sha256.update(bytes);
+        finishDigest(record, id);
+        return new IdQuery.Digest(high, low);
+    }
+
+    private void finishDigest(StreamRecord record, FieldReader id) {
         sha256.update(record.encoded(), id.start(), id.length());
         try {
             sha256.digest(digest.array(), 0, digest.capacity());
@@ -87,7 +110,66 @@ final class RecentIds {
         }
         high = digest.getLong(0) | 1;
         low = (long) digest.getInt(Long.BYTES) << Integer.SIZE;
-        return table.contains(high, low, since / MILLIS);
+    }
+
+    /** Leaves out the ids up to that time. */
+    List<Integer> answer(IdQuery query, long expired) {
+        long since = Math.max(expired, query.since()) / MILLIS;
+        List<Integer> found = new ArrayList<>();
+        for (int i = 0; i < query.ids().size(); i++) {
+            IdQuery.Digest id = query.ids().get(i);
+            if (table.contains(id.high(), id.low(), since)
+                    && !table.contains(id.high(), id.low(), secondOf(query.until()))
+                    && isOfEarlierJob(id, query, since)) {
+                found.add(i);
+            }
+        }
+        return found;
+    }
+
+    private boolean isOfEarlierJob(IdQuery.Digest id, IdQuery query, long since) {
+        if (table.contains(mark(id.high(), query.subscription()), id.low(), since)) {
+            return false;
+        }
+        long placed = mark(id.high(), ~query.subscription());
+        return !table.contains(placed, id.low(), since)
+                || LongStream.rangeClosed(1, Math.min(query.end(), MAX_PROBES))
+                        .anyMatch(
+                                back ->
+                                        table.contains(
+                                                placed, at(id.low(), query.end() - back), since));
+    }
+
+    /** Whether an id that is added now counts as stored by that time. */
+    static boolean isDatedBy(long now, long time) {
+        return secondOf(now) <= secondOf(time);
+    }
+
+    private static long secondOf(long time) {
+        return time / MILLIS + 1;
+    }
+
+    /** Notes that the id which was just added belongs to no job of a leaving subscription. */
+    void markLater(long subscription, long now) {
+        add(mark(high, subscription), low, now);
+    }
+
+    /**
+     * Notes that the same depends on whether the subscription's jobs end after this offset. The
+     * table has no values, so the offset is part of a second mark, and is found by trying.
+     */
+    void markOffset(long subscription, long offset, long now) {
+        add(mark(high, ~subscription), low, now);
+        add(mark(high, ~subscription), at(low, offset), now);
+    }
+
+    private static long at(long low, long offset) {
+        return low ^ (((offset << 1) | 1) << Integer.SIZE);
+    }
+
+    /** Another digest in the same segment of the table, so that both expire together. */
+    private static long mark(long high, long subscription) {
+        return high ^ Integer.toUnsignedLong(((int) subscription << 2) | 2);
     }
 
     boolean isFull() {
@@ -96,7 +178,11 @@ final class RecentIds {
 
     /** Remembers the id of the last {@link #isRepeat}, from the end of this second. */
     void add(long now) {
-        long second = now / MILLIS + 1;
+        add(high, low, now);
+    }
+
+    private void add(long first, long rest, long now) {
+        long second = secondOf(now);
         boolean closed =
                 block.position() >= FULL_BLOCK_BYTES || second >= blockSecond + BLOCK_SECONDS;
         if (!blockChanged && (closed || block.position() == 0)) {
@@ -107,9 +193,9 @@ final class RecentIds {
         if (!block.hasRemaining()) {
             block = ByteBuffer.allocate(2 * block.capacity()).put(block.flip());
         }
-        block.putLong(high).putLong(low | second);
+        block.putLong(first).putLong(rest | second);
         blockChanged = true;
-        table.add(high, low | second);
+        table.add(first, rest | second);
     }
 
     /** Adds the new ids to their append. */

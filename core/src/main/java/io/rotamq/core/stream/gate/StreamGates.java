@@ -33,8 +33,9 @@ public final class StreamGates {
             StreamDefinition stream,
             EventLoop loop,
             GateBudget budget,
+            IdQuery.Router router,
             Supplier<DeadLetterSink> sink) {
-        this.context = new GateContext(stream.name(), loop, budget);
+        this.context = new GateContext(stream.name(), loop, budget, router);
         this.sink = sink;
         this.rules = new Rules(stream.gate());
     }
@@ -71,12 +72,34 @@ public final class StreamGates {
     public void handle(Partition partition, GapRequest request, Callback<List<WaitingKey>> then) {
         PartitionGate gate = gates.get(partition);
         if (gate == null) {
-            then.failed(
-                    StreamException.unavailable(
-                            "partition " + partition.index() + " has no gate here now; try again"));
+            then.failed(noGate(partition));
         } else {
             gate.handle(request, then);
         }
+    }
+
+    /** Any thread. */
+    public void answer(Partition partition, IdQuery query, Callback<List<Integer>> then) {
+        context.loop.execute(
+                () -> {
+                    PartitionGate gate = gates.get(partition);
+                    if (gate == null) {
+                        then.failed(noGate(partition));
+                    } else {
+                        gate.answer(query, then);
+                    }
+                });
+    }
+
+    /** Ids that are stored after the callback may lie beyond the ends of this subscription. */
+    public void fence(long subscription, Callback<List<Boolean>> then) {
+        Callback.all(
+                List.copyOf(gates.values()), (gate, done) -> gate.fence(subscription, done), then);
+    }
+
+    private static StreamException noGate(Partition partition) {
+        return StreamException.unavailable(
+                "partition " + partition.index() + " has no gate here now; try again");
     }
 
     /** Empty if the stream has no options, and nothing is left of any. */

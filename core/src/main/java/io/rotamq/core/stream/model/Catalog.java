@@ -99,6 +99,15 @@ public final class Catalog {
         return reserved;
     }
 
+    /** Those of all groups. */
+    @Internal
+    public List<SubscriptionDefinition.FormerStream> formerStreams() {
+        return streams.values().stream()
+                .flatMap(stream -> stream.subscriptions().stream())
+                .flatMap(group -> group.formerStreams().stream())
+                .toList();
+    }
+
     /** The group that has had this share name and filter, or is about to get them. */
     @Internal
     public Optional<SubscriptionDefinition> reserving(SubscriptionFilter name) {
@@ -187,11 +196,7 @@ public final class Catalog {
             SubscriptionDefinition next = stream.subscription(old.group()).orElse(old);
             // An age was fixed to a time when the subscription was created.
             Position start = next.start() instanceof Position.Ago ? old.start() : next.start();
-            merged =
-                    merged.with(
-                            next.withStart(start)
-                                    .withPaused(old.paused())
-                                    .withChange(old.formerFilters(), old.change()));
+            merged = merged.with(next.withStart(start).withPaused(old.paused()).withChangesOf(old));
         }
         return with(merged);
     }

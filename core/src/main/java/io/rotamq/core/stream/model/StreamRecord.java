@@ -2,6 +2,9 @@ package io.rotamq.core.stream.model;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rotamq.core.strategy.Message;
+import io.rotamq.core.strategy.Publisher;
+import io.rotamq.core.strategy.RoutingKeys;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
@@ -212,6 +215,20 @@ public final class StreamRecord {
 
     public byte[] payload() {
         return Arrays.copyOfRange(bytes, payloadStart(), bytes.length);
+    }
+
+    /** The key that a stream with another rule would have given it. */
+    @Internal
+    public String keyBy(RoutingKeys rule) {
+        return keyBy(rule, topic(), publisher());
+    }
+
+    /** The same for the original of a dead letter, which had this topic and publisher. */
+    @Internal
+    public String keyBy(RoutingKeys rule, TopicName originalTopic, String publisher) {
+        Publish publish =
+                new Publish(originalTopic, payload(), 1, false, false, 0, -1, properties());
+        return rule.keyOf(new Message(publish, new Publisher(publisher), 0, 0));
     }
 
     /** Where in {@link #encoded} the topic has its two bytes of length. */

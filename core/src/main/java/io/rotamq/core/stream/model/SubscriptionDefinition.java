@@ -3,12 +3,14 @@ package io.rotamq.core.stream.model;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.RetryPolicy;
+import io.rotamq.core.port.RoutingKey;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param options those {@linkplain GroupOption#OF_SUBSCRIPTIONS of subscriptions}; the others have
  *     their defaults
  * @param formerFilters those that it had before; its share name stays reserved with them
+ * @param formerStreams those that it has left, oldest first; the present one from the seal of a
+ *     change on
  * @param change null unless it is getting a new key, filter or number of partitions
  */
 public record SubscriptionDefinition(
@@ -32,10 +36,12 @@ public record SubscriptionDefinition(
         boolean paused,
         Backlog backlog,
         List<TopicFilter> formerFilters,
+        List<FormerStream> formerStreams,
         @Nullable Change change) {
 
     public SubscriptionDefinition {
         formerFilters = List.copyOf(formerFilters);
+        formerStreams = List.copyOf(formerStreams);
     }
 
     /**
@@ -68,6 +74,34 @@ public record SubscriptionDefinition(
         }
     }
 
+    /**
+     * A stream that the group has left by a change, with the definition that its jobs had there.
+     *
+     * @param subscription the group's identifier in that stream
+     * @param sealedAt a wall time by which all of those jobs were stored
+     * @param lastJobs for each partition that had records, the job id of the last one before the
+     *     seal
+     */
+    @Internal
+    public record FormerStream(
+            long id,
+            String name,
+            RoutingKey key,
+            long subscription,
+            TopicFilter filter,
+            SubscriptionType type,
+            long sealedAt,
+            List<String> lastJobs) {
+        public FormerStream {
+            lastJobs = List.copyOf(lastJobs);
+        }
+
+        /** Empty if it has been deleted, also if another stream has its name now. */
+        public Optional<StreamDefinition> in(Catalog catalog) {
+            return catalog.find(name).filter(each -> each.id() == id);
+        }
+    }
+
     /** What became of the backlog of the plain group that it continues. Stored by name. */
     @Internal
     public enum Backlog {
@@ -85,7 +119,18 @@ public record SubscriptionDefinition(
             Position start,
             GroupOptions options,
             boolean paused) {
-        this(id, share, filter, type, start, options, paused, Backlog.NONE, List.of(), null);
+        this(
+                id,
+                share,
+                filter,
+                type,
+                start,
+                options,
+                paused,
+                Backlog.NONE,
+                List.of(),
+                List.of(),
+                null);
     }
 
     /**
@@ -129,24 +174,99 @@ public record SubscriptionDefinition(
 
     public SubscriptionDefinition withPaused(boolean value) {
         return new SubscriptionDefinition(
-                id, share, filter, type, start, options, value, backlog, formerFilters, change);
+                id,
+                share,
+                filter,
+                type,
+                start,
+                options,
+                value,
+                backlog,
+                formerFilters,
+                formerStreams,
+                change);
     }
 
     public SubscriptionDefinition withOptions(GroupOptions value) {
         return new SubscriptionDefinition(
-                id, share, filter, type, start, value, paused, backlog, formerFilters, change);
+                id,
+                share,
+                filter,
+                type,
+                start,
+                value,
+                paused,
+                backlog,
+                formerFilters,
+                formerStreams,
+                change);
     }
 
     @Internal
     public SubscriptionDefinition withBacklog(Backlog value) {
         return new SubscriptionDefinition(
-                id, share, filter, type, start, options, paused, value, formerFilters, change);
+                id,
+                share,
+                filter,
+                type,
+                start,
+                options,
+                paused,
+                value,
+                formerFilters,
+                formerStreams,
+                change);
     }
 
     @Internal
     public SubscriptionDefinition withChange(List<TopicFilter> former, @Nullable Change next) {
         return new SubscriptionDefinition(
-                id, share, filter, type, start, options, paused, backlog, former, next);
+                id,
+                share,
+                filter,
+                type,
+                start,
+                options,
+                paused,
+                backlog,
+                former,
+                formerStreams,
+                next);
+    }
+
+    @Internal
+    public SubscriptionDefinition withFormerStream(FormerStream left) {
+        List<FormerStream> all = new ArrayList<>(formerStreams);
+        all.add(left);
+        return new SubscriptionDefinition(
+                id,
+                share,
+                filter,
+                type,
+                start,
+                options,
+                paused,
+                backlog,
+                formerFilters,
+                all,
+                change);
+    }
+
+    /** With the past and running changes of an earlier version of the same group. */
+    @Internal
+    public SubscriptionDefinition withChangesOf(SubscriptionDefinition old) {
+        return new SubscriptionDefinition(
+                id,
+                share,
+                filter,
+                type,
+                start,
+                options,
+                paused,
+                backlog,
+                old.formerFilters,
+                old.formerStreams,
+                old.change);
     }
 
     /** What it will be after its change; itself if it has none. */
@@ -168,6 +288,7 @@ public record SubscriptionDefinition(
                 paused,
                 Backlog.NONE,
                 former,
+                formerStreams,
                 null);
     }
 
@@ -191,11 +312,31 @@ public record SubscriptionDefinition(
 
     SubscriptionDefinition withStart(Position value) {
         return new SubscriptionDefinition(
-                id, share, filter, type, value, options, paused, backlog, formerFilters, change);
+                id,
+                share,
+                filter,
+                type,
+                value,
+                options,
+                paused,
+                backlog,
+                formerFilters,
+                formerStreams,
+                change);
     }
 
     SubscriptionDefinition withId(long value) {
         return new SubscriptionDefinition(
-                value, share, filter, type, start, options, paused, backlog, formerFilters, change);
+                value,
+                share,
+                filter,
+                type,
+                start,
+                options,
+                paused,
+                backlog,
+                formerFilters,
+                formerStreams,
+                change);
     }
 }

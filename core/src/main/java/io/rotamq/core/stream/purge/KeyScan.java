@@ -1,6 +1,9 @@
 package io.rotamq.core.stream.purge;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.rotamq.core.retry.DeadLetter;
+import io.rotamq.core.strategy.RoutingKeys;
 import io.rotamq.core.stream.dispatch.DeadLetters;
 import io.rotamq.core.stream.dispatch.PartitionJobs;
 import io.rotamq.core.stream.log.Partition;
@@ -10,10 +13,12 @@ import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.mqtt.UserProperties;
+import io.rotamq.mqtt.topic.TopicName;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out one {@link PurgeRequest}. A stream has no index, so it reads every record in the
@@ -29,6 +34,7 @@ final class KeyScan {
     private final Partition partition;
     private final PurgeRequest request;
     private final Callback<PurgeReply> then;
+    private final @Nullable RoutingKeys rule;
     private final long end;
     private final long deadline;
     private long records;
@@ -40,6 +46,7 @@ final class KeyScan {
         this.partition = partition;
         this.request = request;
         this.then = then;
+        this.rule = request.rule() == null ? null : new RoutingKeys(request.rule());
         this.end = Math.min(request.end(), partition.end());
         this.deadline = purges.loop().now() + WORK_MILLIS;
     }
@@ -106,7 +113,7 @@ final class KeyScan {
 
     private boolean matches(StreamRecord record) {
         if (request.origins().isEmpty()) {
-            return record.key().equals(request.key());
+            return request.key().equals(rule == null ? record.key() : record.keyBy(rule));
         }
         String publisher = record.publisher();
         if (record.hasBorrowedName()
@@ -121,6 +128,13 @@ final class KeyScan {
         return (request.origins().contains(added.getOrDefault(DeadLetters.ORIGINAL_STREAM, ""))
                         || request.origins()
                                 .contains(added.getOrDefault("dead-letter-subscription", "")))
-                && request.key().equals(added.get(Catalog.ORIGINAL_KEY));
+                && request.key().equals(originalKey(record, added));
+    }
+
+    private @Nullable String originalKey(StreamRecord letter, Map<String, String> added) {
+        TopicName topic = TopicName.parse(added.getOrDefault("original-topic", "").getBytes(UTF_8));
+        return rule == null || topic == null
+                ? added.get(Catalog.ORIGINAL_KEY)
+                : letter.keyBy(rule, topic, added.getOrDefault("original-publisher", ""));
     }
 }
