@@ -1,12 +1,13 @@
 package io.rotamq.server.stream;
 
 import io.rotamq.api.BlockingCall;
+import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.stream.Stream;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.gate.GapRequest;
 import io.rotamq.core.stream.gate.WaitingKey;
-import io.rotamq.core.stream.model.Catalog;
-import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
@@ -14,7 +15,6 @@ import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
 import io.rotamq.core.stream.purge.PurgeReply;
 import io.rotamq.core.stream.purge.PurgeRequest;
-import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
@@ -24,14 +24,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One bounded step of purging a key: first from its partition, and then from the streams that may
- * have its dead letters. The continuation holds its whole state. Blocks; one thread.
+ * One bounded step of purging a key: first from the streams of its {@link PurgeScope}, and then
+ * from the streams that may have its dead letters. The continuation holds its whole state. Blocks;
+ * one thread.
  */
 final class KeyPurge {
     private static final long WORK_NANOS = 1_000_000_000L;
 
     private final Streams streams;
-    private final StreamDefinition stream;
+    private final PurgeScope scope;
     private final String key;
     private final List<Place> places = new ArrayList<>();
     private int current;
@@ -63,38 +64,26 @@ final class KeyPurge {
         }
     }
 
-    private record Place(StreamDefinition stream, int partition) {}
+    private record Place(StreamDefinition stream, int partition, boolean hasLetters) {}
 
-    KeyPurge(Streams streams, StreamDefinition stream, String key) {
+    KeyPurge(Streams streams, PurgeScope scope, String key) {
         this.streams = streams;
-        this.stream = stream;
+        this.scope = scope;
         this.key = StreamSearch.storedKey(key);
-        places.add(new Place(stream, Stream.partitionOf(this.key, stream.partitions())));
+        for (StreamDefinition stream : scope.streams()) {
+            List<Integer> partitions =
+                    scope.ruleIn(stream) == null
+                            ? List.of(Stream.partitionOf(this.key, stream.partitions()))
+                            : stream.indexes();
+            partitions.forEach(each -> places.add(new Place(stream, each, false)));
+        }
         streams.catalog().streams().stream()
-                .filter(this::mayHaveLetters)
+                .filter(scope::mayHaveLetters)
                 .sorted(Comparator.comparingLong(StreamDefinition::id))
                 .forEach(
                         other ->
                                 other.indexes()
-                                        .forEach(each -> places.add(new Place(other, each))));
-    }
-
-    /** A group that has changed its stream has kept its earlier letters. */
-    private List<String> origins() {
-        List<String> names = new ArrayList<>(List.of(stream.name()));
-        for (SubscriptionDefinition group : stream.subscriptions()) {
-            names.add(group.group().toString());
-            group.otherNames().forEach(each -> names.add(each.toString()));
-        }
-        return names;
-    }
-
-    private boolean mayHaveLetters(StreamDefinition other) {
-        List<TopicName> topics = new ArrayList<>(Catalog.deadLetterTopics(stream));
-        topics.addAll(stream.gate().rejectedTopics());
-        return other.id() != stream.id()
-                && (other.key().equals(DefaultDeadLetters.KEY)
-                        || topics.stream().anyMatch(other::captures));
+                                        .forEach(each -> places.add(new Place(other, each, true))));
     }
 
     /** Continues from an earlier step's cursor, or begins if that is null. */
@@ -106,23 +95,15 @@ final class KeyPurge {
         long messages = 0;
         long unfinished = 0;
         long letters = 0;
-        do {
+        while (current < places.size() && System.nanoTime() - begun < WORK_NANOS) {
             Place place = places.get(current);
-            boolean own = current == 0;
-            PurgeRequest request = new PurgeRequest(key, own ? List.of() : origins(), from, end);
-            PurgeReply reply =
-                    BlockingCall.of(
-                            then ->
-                                    streams.purge(
-                                            place.stream().name(),
-                                            place.partition(),
-                                            request,
-                                            then));
+            boolean own = !place.hasLetters();
+            PurgeReply reply = purge(place);
             messages += own ? reply.records() : 0;
-            unfinished += own ? reply.jobs() : 0;
+            unfinished += own ? countJobs(place, reply) : 0;
             letters += own ? 0 : reply.records();
             advance(reply);
-        } while (current < places.size() && System.nanoTime() - begun < WORK_NANOS);
+        }
         return new Step(
                 messages,
                 unfinished,
@@ -132,21 +113,49 @@ final class KeyPurge {
                 current < places.size() ? List.of() : warnings());
     }
 
-    private List<String> warnings() throws StreamException {
-        List<String> warnings = new ArrayList<>(waitingAtGate());
-        for (SubscriptionDefinition group : stream.subscriptions()) {
-            if (group.change() != null) {
-                warnings.add(
-                        "%s is changing, and its later jobs are in stream %s; purge that too"
-                                .formatted(group.group(), group.change().stream()));
+    private PurgeReply purge(Place place) throws StreamException {
+        StreamDefinition stream = place.stream();
+        PurgeRequest request =
+                place.hasLetters()
+                        ? new PurgeRequest(key, scope.origins(), from, end, scope.ruleOfLetters())
+                        : new PurgeRequest(key, List.of(), from, end, scope.ruleIn(stream));
+        try {
+            return BlockingCall.of(
+                    then -> streams.purge(stream.name(), place.partition(), request, then));
+        } catch (StreamException e) {
+            if (streams.catalog().find(stream.name()).isPresent()) {
+                throw e;
             }
+            // Purging the last earlier job ends a change, which deletes the old stream.
+            return new PurgeReply(0, 0, 0, 0);
+        }
+    }
+
+    /** The later jobs of a changing group have no subscription yet that would count them. */
+    private long countJobs(Place place, PurgeReply reply) {
+        SubscriptionDefinition group =
+                streams.catalog().reservedStreams().get(place.stream().name());
+        if (group == null || reply.jobs() > 0 || reply.records() == 0) {
+            return reply.jobs();
+        }
+        EventLoop loop = streams.host().loop(0);
+        LogSubject subject = LogSubject.of("group", group.group().toString());
+        loop.execute(
+                () -> loop.meter().drop(DropReason.PURGED, reply.records(), subject, "key purged"));
+        return reply.records();
+    }
+
+    private List<String> warnings() throws StreamException {
+        List<String> warnings = new ArrayList<>(scope.warnings());
+        for (StreamDefinition stream : scope.streams()) {
+            warnings.addAll(waitingAtGate(stream));
         }
         return warnings;
     }
 
     /** Messages that wait for a missing number are not in the stream yet. */
-    private List<String> waitingAtGate() throws StreamException {
-        if (stream.gate().sequence() == null) {
+    private List<String> waitingAtGate(StreamDefinition stream) throws StreamException {
+        if (stream.gate().sequence() == null || scope.ruleIn(stream) != null) {
             return List.of();
         }
         GapRequest request = new GapRequest(GapRequest.Action.LIST, key, null, Integer.MAX_VALUE);
@@ -155,7 +164,7 @@ final class KeyPurge {
                         then ->
                                 streams.gaps(
                                         stream.name(),
-                                        places.getFirst().partition(),
+                                        Stream.partitionOf(key, stream.partitions()),
                                         request,
                                         then));
         int waiting = gaps.stream().mapToInt(WaitingKey::parked).sum();
@@ -175,7 +184,7 @@ final class KeyPurge {
 
     private String cursor() {
         Place place = places.get(current);
-        Encoder out = new Encoder().number(stream.id()).text(key);
+        Encoder out = new Encoder().number(scope.id).text(key);
         out.number(place.stream().id()).number(place.partition()).number(from).number(end);
         return Base64.getUrlEncoder().withoutPadding().encodeToString(out.toBytes());
     }
@@ -183,7 +192,7 @@ final class KeyPurge {
     private void resume(String cursor) throws StreamException {
         try {
             Decoder in = new Decoder(Base64.getUrlDecoder().decode(cursor));
-            boolean ours = in.number() == stream.id() && in.text().equals(key);
+            boolean ours = in.number() == scope.id && in.text().equals(key);
             long id = in.number();
             int partition = in.integer();
             from = in.number();
@@ -192,6 +201,12 @@ final class KeyPurge {
                     && (places.get(current).stream().id() != id
                             || places.get(current).partition() != partition)) {
                 current++;
+            }
+            if (ours && current == places.size()) {
+                // That stream has been deleted since, and a second scan of the others does no harm.
+                current = 0;
+                from = 0;
+                end = Long.MAX_VALUE;
             }
             if (ours && current < places.size() && from >= 0 && end >= from) {
                 return;

@@ -6,6 +6,7 @@ import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.model.SubscriptionDefinition.FormerStream;
 import io.rotamq.core.stream.model.TopicFilters;
 import io.rotamq.core.stream.seek.SeekRequest;
 import io.rotamq.core.stream.seek.SeekResult;
@@ -51,6 +52,9 @@ public record Seeks(Streams streams, StreamService service) {
                 BlockingCall.of(
                         then -> streams.move(stream.name(), group, partition, request, then));
         List<String> warnings = new ArrayList<>(missingJobs(stream, group, request, result));
+        stream.subscription(group)
+                .ifPresent(
+                        each -> warnings.addAll(beforeChanges(stream, each, request.position())));
         if (request.position().equals(Position.LATEST)
                 && stream.subscription(group).map(SubscriptionDefinition::change).isPresent()) {
             warnings.add(
@@ -73,6 +77,30 @@ public record Seeks(Streams streams, StreamService service) {
         return stream.topics().stream().allMatch(each -> TopicFilters.covers(group.filter(), each));
     }
 
+    /** Names the former streams that a position reaches back into. */
+    private List<String> beforeChanges(
+            StreamDefinition stream, SubscriptionDefinition group, Position to) {
+        List<String> warnings = new ArrayList<>();
+        for (FormerStream former : group.formerStreams()) {
+            boolean reached =
+                    to instanceof Position.Earliest
+                            || (to instanceof Position.Time(long since)
+                                    && since < former.sealedAt());
+            if (reached && former.id() != stream.id() && !former.lastJobs().isEmpty()) {
+                String where =
+                        former.in(streams.catalog()).isPresent()
+                                ? "rotamq streams find "
+                                        + former.name()
+                                        + " shows those that are kept"
+                                : "their stream " + former.name() + " has been deleted";
+                warnings.add(
+                        "the jobs from before the group's change at %s cannot be replayed; %s"
+                                .formatted(new Position.Time(former.sealedAt()), where));
+            }
+        }
+        return warnings;
+    }
+
     private static List<String> missingJobs(
             StreamDefinition stream,
             SubscriptionFilter group,
@@ -90,8 +118,7 @@ public record Seeks(Streams streams, StreamService service) {
             return List.of();
         }
         if (!result.truncated()) {
-            // A stream's id is the time of its creation, which may be that of a change of the
-            // group.
+            // A stream's id is the time of its creation.
             return request.replay() && since < stream.id()
                     ? List.of(
                             "stream %s reaches back only to its creation at %s"

@@ -349,7 +349,12 @@ public final class StreamService {
     }
 
     KeyPurge purge(String name, String key) throws StreamException {
-        return new KeyPurge(streams, definition(name), key);
+        Catalog catalog = streams.catalog();
+        PurgeScope former = PurgeScope.ofDeleted(catalog, name).orElse(null);
+        return new KeyPurge(
+                streams,
+                former == null ? PurgeScope.of(catalog, named(catalog, name)) : former,
+                key);
     }
 
     /** Counts the unfinished jobs that went with a group, and returns their number. */

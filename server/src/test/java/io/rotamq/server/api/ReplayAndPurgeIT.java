@@ -23,6 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
@@ -245,6 +246,88 @@ class ReplayAndPurgeIT {
                                         "{'key':'1','cursor':'x'}")
                                 .body())
                 .contains("400", "cursor");
+    }
+
+    @ParameterizedTest(name = "{0}, finished {1}: {2}")
+    @CsvSource({
+        "--partitions 3, false, NAME --key 1",
+        "--partitions 3, true, NAME-2 --key 1",
+        "--key topic, false, NAME-2 --key NAME/1",
+        "--key topic --filter NAME/+, true, NAME --key 1"
+    })
+    void purgesAKeyFromBeforeAndAfterAChange(String change, boolean finished, String purge) {
+        TestGroup group =
+                TestGroup.pool(
+                        api, "--key topic-level:2 --partitions 2 --keep 1h --max-attempts 1");
+        giveUp(group, 2, "no total");
+        group.publish(finished ? 0 : 2, 2);
+        group.output("groups set NAME " + change + (finished ? " --wait" : ""));
+        group.publish(2, 2);
+        long before = purged();
+        int jobs = finished ? 1 : 2;
+
+        assertThat(group.output("streams purge " + purge))
+                .contains(
+                        "Purged " + (jobs + 1) + " messages",
+                        jobs + " unfinished job",
+                        "1 dead letter");
+
+        api.awaitValue("/overview", "/dropped/purged", before + jobs);
+        for (String listing :
+                List.of(
+                        "streams find NAME",
+                        "streams find NAME-2",
+                        "groups jobs NAME",
+                        "groups dead-letters NAME --json")) {
+            assertThat(group.output(listing))
+                    .as(listing)
+                    .contains(group.name + "/0")
+                    .doesNotContain(group.name + "/1");
+        }
+        RawClient worker =
+                api.worker(
+                        group.name + "-b",
+                        "$share/" + group.name + "/" + group.view().path("filter").asString());
+        for (int i = 0; i < jobs; i++) {
+            Received job = worker.delivery();
+            assertThat(job.text()).isEqualTo("job 0");
+            worker.acknowledge(job);
+        }
+        group.await("/waiting/messages", 0);
+        Cli replay = group.cli("groups replay NAME --since earliest");
+        assertThat(replay.out()).startsWith("Replaying 1 finished job");
+        assertThat(replay.err())
+                .contains("before the group's change", "streams find " + group.name);
+        assertThat(worker.delivery().text()).isEqualTo("job 0");
+    }
+
+    @Test
+    void aPurgeByTheNameOfADeletedStreamFindsItsGroupAndKeepsItsKey() {
+        TestGroup group = TestGroup.pool(api, "--key topic-level:2 --max-attempts 1");
+        giveUp(group, 2, "no total");
+        group.output("groups set NAME --key topic --wait");
+        group.publish(2, 2);
+
+        assertThat(group.output("streams purge NAME-2 --key 1"))
+                .contains("Purged 0 messages", "0 dead letters");
+        Cli purge = group.cli("streams purge NAME --key 1");
+
+        assertThat(purge.out()).contains("Purged 1 message", "1 dead letter");
+        assertThat(purge.err()).contains("read as topic-level:2", group.name + "-2");
+    }
+
+    @Test
+    void aPurgeNamesAndSparesAFormerStreamThatAnotherGroupReads() {
+        TestGroup group = new TestGroup(api, "durable", "key_shared");
+        api.call("POST", "/streams/" + group.name + "/subscriptions", "{'share':'audit'}");
+        group.output("groups set NAME --partitions 2 --wait");
+        group.publish(1, 1);
+
+        Cli purge = group.cli("streams purge NAME-2 --key NAME/0");
+
+        assertThat(purge.out()).contains("Purged 1 message");
+        assertThat(purge.err()).contains("streams purge " + group.name + " --key");
+        assertThat(group.output("streams find NAME")).contains("job 0");
     }
 
     @Test

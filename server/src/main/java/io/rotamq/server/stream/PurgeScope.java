@@ -1,0 +1,160 @@
+package io.rotamq.server.stream;
+
+import io.rotamq.core.choice.RoutingKeyText;
+import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.stream.change.RetiredStreams;
+import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.DefaultDeadLetters;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.model.SubscriptionDefinition.FormerStream;
+import io.rotamq.core.stream.model.TopicFilters;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.mqtt.topic.TopicFilter;
+import io.rotamq.mqtt.topic.TopicName;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The streams from which a key is purged: the one that was named, and those that its groups have
+ * come from or gone to by changes. The named stream's rule gives a message its key in all of them,
+ * because the same text may stand for another device under another rule.
+ */
+final class PurgeScope {
+    final long id;
+    private final String name;
+    private final RoutingKey rule;
+    private final Catalog catalog;
+    private final List<SubscriptionDefinition> groups = new ArrayList<>();
+    private final Map<Long, StreamDefinition> related = new TreeMap<>();
+
+    private PurgeScope(Catalog catalog, long id, String name, RoutingKey rule) {
+        this.catalog = catalog;
+        this.id = id;
+        this.name = name;
+        this.rule = rule;
+        catalog.find(name).ifPresent(named -> related.put(id, named));
+        for (StreamDefinition stream : catalog.streams()) {
+            stream.subscriptions().forEach(group -> addIfRelated(stream, group));
+        }
+    }
+
+    static PurgeScope of(Catalog catalog, StreamDefinition stream) {
+        return new PurgeScope(catalog, stream.id(), stream.name(), stream.key());
+    }
+
+    /** For a name whose stream has been deleted since a group left it. */
+    static Optional<PurgeScope> ofDeleted(Catalog catalog, String name) {
+        return catalog.formerStreams().stream()
+                .filter(each -> each.name().equals(name) && catalog.find(name).isEmpty())
+                .max(Comparator.comparingLong(FormerStream::id))
+                .map(each -> new PurgeScope(catalog, each.id(), name, each.key()));
+    }
+
+    private void addIfRelated(StreamDefinition stream, SubscriptionDefinition group) {
+        List<StreamDefinition> own = new ArrayList<>(List.of(stream));
+        SubscriptionDefinition.Change change = group.change();
+        if (change != null) {
+            catalog.find(change.stream()).ifPresent(own::add);
+        }
+        if (own.stream().anyMatch(each -> each.id() == id)
+                || group.formerStreams().stream().anyMatch(each -> each.id() == id)) {
+            groups.add(group);
+            group.formerStreams().forEach(each -> each.in(catalog).ifPresent(own::add));
+            own.forEach(each -> related.put(each.id(), each));
+        }
+    }
+
+    /** Oldest first. */
+    List<StreamDefinition> streams() {
+        return related.values().stream().filter(each -> !isSpared(each)).toList();
+    }
+
+    /** A stream that also serves other groups or topics is purged only by its own name. */
+    private boolean isSpared(StreamDefinition stream) {
+        return stream.id() != id
+                && !stream.isRetiring()
+                && !RetiredStreams.isRetired(stream)
+                && !(groups.containsAll(stream.subscriptions())
+                        && stream.topics().stream().allMatch(this::isOfAGroup));
+    }
+
+    private boolean isOfAGroup(TopicFilter topics) {
+        return groupNames().anyMatch(each -> TopicFilters.covers(each.filter(), topics));
+    }
+
+    private Stream<SubscriptionFilter> groupNames() {
+        return groups.stream()
+                .flatMap(
+                        each -> Stream.concat(Stream.of(each.group()), each.otherNames().stream()));
+    }
+
+    /** Null if the stored keys of its messages can be compared. */
+    @Nullable RoutingKey ruleIn(StreamDefinition stream) {
+        return stream.key().equals(rule) ? null : rule;
+    }
+
+    /** The same for dead letters, which outlast their streams. */
+    @Nullable RoutingKey ruleOfLetters() {
+        return Stream.concat(
+                                related.values().stream().map(StreamDefinition::key),
+                                formerStreams().map(FormerStream::key))
+                        .allMatch(rule::equals)
+                ? null
+                : rule;
+    }
+
+    private Stream<FormerStream> formerStreams() {
+        return groups.stream().flatMap(each -> each.formerStreams().stream());
+    }
+
+    /** The streams and groups whose dead letters and rejected messages are meant. */
+    List<String> origins() {
+        List<String> names = new ArrayList<>(groupNames().map(Object::toString).toList());
+        streams().forEach(each -> names.add(each.name()));
+        formerStreams()
+                .map(FormerStream::name)
+                .filter(each -> catalog.find(each).isEmpty())
+                .forEach(names::add);
+        return names;
+    }
+
+    boolean mayHaveLetters(StreamDefinition other) {
+        return !related.containsKey(other.id())
+                && (other.key().equals(DefaultDeadLetters.KEY)
+                        || related.values().stream()
+                                .flatMap(PurgeScope::letterTopics)
+                                .anyMatch(other::captures));
+    }
+
+    private static Stream<TopicName> letterTopics(StreamDefinition stream) {
+        return Stream.concat(
+                Catalog.deadLetterTopics(stream).stream(), stream.gate().rejectedTopics().stream());
+    }
+
+    List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        for (StreamDefinition each : related.values()) {
+            if (isSpared(each)) {
+                warnings.add(
+                        "stream %1$s has jobs of the same group, but also serves other groups or topics, so it was not purged; its key is %2$s: rotamq streams purge %1$s --key KEY"
+                                .formatted(each.name(), RoutingKeyText.of(each.key())));
+            } else if (each.id() > id && ruleIn(each) != null) {
+                warnings.add(
+                        "the key was read as %s, as in stream %s; to purge by the newer key %s, name stream %s"
+                                .formatted(
+                                        RoutingKeyText.of(rule),
+                                        name,
+                                        RoutingKeyText.of(each.key()),
+                                        each.name()));
+            }
+        }
+        return warnings;
+    }
+}
