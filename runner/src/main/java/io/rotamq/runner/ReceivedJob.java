@@ -10,6 +10,7 @@ import io.rotamq.runner.handler.Job;
 import io.rotamq.runner.handler.Outcome;
 import io.rotamq.runner.handler.TraceContext;
 import io.rotamq.tools.client.Packets;
+import io.rotamq.worker.position.JobOrigin;
 import io.rotamq.worker.position.Progress;
 import java.time.Duration;
 import java.util.Arrays;
@@ -44,7 +45,15 @@ final class ReceivedJob {
                     "after-dead-letter",
                     "after-dead-letter",
                     Progress.PROPERTY,
-                    Progress.PROPERTY);
+                    Progress.PROPERTY,
+                    JobOrigin.FIRST_GROUP,
+                    JobOrigin.FIRST_GROUP,
+                    JobOrigin.FIRST_TYPE,
+                    JobOrigin.FIRST_TYPE,
+                    JobOrigin.FIRST_KEY,
+                    JobOrigin.FIRST_KEY,
+                    JobOrigin.FORMER_STREAMS,
+                    JobOrigin.FORMER_STREAMS);
 
     /** 0 at QoS 0. */
     final int packetId;

@@ -125,7 +125,11 @@ final class DatabaseOutput implements Output, BatchWriter.Database {
                         + " of type failover or key_shared, or give --at-least-once");
         writer =
                 new GatedWriter(
-                        store, new Checkpoints(group, checkpointName), lostCommits, repeats);
+                        store,
+                        new Checkpoints(group, checkpointName),
+                        lostCommits,
+                        repeats,
+                        new FormerStreams(store, group.name(), checkpointName, log));
     }
 
     private List<Outcome> applyWithoutCheckpoint(List<Job> batch, Trial trial) {

@@ -29,22 +29,29 @@ final class GatedWriter implements Writer {
     private final Checkpoints checkpoints;
     private final LostCommits lostCommits;
     private final RepeatLog repeats;
+    private final FormerStreams formerStreams;
 
     GatedWriter(
-            JdbcStore store, Checkpoints checkpoints, LostCommits lostCommits, RepeatLog repeats) {
+            JdbcStore store,
+            Checkpoints checkpoints,
+            LostCommits lostCommits,
+            RepeatLog repeats,
+            FormerStreams formerStreams) {
         this.store = store;
         this.checkpoints = checkpoints;
         this.lostCommits = lostCommits;
         this.repeats = repeats;
+        this.formerStreams = formerStreams;
     }
 
     @Override
     public List<Outcome> apply(List<Job> batch, Trial trial) {
+        formerStreams.check(batch);
         List<PlacedJob> jobs = new ArrayList<>(batch.size());
         Set<DeviceKey> keys = new TreeSet<>();
         for (Job job : batch) {
             checkpoints.checkKind(job, store);
-            PlacedJob placed = checkpoints.place(job);
+            PlacedJob placed = formerStreams.withOriginal(checkpoints.place(job));
             AppliedJobs.keys(placed.position(), placed.origin(), keys::add);
             jobs.add(placed);
         }

@@ -16,13 +16,27 @@ import org.jspecify.annotations.Nullable;
  */
 public record JobOrigin(
         @Nullable Event original, long time, long previous, @Nullable Progress progress) {
+    /** User properties of a redriven job whose group has changed: what its original had. */
+    public static final String FIRST_GROUP = "rotamq-first-group";
+
+    public static final String FIRST_TYPE = "rotamq-first-type";
+    public static final String FIRST_KEY = "rotamq-first-key";
+
+    /** The user property that says where the group has left its former streams. */
+    public static final String FORMER_STREAMS = "rotamq-former-streams";
+
     /** For a job whose checkpoint is that of its key. */
     public static JobOrigin of(Event event) {
         Message message = event.message();
         Event original =
                 message.jobId()
                         .filter(id -> message.isRedriven())
-                        .flatMap(id -> StreamPosition.ofJobId(id, event.device()))
+                        .flatMap(
+                                id ->
+                                        StreamPosition.ofJobId(
+                                                id,
+                                                message.brokerProperty(FIRST_KEY)
+                                                        .orElse(event.device())))
                         .map(position -> position.event(message))
                         .orElse(null);
         Progress progress = Progress.parse(message.brokerProperty(Progress.PROPERTY).orElse(null));
