@@ -108,6 +108,17 @@ final class ShardPort implements LocalShard, GroupPort {
     }
 
     @Override
+    public String nodeName() {
+        Cluster cluster = node.cluster();
+        return cluster == null ? "" : cluster.ports().node();
+    }
+
+    @Override
+    public boolean streamsKeepReceipts() {
+        return node.streams().keepsReceipts();
+    }
+
+    @Override
     public void durableSessionStarted() {
         if (durableSessions++ == 0) {
             shared.durableShards().getAndUpdate(bits -> bits | 1L << shard.index());

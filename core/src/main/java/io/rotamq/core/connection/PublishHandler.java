@@ -14,6 +14,7 @@ import io.rotamq.core.publish.PublishPipeline;
 import io.rotamq.core.publish.PublishResult;
 import io.rotamq.core.publish.PublishResult.Accepted;
 import io.rotamq.core.publish.PublishResult.Refused;
+import io.rotamq.core.publish.SessionCommits;
 import io.rotamq.core.publish.ThrottledPublishers;
 import io.rotamq.core.publish.TopicPermissions;
 import io.rotamq.core.session.SourceDeliveries;
@@ -57,6 +58,8 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
 
     /** QoS 1 and 2 publishes that count against the Receive Maximum. */
     private int unfinished;
+
+    private boolean closed;
 
     /**
      * Why a publish of this broker's own bridge was refused for now. Those behind it would overtake
@@ -111,11 +114,11 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
     private void route(Publish publish) {
         loop.meter().count(Counter.PUBLISHES_RECEIVED);
         loop.meter().add(Counter.BYTES_RECEIVED, publish.payload().length);
-        boolean storesPacketId = publish.qos() == 2 && peer.session().isDurable();
+        SessionCommits session = storesPacketId(publish) ? peer.entry.commits() : null;
         if (DelayedTopic.isDelayed(publish.topic())) {
-            delay(publish, storesPacketId);
+            delay(publish, session);
         } else if (admit(publish, peer.access.refusal(publish))) {
-            answer(publish, pipeline.publishFromClient(publish, peer.publisher, storesPacketId));
+            answer(publish, pipeline.publishFromClient(publish, peer.publisher, session));
         }
     }
 
@@ -123,7 +126,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
      * The delay needs the permission for its target, and a delivery at once that for the whole
      * topic.
      */
-    private void delay(Publish publish, boolean storesPacketId) {
+    private void delay(Publish publish, @Nullable SessionCommits session) {
         DelayedTopic delayed = TopicPermissions.delayable(publish.topic());
         ClientAccess.Refusal denial =
                 delayed == null ? null : peer.access.refusal(delayed.retarget(publish));
@@ -133,9 +136,13 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
             answer(
                     publish,
                     onlyAtOnce
-                            ? pipeline.publishFromClient(publish, peer.publisher, storesPacketId)
-                            : pipeline.delay(publish, peer.publisher, atOnce, storesPacketId));
+                            ? pipeline.publishFromClient(publish, peer.publisher, session)
+                            : pipeline.delay(publish, peer.publisher, atOnce, session));
         }
+    }
+
+    private boolean storesPacketId(Publish publish) {
+        return publish.qos() == 2 && peer.session().isDurable();
     }
 
     private void answer(Publish publish, PublishResult result) {
@@ -156,6 +163,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
     }
 
     void closed() {
+        closed = true;
         throttled.remove(this);
     }
 
@@ -296,7 +304,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
         PendingCommit commit = accepted.commit();
         if (commit != null) {
             commit.orderAfter(peer.entry.commits());
-            if (publish.qos() == 2 && peer.session().isDurable()) {
+            if (storesPacketId(publish)) {
                 commit.storePacketId(publish.packetId());
             }
             commit.onSettled(onSettled);
@@ -343,6 +351,9 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
         if (peer.identity.grant().method() == LoginMethod.BRIDGE
                 && (code == ReasonCode.QUOTA_EXCEEDED || code == ReasonCode.UNSPECIFIED_ERROR)) {
             unrepeatedRefusal = reason;
+        }
+        if (publish.dup() && storesPacketId(publish)) {
+            pipeline.resendRejected(publish, peer.entry.commits());
         }
         if (peer.isV5()) {
             acks.acknowledge(reply(publish, code, Details.reason(reason)), Accepted.COMPLETE);
@@ -443,6 +454,9 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
             client.disconnectUnanswered(code, reason);
         } else if (packet instanceof Pubrec(var id, var _, var _)) {
             peer.session().state().forgetInbound(id);
+            if (!closed) {
+                peer.entry.commits().failureSent(id);
+            }
             send(new Pubrec(id, code, Details.reason(reason)), null);
         } else if (packet instanceof Puback(var id, var _, var _)) {
             send(new Puback(id, code, Details.reason(reason)), null);

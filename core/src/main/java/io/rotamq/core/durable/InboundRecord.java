@@ -3,14 +3,31 @@ package io.rotamq.core.durable;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
 import io.rotamq.mqtt.Internal;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
-/** The packet identifier of a durable session's inbound QoS 2 publish that awaits its PUBREL. */
+/**
+ * The packet identifier of a durable session's inbound QoS 2 publish that awaits its PUBREL.
+ *
+ * @param answered only in the record with identifier 0, which no packet has
+ */
 @Internal
-public record InboundRecord(long session, int packetId) {
+public record InboundRecord(long session, int packetId, @Nullable AnsweredPublishes answered) {
     private static final int VERSION = 1;
+    private static final int WITH_ANSWERED = 2;
+
+    public InboundRecord(long session, int packetId) {
+        this(session, packetId, null);
+    }
 
     public void put(Batch batch) {
-        batch.put(Kind.INBOUND).u64(session).u16(packetId).value().u8(VERSION).end();
+        batch.put(Kind.INBOUND).u64(session).u16(packetId).value();
+        if (answered == null) {
+            batch.u8(VERSION).end();
+        } else {
+            batch.u8(WITH_ANSWERED).bytes(answered.encode()).end();
+        }
     }
 
     public void delete(Batch batch) {
@@ -18,8 +35,20 @@ public record InboundRecord(long session, int packetId) {
     }
 
     public static InboundRecord read(byte[] key, byte[] value) {
-        RecordReader.value(Kind.INBOUND, value, VERSION).end();
         RecordReader name = RecordReader.key(Kind.INBOUND, key);
-        return new InboundRecord(name.u64(), name.u16());
+        long session = name.u64();
+        int packetId = name.u16();
+        RecordReader in =
+                RecordReader.value(Kind.INBOUND, value, packetId == 0 ? WITH_ANSWERED : VERSION);
+        if (in.version() == VERSION) {
+            in.end();
+            return new InboundRecord(session, packetId);
+        }
+        try {
+            return new InboundRecord(
+                    session, 0, AnsweredPublishes.read(ByteBuffer.wrap(in.rest())));
+        } catch (BufferUnderflowException _) {
+            throw in.damaged();
+        }
     }
 }

@@ -6,7 +6,9 @@ import io.rotamq.core.publish.PublishResult.Refused;
 import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.stream.log.AppendListener;
+import io.rotamq.core.stream.log.PublishAttempt;
 import io.rotamq.mqtt.Internal;
+import io.rotamq.mqtt.Publish;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,9 @@ public final class PendingCommit {
     /** Of a persistent session's QoS 2 publish; else 0. */
     private int packetId;
 
+    /** Null unless such a publish goes to a stream. */
+    private @Nullable Numbered numbered;
+
     private @Nullable Runnable extraRecord;
     private @Nullable Runnable listener;
     private boolean deliveriesSubmitted;
@@ -39,6 +44,8 @@ public final class PendingCommit {
     private boolean written;
     private boolean settled;
     private boolean storeFailed;
+
+    private record Numbered(PublishNumbers numbers, PublishAttempt attempt) {}
 
     /** Waits for the shards in the bit set {@code participants}. */
     PendingCommit(
@@ -97,6 +104,13 @@ public final class PendingCommit {
         if (origin != null) {
             origin.add(identifier, this);
         }
+    }
+
+    /** Gives the publish the session's next number, which is stored with the packet identifier. */
+    PublishAttempt number(PublishNumbers numbers, Publish publish) {
+        PublishAttempt attempt = numbers.next(publish);
+        numbered = new Numbered(numbers, attempt);
+        return attempt;
     }
 
     /** Writes a record atomically with the message. */
@@ -176,6 +190,11 @@ public final class PendingCommit {
                 origin.session.state().storeInbound(packetId);
                 wrote = true;
             }
+        }
+        if (numbered != null && appendFailed) {
+            numbered.numbers().failed(numbered.attempt());
+        } else if (numbered != null) {
+            numbered.numbers().stored(numbered.attempt());
         }
         if (extraRecord != null) {
             extraRecord.run();

@@ -15,6 +15,7 @@ import io.rotamq.core.stream.Stream;
 import io.rotamq.core.stream.StreamMatcher;
 import io.rotamq.core.stream.delay.DelayedTopic;
 import io.rotamq.core.stream.log.AppendListener;
+import io.rotamq.core.stream.log.PublishAttempt;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -40,7 +41,6 @@ public final class PublishPipeline {
     private enum Source {
         BROKER,
         CLIENT,
-        CLIENT_WITH_STORED_PACKET_ID,
         /** Also stored as a delayed message. */
         DELAYED
     }
@@ -69,25 +69,28 @@ public final class PublishPipeline {
      */
     public PublishResult publish(Publish publish, Publisher publisher) {
         if (DelayedTopic.isDelayed(publish.topic())) {
-            return delay(publish, publisher, isMatched(publish.topic()), false);
+            return delay(publish, publisher, isMatched(publish.topic()), null);
         }
         // Match first: admission depends on who would have to queue the message.
-        return publish(matches.match(publish.topic()), publish, publisher, Source.BROKER);
+        return publish(matches.match(publish.topic()), publish, publisher, Source.BROKER, null);
     }
 
     /**
      * The same for a PUBLISH packet, whose client keeps the message until it is acknowledged. Its
      * topic is taken as it is; see {@link #delay}.
      *
-     * @param storesPacketId whether it is a QoS 2 publish of a persistent session
+     * @param session null unless it is a QoS 2 publish of a persistent session
      */
     public PublishResult publishFromClient(
-            Publish publish, Publisher publisher, boolean storesPacketId) {
-        return publish(
-                matches.match(publish.topic()),
-                publish,
-                publisher,
-                storesPacketId ? Source.CLIENT_WITH_STORED_PACKET_ID : Source.CLIENT);
+            Publish publish, Publisher publisher, @Nullable SessionCommits session) {
+        return publish(matches.match(publish.topic()), publish, publisher, Source.CLIENT, session);
+    }
+
+    /** A persistent session's resent QoS 2 publish is rejected, although a stream may have it. */
+    public void resendRejected(Publish publish, SessionCommits session) {
+        if (streams.matchAll(publish.topic()).length > 0 && streams.keepsReceipts()) {
+            session.numbers(loop).refused(publish.packetId());
+        }
     }
 
     /**
@@ -97,10 +100,13 @@ public final class PublishPipeline {
      *     refused for being unfit to delay.
      */
     public PublishResult delay(
-            Publish publish, Publisher publisher, boolean alsoAtOnce, boolean storesPacketId) {
+            Publish publish,
+            Publisher publisher,
+            boolean alsoAtOnce,
+            @Nullable SessionCommits session) {
         Refused obstacle = delayed.obstacle(publish.topic());
         if (obstacle != null) {
-            return alsoAtOnce ? publishFromClient(publish, publisher, storesPacketId) : obstacle;
+            return alsoAtOnce ? publishFromClient(publish, publisher, session) : obstacle;
         }
         if (delayed.isCongested()) {
             return Refused.DELAY_CONGESTED;
@@ -108,7 +114,11 @@ public final class PublishPipeline {
         PublishResult result =
                 alsoAtOnce
                         ? publish(
-                                matches.match(publish.topic()), publish, publisher, Source.DELAYED)
+                                matches.match(publish.topic()),
+                                publish,
+                                publisher,
+                                Source.DELAYED,
+                                null)
                         : admitUnrouted(sequence.next(publish, publisher, loop.now()));
         if (result instanceof Accepted accepted) {
             delayed.append(publish, publisher, accepted.commit(), alsoAtOnce);
@@ -136,7 +146,8 @@ public final class PublishPipeline {
         Routes.Match match = matches.match(publish.topic());
         Stream[] all = streams.matchAll(publish.topic());
         if (!streamsOnly || all.length == 0) {
-            return publish(liveRoutes(match, all), all, copies, publish, publisher, Source.BROKER);
+            return publish(
+                    liveRoutes(match, all), all, copies, publish, publisher, Source.BROKER, null);
         }
         Message message = sequence.next(publish, publisher, loop.now());
         Refused refused = admit(NO_ROUTES, message, all, true);
@@ -144,14 +155,18 @@ public final class PublishPipeline {
             return refused;
         }
         PendingCommit commit = persistence.begin(message, 0);
-        append(message, NO_ROUTES, all, copies, commit);
+        append(message, NO_ROUTES, all, copies, commit, null);
         return Accepted.of(true, List.of(), commit, null);
     }
 
     /** Publishes a dead letter, which must not return to the group that gave it up. */
     public PublishResult publishExcept(String group, Publish publish, Publisher publisher) {
         return publish(
-                matches.match(publish.topic()).without(group), publish, publisher, Source.BROKER);
+                matches.match(publish.topic()).without(group),
+                publish,
+                publisher,
+                Source.BROKER,
+                null);
     }
 
     /**
@@ -169,7 +184,8 @@ public final class PublishPipeline {
                                 null,
                                 publish,
                                 publisher,
-                                Source.BROKER)
+                                Source.BROKER,
+                                null)
                         : Refused.BACKLOG_FULL;
             }
         }
@@ -177,9 +193,14 @@ public final class PublishPipeline {
     }
 
     private PublishResult publish(
-            Routes.Match match, Publish publish, Publisher publisher, Source source) {
+            Routes.Match match,
+            Publish publish,
+            Publisher publisher,
+            Source source,
+            @Nullable SessionCommits session) {
         Stream[] captures = streams.matchAll(publish.topic());
-        return publish(liveRoutes(match, captures), captures, null, publish, publisher, source);
+        return publish(
+                liveRoutes(match, captures), captures, null, publish, publisher, source, session);
     }
 
     private static Routes.Match liveRoutes(Routes.Match match, Stream[] captures) {
@@ -196,15 +217,13 @@ public final class PublishPipeline {
             @Nullable StoredCopies copies,
             Publish publish,
             Publisher publisher,
-            Source source) {
+            Source source,
+            @Nullable SessionCommits session) {
         boolean captured = captures.length > 0;
         Message message = sequence.next(publish, publisher, loop.now());
         long storedCopies = fanOut.storedCopies(match, message);
         boolean mustStore =
-                source == Source.CLIENT_WITH_STORED_PACKET_ID
-                        || source == Source.DELAYED
-                        || captured
-                        || storedCopies != 0;
+                session != null || source == Source.DELAYED || captured || storedCopies != 0;
 
         // Admit: a refused message has no effect.
         Refused refused =
@@ -226,7 +245,11 @@ public final class PublishPipeline {
         // Persist: every write that the acknowledgement waits for begins here.
         long posted = fanOut.postedShards(match);
         PendingCommit commit = persistence.begin(match, message, posted, mustStore);
-        append(message, match, captures, copies, commit);
+        PublishAttempt attempt =
+                session != null && captured && commit != null && streams.keepsReceipts()
+                        ? commit.number(session.numbers(loop), publish)
+                        : null;
+        append(message, match, captures, copies, commit, attempt);
 
         // Deliver: one copy per shard and node with plain subscribers, and one per group.
         if (match.isEmpty() && !captured) {
@@ -266,7 +289,8 @@ public final class PublishPipeline {
             Routes.Match live,
             Stream[] captures,
             @Nullable StoredCopies copies,
-            @Nullable PendingCommit commit) {
+            @Nullable PendingCommit commit,
+            @Nullable PublishAttempt attempt) {
         for (Stream stream : captures) {
             if (copies == null || copies.isMissingIn(stream)) {
                 AppendListener then =
@@ -274,6 +298,7 @@ public final class PublishPipeline {
                 stream.append(
                         message,
                         live,
+                        attempt,
                         loop.index(),
                         copies == null || then == null ? then : copies.watch(stream, then));
             }
@@ -292,7 +317,8 @@ public final class PublishPipeline {
     public PublishResult salvageWill(Publish will, Publisher publisher) {
         Routes.Match all = matches.match(will.topic());
         Routes.Match plain = new Routes.Match(all.shards(), all.peers(), NO_ROUTES.groups());
-        PublishResult result = publish(plain, NO_STREAMS, null, will, publisher, Source.BROKER);
+        PublishResult result =
+                publish(plain, NO_STREAMS, null, will, publisher, Source.BROKER, null);
         if (result instanceof Refused) {
             Publish unstored =
                     new Publish(
@@ -304,7 +330,7 @@ public final class PublishPipeline {
                             0,
                             will.messageExpiry(),
                             will.properties());
-            result = publish(plain, NO_STREAMS, null, unstored, publisher, Source.BROKER);
+            result = publish(plain, NO_STREAMS, null, unstored, publisher, Source.BROKER, null);
         }
         return submitted(result);
     }

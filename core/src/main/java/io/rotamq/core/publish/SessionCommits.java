@@ -1,5 +1,6 @@
 package io.rotamq.core.publish;
 
+import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.session.Session;
 import io.rotamq.mqtt.Internal;
 import java.util.ArrayDeque;
@@ -13,10 +14,11 @@ import org.jspecify.annotations.Nullable;
 public final class SessionCommits {
     final Session session;
 
-    // Both are created on first use: many sessions never publish.
+    // All are created on first use: many sessions never publish.
     private @Nullable Deque<PendingCommit> unwritten;
 
     private @Nullable Map<Integer, PendingCommit> qos2;
+    private @Nullable PublishNumbers numbers;
 
     public SessionCommits(Session session) {
         this.session = session;
@@ -28,6 +30,20 @@ public final class SessionCommits {
             unwritten = new ArrayDeque<>(1);
         }
         return unwritten;
+    }
+
+    PublishNumbers numbers(EventLoop loop) {
+        if (numbers == null) {
+            numbers = new PublishNumbers(session, loop);
+        }
+        return numbers;
+    }
+
+    /** The client is told that a QoS 2 publish has failed. */
+    public void failureSent(int packetId) {
+        if (numbers != null) {
+            numbers.refused(packetId);
+        }
     }
 
     /** Remembers an uncommitted QoS 2 publish. */

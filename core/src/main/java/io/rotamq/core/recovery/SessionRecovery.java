@@ -140,7 +140,7 @@ final class SessionRecovery {
         if (session == null) {
             record.delete(repairs);
         } else {
-            session.state().acceptInbound(record.packetId());
+            session.state().restoreInbound(record);
         }
     }
 

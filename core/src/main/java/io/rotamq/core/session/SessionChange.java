@@ -1,5 +1,6 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.durable.AnsweredPublishes;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.SubscriptionRecord;
@@ -99,6 +100,19 @@ sealed interface SessionChange {
         @Override
         public void apply(SessionState state) {
             state.awaitsPubrel(packetId, awaitsPubrel);
+        }
+    }
+
+    /** A QoS 2 publish to a stream is answered. */
+    record Answered(AnsweredPublishes answered) implements SessionChange {
+        @Override
+        public void write(SessionRecordWriter writer) {
+            writer.inbound(answered);
+        }
+
+        @Override
+        public void apply(SessionState state) {
+            state.answered(answered);
         }
     }
 

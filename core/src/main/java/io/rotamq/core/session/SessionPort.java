@@ -63,6 +63,16 @@ public interface SessionPort {
         return false;
     }
 
+    /** The name of the node, which its adopter takes over; empty on a standalone broker. */
+    default String nodeName() {
+        return "";
+    }
+
+    /** Whether a stream may have receipts of the session's QoS 2 publishes. */
+    default boolean streamsKeepReceipts() {
+        return false;
+    }
+
     /** A session of the shard has become durable. */
     default void durableSessionStarted() {}
 

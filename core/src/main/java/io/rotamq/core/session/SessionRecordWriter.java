@@ -1,5 +1,6 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.durable.AnsweredPublishes;
 import io.rotamq.core.durable.DeliveryRecord;
 import io.rotamq.core.durable.DeliveryRecord.Stage;
 import io.rotamq.core.durable.InboundRecord;
@@ -124,6 +125,12 @@ final class SessionRecordWriter {
     void unsubscribed(SubscriptionFilter filter) {
         if (isWriting()) {
             SubscriptionRecord.delete(batch(), id, filter);
+        }
+    }
+
+    void inbound(AnsweredPublishes answered) {
+        if (isWriting()) {
+            new InboundRecord(id, 0, answered).put(batch());
         }
     }
 

@@ -1,15 +1,20 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.durable.AnsweredPublishes;
+import io.rotamq.core.durable.InboundRecord;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
+import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
+import io.rotamq.core.strategy.Rendezvous;
 import io.rotamq.core.trace.MatchedSubscription;
 import io.rotamq.core.trace.Tracer;
 import io.rotamq.core.trace.hook.SessionTrace;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Will;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
@@ -35,6 +40,9 @@ public final class SessionState {
      * Identifiers of the client's QoS 2 publishes that wait for their PUBREL; created by the first.
      */
     private @Nullable BitSet inbound;
+
+    /** Null until it is stored. */
+    private @Nullable AnsweredPublishes answered;
 
     private final Session session;
     private final SessionPort port;
@@ -201,6 +209,53 @@ public final class SessionState {
      */
     public void storeInbound(int packetId) {
         execute(new SessionChange.InboundQos2(packetId, true));
+    }
+
+    /**
+     * Its first value follows from the session's id, so that no publish waits for it to be stored.
+     */
+    @Internal
+    public AnsweredPublishes answered() {
+        return answered != null
+                ? answered
+                : AnsweredPublishes.upTo(Rendezvous.hash(port.nodeName()) + record.id(), 0);
+    }
+
+    void answered(AnsweredPublishes next) {
+        answered = next;
+    }
+
+    @Internal
+    public void storeAnswered(AnsweredPublishes next) {
+        execute(new SessionChange.Answered(next));
+    }
+
+    /** What another node needs to continue the client's QoS 2 publishes. */
+    List<InboundRecord> inboundRecords() {
+        List<InboundRecord> records = new ArrayList<>();
+        awaitingPubrel().forEach(id -> records.add(new InboundRecord(SessionSnapshot.SESSION, id)));
+        if (writer.isDurable() && port.streamsKeepReceipts()) {
+            records.add(new InboundRecord(SessionSnapshot.SESSION, 0, answered()));
+        }
+        return records;
+    }
+
+    /** Stores one of another node's {@link #inboundRecords}. */
+    void importInbound(InboundRecord imported) {
+        execute(changeOf(imported));
+    }
+
+    /** Applies a record of this node's store. */
+    @Internal
+    public void restoreInbound(InboundRecord stored) {
+        apply(changeOf(stored));
+    }
+
+    private static SessionChange changeOf(InboundRecord stored) {
+        AnsweredPublishes numbers = stored.answered();
+        return numbers == null
+                ? new SessionChange.InboundQos2(stored.packetId(), true)
+                : new SessionChange.Answered(numbers);
     }
 
     /** Handles a PUBREL [MQTT-4.3.3-11]; false if the packet identifier is unknown. */

@@ -9,15 +9,20 @@ import io.rotamq.core.strategy.Rendezvous;
 import io.rotamq.core.strategy.RoutingKeys;
 import io.rotamq.core.stream.conversion.TargetStream;
 import io.rotamq.core.stream.log.AppendListener;
+import io.rotamq.core.stream.log.Fingerprint;
 import io.rotamq.core.stream.log.PartitionWriter;
+import io.rotamq.core.stream.log.PublishAttempt;
+import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -32,6 +37,7 @@ public final class Stream implements TargetStream {
     /** The mailbox's limit on entries is enough to bound smaller records. */
     private static final int MIN_COUNTED_BYTES = 256;
 
+    private final Streams streams;
     private final StreamHost host;
     private final AtomicLong postedBytes;
     private final int shard;
@@ -64,6 +70,7 @@ public final class Stream implements TargetStream {
             StreamShard home,
             List<? extends PartitionWriter> partitions) {
         this.definition = definition;
+        this.streams = home.streams();
         this.host = home.host();
         this.postedBytes = home.postedBytes();
         this.loop = home.loop();
@@ -78,6 +85,7 @@ public final class Stream implements TargetStream {
     private Stream(
             Stream base, List<PartitionWriter> partitions, Set<String> bypassed, long leaving) {
         this.definition = base.definition;
+        this.streams = base.streams;
         this.host = base.host;
         this.postedBytes = base.postedBytes;
         this.loop = base.loop;
@@ -191,6 +199,17 @@ public final class Stream implements TargetStream {
      */
     public void append(
             Message message, Routes.Match live, int from, @Nullable AppendListener listener) {
+        append(message, live, null, from, listener);
+    }
+
+    /** The same, unless the partition has an earlier attempt of this publish. */
+    @Internal
+    public void append(
+            Message message,
+            Routes.Match live,
+            @Nullable PublishAttempt attempt,
+            int from,
+            @Nullable AppendListener listener) {
         long target = -leaving;
         for (Group group : live.groups()) {
             BacklogSink sink = group.sink();
@@ -199,7 +218,7 @@ public final class Stream implements TargetStream {
                 target = -sink.subscription();
             }
         }
-        append(message, message.publish(), target, from, listener);
+        append(message, message.publish(), target, attempt, from, listener);
     }
 
     @Internal
@@ -217,13 +236,14 @@ public final class Stream implements TargetStream {
                         0,
                         message.remainingExpiry(now),
                         original.properties());
-        append(message, publish, subscription, from, listener);
+        append(message, publish, subscription, null, from, listener);
     }
 
     private void append(
             Message message,
             Publish publish,
             long target,
+            @Nullable PublishAttempt attempt,
             int from,
             @Nullable AppendListener listener) {
         String key = keys.keyOf(message);
@@ -232,7 +252,41 @@ public final class Stream implements TargetStream {
         if (target <= 0 && message.publisher().isExempt()) {
             StreamRecord.exempt(record);
         }
+        if (attempt != null) {
+            record = attempt.tag(record, fingerprint(publish, -target));
+        }
         append(key, record, from, listener);
+    }
+
+    /**
+     * Covers the groups that read the stream from some point on. One that has become durable since
+     * the first attempt does not read that, and a crash may have taken its live copy.
+     */
+    private Fingerprint fingerprint(Publish publish, long skippedBy) {
+        boolean joining = !bypassed.isEmpty() && !bypassed.stream().allMatch(this::isDeclared);
+        long newest = 0;
+        List<Long> readers = new ArrayList<>();
+        for (SubscriptionDefinition group :
+                (base == null ? this : base).definition.subscriptions()) {
+            if (!(group.start() instanceof Position.Earliest)) {
+                newest = Math.max(newest, group.id());
+            }
+            if (publish.dup() && group.id() != skippedBy) {
+                readers.add(group.id());
+            }
+        }
+        int payload = Arrays.hashCode(publish.payload());
+        return new Fingerprint(
+                Objects.hash(publish.topic().toString(), payload, newest, joining),
+                skippedBy,
+                readers);
+    }
+
+    /** A cutover begins just before the catalog has its group. */
+    private boolean isDeclared(String group) {
+        return streams.catalog().streams().stream()
+                .flatMap(each -> each.subscriptions().stream())
+                .anyMatch(each -> each.group().toString().equals(group));
     }
 
     @Internal

@@ -1,5 +1,6 @@
 package io.rotamq.core.stream;
 
+import io.rotamq.core.durable.AnsweredPublishes;
 import io.rotamq.core.index.TopicTrie;
 import io.rotamq.core.port.Logs;
 import io.rotamq.core.port.Store;
@@ -447,6 +448,12 @@ public final class Streams {
     @Internal
     public boolean allNodesHave(int featureLevel) {
         return backend == null || backend.allNodesHave(featureLevel);
+    }
+
+    /** Whether there are streams, and all nodes can keep receipts of QoS 2 publishes in them. */
+    @Internal
+    public boolean keepsReceipts() {
+        return index != null && allNodesHave(AnsweredPublishes.FEATURE_LEVEL);
     }
 
     StreamBackend backend() {

@@ -60,7 +60,7 @@ final class AppendReceiver {
             long sequence = Arrays.equals(latest.state(), incarnation) ? latest.position() : 0;
             if (batch.previous() > sequence) {
                 reply(waiting.remove(), AppendResult.RETRY, NONE);
-            } else if (pending > 0 && partition.isFiltered()) {
+            } else if (pending > 0 && partition.filterFor(batch.records()) != null) {
                 return; // The next cursor must carry what the filter refuses of this one.
             } else if (batch.sequence() > sequence) {
                 // The sender has the answers to all batches before one that names no previous.
@@ -134,7 +134,7 @@ final class AppendReceiver {
                                 batch.partition(),
                                 batch.sequence(),
                                 result,
-                                !partition.isFiltered(),
+                                partition.filterFor(batch.records()) == null,
                                 saved.acknowledged().length == 0
                                         ? List.of()
                                         : Arrays.stream(saved.acknowledged()).boxed().toList()));

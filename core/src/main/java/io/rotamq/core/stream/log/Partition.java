@@ -41,6 +41,7 @@ public final class Partition implements PartitionWriter {
     private final Listener listener;
     private final StreamIds streamIds = new StreamIds();
     private final PurgedRecords purged;
+    private final RepeatFilter repeats;
 
     private List<byte[]> batch = new ArrayList<>();
     private AppendListeners waiting = new AppendListeners();
@@ -92,6 +93,7 @@ public final class Partition implements PartitionWriter {
         this.index = index;
         this.log = new OwnedLog(log, loop);
         this.purged = new PurgedRecords(this.log);
+        this.repeats = new RepeatFilter(this.log, loop, this::appendUnrepeated);
         this.loop = loop;
         this.cache = cache;
         this.listener = listener;
@@ -208,7 +210,8 @@ public final class Partition implements PartitionWriter {
 
     @Override
     public boolean isIdle() {
-        return batch.isEmpty() && pendingAppends == 0 && (filter == null || filter.isIdle());
+        boolean filtered = repeats.isIdle() && (filter == null || filter.isIdle());
+        return batch.isEmpty() && pendingAppends == 0 && filtered;
     }
 
     @Internal
@@ -228,6 +231,20 @@ public final class Partition implements PartitionWriter {
     @Internal
     public boolean isFiltered() {
         return filter != null;
+    }
+
+    /** What an append of these records would go through first; null if nothing. */
+    @Internal
+    public @Nullable AppendFilter filterFor(List<byte[]> records) {
+        return repeats.takes(records) ? repeats : filter;
+    }
+
+    private void appendUnrepeated(Log.Append append, Callback<BitSet> then) {
+        if (filter == null) {
+            commit(append, then.after(_ -> then.done(new BitSet(0))));
+        } else {
+            filter.append(append, then);
+        }
     }
 
     private void flush() {
@@ -254,15 +271,16 @@ public final class Partition implements PartitionWriter {
                     listener.failed(listeners.unawaited(), problem);
                     listeners.failed();
                 };
+        AppendFilter first = filterFor(records);
         if (state == State.CLOSED) {
             failed.accept(StreamException.unavailable("the stream is closed"));
-        } else if (filter == null) {
+        } else if (first == null) {
             log.append(
                     records,
                     beginAppend(records, Callback.of(_ -> stored.accept(new BitSet(0)), failed)));
         } else {
             filtering++;
-            filter.append(
+            first.append(
                     new Log.Append(records, Map.of(), List.of()),
                     Callback.of(stored.andThen(_ -> filtered()), failed.andThen(_ -> filtered())));
         }
@@ -280,10 +298,11 @@ public final class Partition implements PartitionWriter {
     public void append(
             List<byte[]> records, String name, Log.Cursor cursor, Callback<Log.Cursor> then) {
         Log.Append append = new Log.Append(records, Map.of(name, cursor), List.of());
-        if (filter == null) {
+        AppendFilter first = filterFor(records);
+        if (first == null) {
             commit(append, then.after(_ -> then.done(cursor)));
         } else {
-            filter.append(
+            first.append(
                     append,
                     then.after(refused -> then.done(AppendFilter.withRefused(cursor, refused))));
         }
@@ -298,7 +317,8 @@ public final class Partition implements PartitionWriter {
             then.failed(StreamException.unavailable("the partition takes no appends now"));
             return;
         }
-        Log.Append ordered = pendingAppends > 0 ? append.following() : append;
+        Log.Append whole = repeats.withReceipts(append);
+        Log.Append ordered = pendingAppends > 0 ? whole.following() : whole;
         log.append(ordered, beginAppend(append.records(), then));
     }
 
@@ -474,26 +494,6 @@ public final class Partition implements PartitionWriter {
      * from the start, since retention looks for something near it.
      */
     public void search(Predicate<StreamRecord> test, Callback<Long> then) {
-        search(test, start, end, 64, then);
-    }
-
-    private void search(
-            Predicate<StreamRecord> test, long low, long high, long step, Callback<Long> then) {
-        if (low >= high) {
-            then.done(Math.max(low, start));
-            return;
-        }
-        long distance = Math.min(step, (high - low) / 2);
-        long probe = low + distance;
-        recordAt(
-                probe,
-                then.after(
-                        found -> {
-                            if (found.map(test::test).orElse(true)) {
-                                search(test, low, probe, step, then);
-                            } else {
-                                search(test, probe + 1, high, 4 * distance, then);
-                            }
-                        }));
+        new RecordSearch(this, test, then).between(start, end, 64);
     }
 }

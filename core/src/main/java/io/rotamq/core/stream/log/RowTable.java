@@ -21,6 +21,8 @@ public enum RowTable {
     EVICTED_KEY('e'),
     /** The state of {@code deduplicate} and {@code sequence}. */
     GATE('g'),
+    /** The QoS 2 publishes that their sessions may not have answered, by client. */
+    RECEIPTS('2'),
     /** When jobs may be delivered again, by subscription and offset. */
     JOB_DELAY('j'),
     /** The latest jobs that workers with checkpoints have done, by subscription. */

@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.peer;
 
+import io.rotamq.core.stream.log.PublishAttempt;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.peer.PeerMessage.Append;
 import io.rotamq.core.stream.peer.PeerMessage.AppendResult;
@@ -26,6 +27,8 @@ import io.rotamq.core.stream.peer.PeerMessage.Sizes;
 import io.rotamq.core.stream.peer.PeerMessage.Superseded;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -59,13 +62,7 @@ final class MessageCodec {
             case CatalogUpdate m -> out.number('C').text(m.encoded());
             case CatalogApplied m -> out.number('c').number(m.origin()).number(m.version());
             case Claims m -> out.number('L').list(m.epochs(), out::number);
-            case Append m ->
-                    out.number('A')
-                            .number(m.partition())
-                            .number(m.incarnation())
-                            .number(m.sequence())
-                            .list(m.records(), out::bytes)
-                            .number(m.previous());
+            case Append m -> writeAppend(out.number('A'), m);
             case Appended m ->
                     out.number('a')
                             .number(m.partition())
@@ -105,19 +102,52 @@ final class MessageCodec {
         }
     }
 
+    /** The tags come last, where an older node that has joined meanwhile ignores them. */
+    private static void writeAppend(Encoder out, Append append) {
+        out.number(append.partition())
+                .number(append.incarnation())
+                .number(append.sequence())
+                .list(append.records(), record -> out.bytes(PublishAttempt.withoutTag(record)))
+                .number(append.previous());
+        if (PublishAttempt.isAnyTagged(append.records())) {
+            out.list(append.records(), record -> out.bytes(PublishAttempt.tagOf(record)));
+        }
+    }
+
+    private static Append readAppend(Decoder in) {
+        int partition = in.integer();
+        long incarnation = in.number();
+        long sequence = in.number();
+        List<byte[]> records = in.list(in::bytes);
+        long previous = in.hasMore() ? in.number() : 0;
+        List<byte[]> tags = in.hasMore() ? in.list(in::bytes) : List.of();
+        return new Append(partition, incarnation, sequence, withTags(records, tags), previous);
+    }
+
+    private static List<byte[]> withTags(List<byte[]> records, List<byte[]> tags) {
+        if (tags.isEmpty()) {
+            return records;
+        }
+        if (tags.size() != records.size()) {
+            throw new IllegalArgumentException("an append's tags do not match its records");
+        }
+        List<byte[]> tagged = new ArrayList<>();
+        for (int i = 0; i < tags.size(); i++) {
+            byte[] tag = tags.get(i);
+            byte[] record = records.get(i);
+            tagged.add(
+                    ByteBuffer.allocate(tag.length + record.length).put(tag).put(record).array());
+        }
+        return tagged;
+    }
+
     /** Null for a type of a newer version. */
     static @Nullable PeerMessage read(Decoder in) {
         return switch (in.integer()) {
             case 'C' -> new CatalogUpdate(in.text());
             case 'c' -> new CatalogApplied(in.number(), in.number());
             case 'L' -> new Claims(in.list(in::number));
-            case 'A' ->
-                    new Append(
-                            in.integer(),
-                            in.number(),
-                            in.number(),
-                            in.list(in::bytes),
-                            in.hasMore() ? in.number() : 0);
+            case 'A' -> readAppend(in);
             case 'a' ->
                     new Appended(
                             in.integer(),
