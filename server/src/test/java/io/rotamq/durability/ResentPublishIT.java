@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A QoS 2 device keeps its window full while its broker is killed, and resends correctly. */
@@ -62,15 +63,13 @@ class ResentPublishIT {
 
     private void assertStoredOnce(Admin admin) {
         for (String stream : List.of("db", "audit")) {
-            assertThat(
-                            rotamq(admin, "streams read " + stream + " --json")
-                                    .lines()
-                                    .map(
-                                            line ->
-                                                    JsonMapper.shared()
-                                                            .readTree(line)
-                                                            .path("payload")
-                                                            .asString()))
+            String json = rotamq(admin, "streams read " + stream + " --json");
+            List<JsonNode> records =
+                    JsonMapper.shared()
+                            .readerFor(JsonNode.class)
+                            .<JsonNode>readValues(json)
+                            .readAll();
+            assertThat(records.stream().map(each -> each.path("payload").asString()))
                     .as(stream)
                     .containsExactlyInAnyOrderElementsOf(
                             IntStream.range(0, published).mapToObj(Integer::toString).toList());
