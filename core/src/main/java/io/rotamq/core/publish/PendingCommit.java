@@ -24,6 +24,9 @@ public final class PendingCommit {
 
     private boolean mustCommit;
 
+    /** The unwritten commits among which it keeps its place; null if it has none to keep. */
+    private @Nullable Deque<PendingCommit> order;
+
     /** Null if no session published the message. */
     private @Nullable SessionCommits origin;
 
@@ -88,7 +91,13 @@ public final class PendingCommit {
     /** Stores the message after the session's earlier ones. */
     public void orderAfter(SessionCommits session) {
         origin = session;
-        session.unwritten().add(this);
+        orderAfter(session.unwritten());
+    }
+
+    /** Stores the message after those of this queue, which it leaves when it is written. */
+    void orderAfter(Deque<PendingCommit> unwritten) {
+        order = unwritten;
+        unwritten.add(this);
     }
 
     /** Stores a QoS 2 packet identifier with the message. */
@@ -151,11 +160,11 @@ public final class PendingCommit {
         if (!isReady()) {
             return;
         }
-        if (origin == null) {
+        Deque<PendingCommit> queue = order;
+        if (queue == null) {
             write();
             return;
         }
-        Deque<PendingCommit> queue = origin.unwritten();
         while (!queue.isEmpty() && queue.element().isReady()) {
             queue.remove().write();
         }

@@ -19,6 +19,8 @@ import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +38,12 @@ public final class PublishPipeline {
     private final Persistence persistence;
     private final FanOut fanOut;
     private final DelayedWriter delayed;
+
+    /**
+     * Other nodes' messages are stored in order of arrival. If a crash kept a later one without an
+     * earlier one, that would be sent again and queued behind it.
+     */
+    private final Deque<PendingCommit> unwrittenForwards = new ArrayDeque<>();
 
     private enum Source {
         BROKER,
@@ -332,6 +340,7 @@ public final class PublishPipeline {
             callback.committed();
             return;
         }
+        commit.orderAfter(unwrittenForwards);
         if (message.qos() == 2) {
             // A duplicate writes nothing, but the first copy may still be uncommitted.
             commit.mustCommit();

@@ -57,9 +57,6 @@ final class Messages {
          */
         final Map<Device, Integer> subscribers = new HashMap<>();
 
-        /** The connections on which it was sent for a non-shared subscription. */
-        final List<SimConnection> sentOn = new ArrayList<>();
-
         /** The nodes that have had it for a group. */
         final Set<String> nodes = new HashSet<>();
 

@@ -75,7 +75,6 @@ final class OrderChecker {
     /** The broker sends a message to a client. */
     void sent(SimConnection to, Arrival arrival, String group, Message message) {
         if (group.isEmpty()) {
-            message.sentOn.add(to);
             return;
         }
         reaches(message, to.host.name);

@@ -49,15 +49,10 @@ final class SubscriberOrder {
         // It was routed to an earlier session of the client, whose node has come back.
         boolean ofEarlierSession =
                 !Objects.equals(message.subscribers.get(reception.device), reception.generation);
-        // It was sent in order, but the client did not read it, and its node crashed.
-        boolean sentBeforeCrash =
-                reception.qos == 1
-                        && message.sentOn.stream()
-                                .anyMatch(each -> each.device == reception.device && each.isLost());
         // The session has stopped waiting for it, and was entitled to.
         boolean givenUp =
                 message.hasSeen(world, Counter.CLUSTER_MOVES_UNHEARD)
                         && world.now() - message.published >= ClusterSettings.DEFAULTS.peerWait();
-        return ofEarlierSession || sentBeforeCrash || givenUp;
+        return ofEarlierSession || givenUp;
     }
 }
