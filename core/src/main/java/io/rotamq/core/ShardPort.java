@@ -11,6 +11,7 @@ import io.rotamq.core.durable.Receipts;
 import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.index.Replay;
 import io.rotamq.core.lifecycle.AttachedClient;
+import io.rotamq.core.lifecycle.ReplacedStatus;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.WaitingSessions;
 import io.rotamq.core.link.Frame.Version;
@@ -36,6 +37,7 @@ import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +51,7 @@ final class ShardPort implements LocalShard, GroupPort {
     private final Node node;
     private final SharedState shared;
     private final WaitingSessions waiting;
+    private final Consumer<Message> retainedReplaced = this::retainedReplaced;
 
     private int durableSessions;
 
@@ -235,7 +238,16 @@ final class ShardPort implements LocalShard, GroupPort {
 
     @Override
     public boolean retain(Message message, Version version) {
-        return shard.retained().replicate(message, version);
+        return shard.retained().replicate(message, version, retainedReplaced);
+    }
+
+    private void retainedReplaced(Message before) {
+        String clientId = before.publisher().clientId();
+        int index = shared.directory().shardOf(clientId);
+        if (index >= 0) {
+            Shard home = node.shard(index);
+            home.execute(() -> ReplacedStatus.review(home.lifecycle().find(clientId), before));
+        }
     }
 
     @Override

@@ -101,6 +101,9 @@ public final class ClusterWorld {
         /** Whether its store commits what it is handed. */
         public boolean storing = true;
 
+        /** Milliseconds by which its wall clock is ahead. */
+        public long skew;
+
         private final BitSet awake = new BitSet();
         private boolean paused;
 
@@ -177,6 +180,11 @@ public final class ClusterWorld {
         @Override
         public long millis() {
             return now;
+        }
+
+        @Override
+        public long wallMillis() {
+            return now + skew;
         }
 
         public Shard shard(int index) {

@@ -165,6 +165,11 @@ public final class RetainedStore {
         return decision.reply();
     }
 
+    /** The topic's message; null if it has none. */
+    @Nullable Message get(TopicName topic) {
+        return messages.get(topic);
+    }
+
     private static TopicVersion toRecord(Stamp stamp) {
         Version version = stamp.version();
         boolean missing = stamp.state() == State.MISSING;

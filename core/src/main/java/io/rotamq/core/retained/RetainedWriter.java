@@ -7,6 +7,7 @@ import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.strategy.Message;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Applies one shard's changes to the node's retained messages. Owned by the shard. */
@@ -33,27 +34,48 @@ public final class RetainedWriter {
     public void publish(Message message) {
         boolean internal = message.publisher().clientId().isEmpty();
         if (!internal && replication != null) {
-            Version version = store.nextVersion();
-            apply(message, version);
+            Version version;
+            RetainedStore.Outcome outcome;
+            // In one step, so that another node's change is either older or seen to replace this.
+            synchronized (store) {
+                version = store.nextVersion();
+                outcome = store.apply(message, version, loop.storage().messageStore());
+            }
+            countIfFull(outcome, message);
             replication.broadcast(Frame.Retained.of(message, version, loop.now()));
         } else if (!store.put(message, internal ? null : loop.storage().messageStore())) {
             dropped(message);
         }
     }
 
-    /** A change made at another node; false if it is stale. */
-    public boolean replicate(Message message, Version version) {
+    /**
+     * A change made at another node; false if it is stale.
+     *
+     * @param replaced gets the topic's previous message, if the same client had published it
+     */
+    public boolean replicate(Message message, Version version, Consumer<Message> replaced) {
         loop.meter().count(Counter.CLUSTER_RETAINED);
-        return apply(message, version);
+        Message before;
+        RetainedStore.Outcome outcome;
+        synchronized (store) {
+            before = store.get(message.topic());
+            outcome = store.apply(message, version, loop.storage().messageStore());
+        }
+        if (outcome == RetainedStore.Outcome.STALE) {
+            return false;
+        }
+        countIfFull(outcome, message);
+        if (before != null
+                && before.publisher().clientId().equals(message.publisher().clientId())) {
+            replaced.accept(before);
+        }
+        return true;
     }
 
-    private boolean apply(Message message, Version version) {
-        RetainedStore.Outcome outcome =
-                store.apply(message, version, loop.storage().messageStore());
+    private void countIfFull(RetainedStore.Outcome outcome, Message message) {
         if (outcome == RetainedStore.Outcome.FULL) {
             dropped(message);
         }
-        return outcome != RetainedStore.Outcome.STALE;
     }
 
     private void dropped(Message message) {

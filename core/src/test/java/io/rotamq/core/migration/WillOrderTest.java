@@ -9,6 +9,7 @@ import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -162,5 +163,92 @@ class WillOrderTest {
 
         assertThat(again.isClosed()).isFalse();
         assertThat(witness.news()).containsExactly("online");
+    }
+
+    /** n1 has a fast clock, and publishes the will while no other node hears it. */
+    private ClusterClient returnBeforeTheWillIsHeard(long expiry) {
+        start(1);
+        world.box("n1").skew = 60_000;
+        ClusterClient first = connect("n1", expiry);
+        world.settle();
+        world.links.cut("n1", "n2");
+        world.links.cut("n1", "n3");
+        first.drop();
+        world.pass(500);
+        return connect("n2", expiry);
+    }
+
+    private void healN1() {
+        world.links.heal("n1", "n2");
+        world.links.heal("n1", "n3");
+        world.box("n1").registry.heal();
+        world.pass(3_000);
+    }
+
+    private void assertOnlineAfterReconnect(ClusterClient device, long expiry) {
+        assertThat(device.isClosed()).isTrue();
+        ClusterClient again = connect("n2", expiry);
+        announce(again);
+        assertRetainedOnline(0);
+        assertThat(again.isClosed()).isFalse();
+        assertThat(witness.news()).endsWith("online");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 3_600})
+    void aClientReconnectsIfItsEarlierWillWinsByAFastClock(long expiry) {
+        ClusterClient device = returnBeforeTheWillIsHeard(expiry);
+        announce(device);
+
+        healN1();
+
+        assertOnlineAfterReconnect(device, expiry);
+    }
+
+    @Test
+    void aClientReconnectsAfterTheWillOfANodeThatHadLostItsSession() {
+        start(1);
+        connect("n1", 3_600);
+        world.settle();
+        world.box("n1").registry.partition();
+        world.links.cut("n1", "n2");
+        world.links.cut("n1", "n3");
+        ClusterClient device = connect("n2", 3_600);
+        announce(device);
+        ClusterClient abandoned = connect("n1", 3_600);
+        world.pass(500);
+        abandoned.drop();
+
+        healN1();
+
+        assertOnlineAfterReconnect(device, 3_600);
+    }
+
+    @Test
+    void aClientStaysIfTheWillReplacesTheStatusOfAnEarlierConnection() {
+        ClusterClient earlier = returnBeforeTheWillIsHeard(3_600);
+        announce(earlier);
+        world.pass(100);
+        ClusterClient device = connect("n2", 3_600);
+        world.pass(100);
+
+        healN1();
+        announce(device);
+
+        assertRetainedOnline(0);
+        assertThat(device.isClosed()).isFalse();
+    }
+
+    @Test
+    void aClientStaysIfAnotherClientReplacesItsStatus() {
+        start(1);
+        ClusterClient device = connect("n1", 3_600);
+        announce(device);
+        world.pass(100);
+
+        witness.retain("status", 1, "retired");
+        world.pass(100);
+
+        assertThat(device.isClosed()).isFalse();
     }
 }

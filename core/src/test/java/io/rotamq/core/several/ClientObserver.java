@@ -2,6 +2,7 @@ package io.rotamq.core.several;
 
 import io.rotamq.core.several.Messages.Reception;
 import io.rotamq.core.several.SimConnection.Arrival;
+import io.rotamq.mqtt.Disconnect;
 import io.rotamq.mqtt.Packet;
 import io.rotamq.mqtt.ReasonCode;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,9 @@ interface ClientObserver {
 
     /** The broker has sent CONNACK on a connection. */
     default void accepted(SimConnection open) {}
+
+    /** The broker sends DISCONNECT on a connection. */
+    default void disconnects(SimConnection open, Disconnect packet) {}
 
     /** A client has read its CONNACK. */
     default void connected(Device device, boolean present, boolean mayBeNew) {}

@@ -432,6 +432,11 @@ final class Device {
         ledger.accepted(open);
     }
 
+    /** The broker sends DISCONNECT. */
+    void disconnects(SimConnection open, Disconnect packet) {
+        ledger.disconnects(open, packet);
+    }
+
     /** The broker sends a message. */
     void sent(SimConnection open, Arrival arrival) {
         ledger.sent(open, arrival, group(arrival.ids()));

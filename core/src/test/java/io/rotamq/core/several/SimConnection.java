@@ -6,6 +6,7 @@ import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.several.Messages.Reception;
 import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.Connect;
+import io.rotamq.mqtt.Disconnect;
 import io.rotamq.mqtt.Packet;
 import io.rotamq.mqtt.ProtocolVersion;
 import io.rotamq.mqtt.Publish;
@@ -149,6 +150,8 @@ final class SimConnection implements Connection {
         if (packet instanceof Connack connack && !connack.reasonCode().isError()) {
             accepted = true;
             device.accepted(this);
+        } else if (packet instanceof Disconnect disconnect) {
+            device.disconnects(this, disconnect);
         }
         if (!dropped) {
             toClient.add(packet);

@@ -1,12 +1,15 @@
 package io.rotamq.core.several;
 
 import io.rotamq.core.NodeInternals;
+import io.rotamq.core.lifecycle.ReplacedStatus;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Frame.Version;
 import io.rotamq.core.several.Messages.Message;
 import io.rotamq.core.several.Messages.Reception;
 import io.rotamq.core.several.SimConnection.Arrival;
 import io.rotamq.mqtt.Connect;
+import io.rotamq.mqtt.Details;
+import io.rotamq.mqtt.Disconnect;
 import io.rotamq.mqtt.Packet;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.Will;
@@ -154,6 +157,25 @@ final class StatusChecker implements Checker, ClientObserver, NodeObserver {
         }
     }
 
+    /** The reconnect repairs the status, and must not hide a will that should have come in time. */
+    @Override
+    public void disconnects(SimConnection open, Disconnect packet) {
+        Status status = status(open.device);
+        if (!packet.details().equals(Details.reason(ReplacedStatus.REASON))
+                || open != open.device.connection()
+                || hasLostSession(open)
+                || !hasLateWill(open.host, status)) {
+            return;
+        }
+        Frame.Retained will = Objects.requireNonNull(retained(open.host, status));
+        int number = Messages.number(will.message().publish());
+        if (number < 2 * status.connections && !status.stale.contains(number)) {
+            throw new AssertionError(
+                    "%s has published the status %d before the will %d"
+                            .formatted(open.device, status.online(), number));
+        }
+    }
+
     private boolean hasLostSession(SimConnection open) {
         String id = open.device.id;
         return !open.host.name.equals(world.owner(id))
@@ -190,10 +212,7 @@ final class StatusChecker implements Checker, ClientObserver, NodeObserver {
             Status status = status(device);
             Frame.Retained there = retained(world.host(0), status);
             int number = there == null ? 0 : Messages.number(there.message().publish());
-            // A will that came in time can still win by its version, if its node's clock is ahead.
-            if (number % 2 == 0
-                    && !status.stale.contains(number)
-                    && (there == null || !status.earlier.contains(there.version()))) {
+            if (number != status.online()) {
                 throw new AssertionError(
                         "%s has published the status %d, and ends with %d"
                                 .formatted(device, status.online(), number));
