@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReplacedStatus {
     public static final String REASON =
             "the client's connection at another node has replaced its retained status: connect"
-                + " again";
+                    + " again";
 
     private ReplacedStatus() {}
 

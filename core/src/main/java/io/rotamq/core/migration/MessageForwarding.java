@@ -239,6 +239,17 @@ final class MessageForwarding {
                         shard -> shard.inbound.deliverForwarded(self, messages, reply));
     }
 
+    /**
+     * The owner's wait does not run out while it cannot hear this node, however long that takes.
+     */
+    private void repeatEnd(SessionSnapshot last, int ownerSeen, Frame.Verdict verdict) {
+        if (verdict == Frame.Verdict.NOT_OWNER || verdict == Frame.Verdict.GONE) {
+            loop.schedule(
+                    HEARTBEAT_MILLIS,
+                    () -> send(last, ownerSeen, next -> repeatEnd(last, ownerSeen, next)));
+        }
+    }
+
     /** Pages wait for as long as the registry names an owner, since its node may return. */
     private void sendPage(SessionSnapshot page, Consumer<PageForwarding.Outcome> outcome) {
         String clientId = page.session().clientId();
@@ -391,7 +402,7 @@ final class MessageForwarding {
             }
         }
 
-        /** By the deadline, the new owner has stopped waiting by itself. */
+        /** Until the deadline, a stop of this node waits for the answer. */
         private void reportEnd(SessionSnapshot last, long deadline) {
             send(
                     last,
@@ -401,6 +412,7 @@ final class MessageForwarding {
                             loop.schedule(INTERVAL_MILLIS, () -> reportEnd(last, deadline));
                         } else {
                             loop.afterCommit(() -> active--);
+                            repeatEnd(last, ownerSeen, verdict);
                         }
                     });
         }

@@ -1,5 +1,6 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.flow.SendQuota;
 import io.rotamq.core.flow.Window;
 import io.rotamq.core.index.Replay;
@@ -392,8 +393,10 @@ final class Outbox {
      * again.
      */
     boolean purge(long now) {
+        // A frozen copy takes no forwarded batches, so it cannot hear any previous owner.
+        boolean frozen = state.record().migrationState() == MigrationState.OFFERED;
         if (held != null
-                && held.postponeAway(node -> port.isAway(each -> each == node), now)
+                && held.postponeAway(node -> frozen || port.isAway(each -> each == node), now)
                 && session.deduplicator != null) {
             session.deduplicator.heard(now);
         }

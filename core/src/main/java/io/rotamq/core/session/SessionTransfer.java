@@ -433,16 +433,15 @@ public final class SessionTransfer {
                             || (remembered
                                     && deduplicator != null
                                     && deduplicator.isSureOf(message, following, port.now()));
-            session.plainGrants(message).forEach(grant -> deliver(message, grant, certainlyNew));
+            session.plainGrants(message)
+                    .forEach(grant -> deliver(message, grant, following, certainlyNew));
             return true;
         }
         return false;
     }
 
-    /**
-     * @param certainlyNew whether the session has certainly not received the message before
-     */
-    private void deliver(Message message, Grant grant, boolean certainlyNew) {
+    /** A stale copy has no place among the previous owners, so its messages wait for them all. */
+    private void deliver(Message message, Grant grant, boolean following, boolean certainlyNew) {
         if (!certainlyNew && grant.qosOf(message) == 2) {
             port.meter().dropMessage(DropReason.UNCERTAIN, session, message, session.clientId());
             return;
@@ -450,7 +449,11 @@ public final class SessionTransfer {
         if (!certainlyNew) {
             port.meter().count(Counter.CLUSTER_UNCERTAIN);
         }
-        outbox.deliverPlain(message, grant);
+        if (following) {
+            outbox.deliverPlain(message, grant);
+        } else {
+            outbox.deliverDirect(message, grant);
+        }
     }
 
     /** Records no arrival number, since another shard may give the direct copy the same one. */

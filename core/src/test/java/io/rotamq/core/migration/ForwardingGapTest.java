@@ -6,6 +6,7 @@ import io.rotamq.core.ClusterClient;
 import io.rotamq.core.ClusterWorld;
 import io.rotamq.core.cluster.ClusterSettings;
 import io.rotamq.core.link.Frame;
+import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.GroupSettings;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -200,5 +201,46 @@ class ForwardingGapTest {
         publish(laterQos, "3");
 
         assertAllArriveInOrder();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void theEndOfForwardingIsReportedAfterALongPartition(boolean replicated) {
+        move(replicated);
+        world.links.cut("n1", "n3");
+        world.links.release("n4", "n1");
+        world.pass(45_000);
+        publish(1, "1");
+        assertThat(device.received).isEmpty();
+
+        world.links.heal("n1", "n3");
+        world.pass(3_500);
+
+        assertThat(device.received).containsExactly("1");
+        assertThat(world.total(Counter.CLUSTER_MOVES_UNHEARD)).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1", "2"})
+    void theWaitDoesNotRunOutWhileTheNextNodeCommitsItsFrozenCopy(int qos) {
+        move(true);
+        world.start("n5");
+        world.pass(1_100);
+        world.links.jam("n2", "n1");
+        world.links.jam("n2", "n3");
+        publish(qos, "1");
+        world.box("n5").storing = false;
+        connect("n5", "device");
+        publish(qos, "2");
+        world.pass(15_000);
+        world.box("n5").storing = true;
+        world.pass(200);
+        device = connect("n5", "device");
+        publish(qos, "3");
+        world.links.release("n2", "n1");
+        world.links.release("n2", "n3");
+
+        assertAllArriveInOrder();
+        assertThat(world.total(Counter.CLUSTER_MOVES_UNHEARD)).isZero();
     }
 }

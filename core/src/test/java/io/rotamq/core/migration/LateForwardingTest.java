@@ -135,4 +135,35 @@ class LateForwardingTest {
         assertThat(last.news()).containsExactly("one", "two");
         assertThat(world.total(Counter.CLUSTER_UNCERTAIN)).isZero();
     }
+
+    /** The copy on n1 was left behind, and has the second message before the session does. */
+    @Test
+    void aMessageOfAStaleCopyDoesNotOvertakeHeldOnes() {
+        ClusterClient publisher = client("n4", "publisher");
+        client("n1", "a").subscribe("t", 1).drop();
+        world.pass(1_100);
+        world.links.cut("n1", "n2");
+        world.links.cut("n1", "n3");
+        ClusterClient second = client("n2", "a");
+        world.pass(2_000);
+        assertThat(second.connack.sessionPresent()).isFalse();
+        second.subscribe("t", 1);
+        world.settle();
+        world.links.jam("n4", "n2");
+        ClusterClient last = client("n3", "a");
+        publisher.publish("t", 1, "1");
+        world.settle();
+        world.links.jam("n4", "n3");
+        publisher.publish("t", 1, "2");
+        world.settle();
+
+        world.links.heal("n1", "n2");
+        world.links.heal("n1", "n3");
+        world.pass(4_000);
+        world.links.release("n4", "n2");
+        world.links.release("n4", "n3");
+        world.pass(1_000);
+
+        assertThat(last.received).containsExactly("1", "2");
+    }
 }
