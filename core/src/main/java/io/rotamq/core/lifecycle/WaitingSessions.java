@@ -13,10 +13,15 @@ import java.util.Set;
 public final class WaitingSessions {
     private static final int PURGE_STEPS = 20_000;
 
+    /** After a shorter stall, a moved session still has time for its previous owner's heartbeat. */
+    private static final long STALL_MILLIS = 5_000;
+
     private final Set<Session> awaitingCommit = new LinkedHashSet<>();
 
     /** Sessions with queued messages that can expire. */
     private final Deque<Session> expiring = new ArrayDeque<>();
+
+    private long lastPurge;
 
     public void awaitCommit(Session session) {
         awaitingCommit.add(session);
@@ -35,6 +40,11 @@ public final class WaitingSessions {
 
     /** Drops expired queued messages, with bounded work per call. */
     public void purge(long now) {
+        if (now - lastPurge > STALL_MILLIS) {
+            expiring.forEach(session -> session.stalled(now));
+        }
+        lastPurge = now;
+
         int steps = 0;
         for (int left = expiring.size(); left > 0 && steps < PURGE_STEPS; left--) {
             Session session = expiring.remove();

@@ -223,7 +223,7 @@ final class Outbox {
     /** Like {@link #deliverPlain}, for a message that must not overtake forwarded ones. */
     void deliverDirect(Message message, Grant grant) {
         if (held != null && grant.qosOf(message) > 0) {
-            reviewHeld(port.now());
+            stopHoldingWithoutMemory();
             if (held != null) {
                 held.add(message);
                 schedulePurge();
@@ -232,20 +232,28 @@ final class Outbox {
         deliverPlain(message, grant);
     }
 
-    /**
-     * Stops waiting for previous owners that have nothing to say, or for all if memory has run out.
-     */
+    /** Held messages are not paged, and their order is not worth their loss. */
+    private void stopHoldingWithoutMemory() {
+        if (held != null && queue.pages() != null && port.memory().isExhausted()) {
+            held = null;
+            port.meter().count(Counter.CLUSTER_MOVES_UNHEARD);
+            releaseHeld();
+        }
+    }
+
+    /** Stops waiting for previous owners that could be heard, and have nothing to say. */
     private void reviewHeld(long now) {
         if (held == null) {
             return;
         }
+        // A frozen copy takes no forwarded batches, so it cannot hear any previous owner.
+        boolean frozen = state.record().migrationState() == MigrationState.OFFERED;
+        if (held.postponeAway(node -> frozen || port.isAway(each -> each == node), now)
+                && session.deduplicator != null) {
+            session.deduplicator.heard(now);
+        }
         SessionPages pages = queue.pages();
-        if (pages != null && port.memory().isExhausted()) {
-            // Held messages are not paged, and their order is not worth their loss.
-            held = null;
-            port.meter().count(Counter.CLUSTER_MOVES_UNHEARD);
-            releaseHeld();
-        } else if (held.isOverdue(now) && (pages == null || !pages.awaitsSenders())) {
+        if (held.isOverdue(now) && (pages == null || !pages.awaitsSenders())) {
             held.endOverdue(now);
             port.meter().count(Counter.CLUSTER_MOVES_UNHEARD);
             releaseHeld();
@@ -393,14 +401,8 @@ final class Outbox {
      * again.
      */
     boolean purge(long now) {
-        // A frozen copy takes no forwarded batches, so it cannot hear any previous owner.
-        boolean frozen = state.record().migrationState() == MigrationState.OFFERED;
-        if (held != null
-                && held.postponeAway(node -> frozen || port.isAway(each -> each == node), now)
-                && session.deduplicator != null) {
-            session.deduplicator.heard(now);
-        }
         reviewHeld(now);
+        stopHoldingWithoutMemory();
         boolean awaitsAck = failures().checkAckTimeout(now);
         boolean trimLater = inflight.trim();
         purgeScheduled = limits.purge(now) || awaitsAck || trimLater || held != null;

@@ -213,6 +213,14 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
         return outbox.purge(now);
     }
 
+    /** Its shard has stood still, so the silence of its previous owners means nothing. */
+    @Internal
+    public void stalled(long now) {
+        if (outbox.held != null) {
+            outbox.held.postpone(now);
+        }
+    }
+
     /** Whether a publish must be refused because it could not be queued here; any thread. */
     boolean lacksMemory() {
         return outbox.limits.lacksMemory();

@@ -243,4 +243,23 @@ class ForwardingGapTest {
         assertAllArriveInOrder();
         assertThat(world.total(Counter.CLUSTER_MOVES_UNHEARD)).isZero();
     }
+
+    @ParameterizedTest
+    @CsvSource({"1", "2"})
+    void theWaitDoesNotRunOutWhileItsOwnNodeStandsStill(int qos) {
+        move(
+                false,
+                () -> {
+                    world.links.jam("n2", "n1");
+                    publish(qos, "1");
+                });
+        publish(qos, "2");
+        world.links.jam("n1", "n3");
+        world.skip(12_000);
+        publish(qos, "3");
+        world.links.release("n1", "n3");
+        world.links.release("n2", "n1");
+
+        assertAllArriveInOrder();
+    }
 }
