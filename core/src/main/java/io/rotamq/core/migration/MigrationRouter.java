@@ -231,6 +231,7 @@ public final class MigrationRouter {
         onShard(
                 index,
                 shard -> {
+                    shard.owned.supersedeEnded(take);
                     if (index + 1 == shards.size() || shard.outbound.isLeaving(take.clientId())) {
                         shard.take(from, take);
                     } else {

@@ -5,6 +5,7 @@ import io.rotamq.core.lifecycle.ClusterSessions;
 import io.rotamq.core.lifecycle.ClusterSessions.AcquireCallback;
 import io.rotamq.core.lifecycle.ClusterSessions.Registration;
 import io.rotamq.core.lifecycle.SessionEntry;
+import io.rotamq.core.link.Frame;
 import io.rotamq.core.migration.PendingAcquisitions.FetchMode;
 import io.rotamq.core.session.Session;
 import io.rotamq.mqtt.ReasonCode;
@@ -22,6 +23,9 @@ final class OwnedSessions implements ClusterSessions {
     private final Consumer<SessionEntry> recoveredTransfers;
     final PendingAcquisitions acquisitions;
     private final Map<String, Ownership> owned = new HashMap<>();
+
+    /** The ownerships of ended sessions whose wills still wait for the registry. */
+    private final Map<String, Ownership> ending = new HashMap<>();
 
     /** Clients whose records the registry lost: no node has published their wills. */
     private final Set<String> wiped = new HashSet<>();
@@ -112,7 +116,18 @@ final class OwnedSessions implements ClusterSessions {
         if (registration == null) {
             entry.deferWillClaim(will, () -> claimWill(entry, will, publish));
         } else {
-            registration.claim(entry.session().expiryInterval(), will, publish);
+            registration.claim(
+                    entry.session().expiryInterval(),
+                    will,
+                    settled -> {
+                        publish.publish(settled);
+                        if (registration instanceof Ownership ownership && ownership.isLost()) {
+                            String clientId = entry.clientId();
+                            router.onShardOf(
+                                    clientId,
+                                    shard -> shard.reconciler.willWasLate(clientId, ownership));
+                        }
+                    });
         }
     }
 
@@ -153,6 +168,31 @@ final class OwnedSessions implements ClusterSessions {
             router.orphans.review(clientId);
         } else {
             ownership.release();
+            if (ownership.isClaiming()) {
+                keepWhileClaiming(clientId, ownership);
+            }
+        }
+    }
+
+    private void keepWhileClaiming(String clientId, Ownership ownership) {
+        ending.put(clientId, ownership);
+        ownership.awaitClaims(
+                new ClaimListener() {
+                    @Override
+                    public void decided() {
+                        ending.remove(clientId, ownership);
+                    }
+
+                    @Override
+                    public void delayed() {}
+                });
+    }
+
+    /** Applies {@link Ownership#superseded} to a session that has ended here. */
+    void supersedeEnded(Frame.Take take) {
+        Ownership ownership = ending.get(take.clientId());
+        if (ownership != null) {
+            ownership.superseded(take);
         }
     }
 

@@ -1,9 +1,11 @@
 package io.rotamq.core.migration;
 
 import io.rotamq.core.durable.SessionRecord.MigrationState;
+import io.rotamq.core.lifecycle.AttachedClient;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.registry.Registry;
+import io.rotamq.mqtt.ReasonCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -94,6 +96,18 @@ final class OwnershipReconciler {
     private boolean isRestored(String clientId) {
         SessionOwners.Known owner = router.owners.owner(clientId);
         return owner != null && owner.epoch() != Registry.ABSENT;
+    }
+
+    /** A lost ownership has published a will, for which a later one has not waited. */
+    void willWasLate(String clientId, Ownership lost) {
+        SessionEntry entry = sessions.find(clientId);
+        AttachedClient client =
+                entry == null || lost.equals(entry.registration()) ? null : entry.client();
+        if (client != null) {
+            client.disconnect(
+                    ReasonCode.SERVER_BUSY,
+                    "an earlier connection's will was published late: connect again");
+        }
     }
 
     void reviewLater(String clientId) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.ClusterClient;
 import io.rotamq.core.ClusterWorld;
+import io.rotamq.core.cluster.SimRegistries;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Will;
@@ -250,5 +251,51 @@ class WillOrderTest {
         world.pass(100);
 
         assertThat(device.isClosed()).isFalse();
+    }
+
+    @Test
+    void anUnrecordedWillComesFirstEvenIfItsSessionHasEnded() {
+        start(1);
+        new ClusterClient(world.box("n1").node, 0, "device").connect(100, 0);
+        world.settle();
+        world.box("n1").registry.partition();
+        ClusterClient first = connect("n1", 0);
+        world.pass(100);
+        first.drop();
+        world.pass(100);
+
+        ClusterClient device = connect("n2", 0);
+        announce(device);
+        world.pass(500);
+        world.box("n1").registry.heal();
+
+        assertRetainedOnline(0);
+        assertThat(device.isClosed()).isFalse();
+    }
+
+    /** The will's claim is retried every 500 ms, and the client is back before the next attempt. */
+    @Test
+    void aClientReconnectsAfterALateWillAtTheNodeThatHadLostItsSession() {
+        start(1);
+        connect("n1", 3_600);
+        world.settle();
+        world.box("n1").registry.partition();
+        world.links.cut("n1", "n2");
+        ClusterClient elsewhere = connect("n2", 3_600);
+        announce(elsewhere);
+        world.pass(SimRegistries.PATIENCE);
+        ClusterClient stale = connect("n1", 3_600);
+        world.settle();
+        stale.drop();
+        world.pass(2 * SimRegistries.TIMEOUT + 100);
+        world.links.heal("n1", "n2");
+        world.box("n1").registry.heal();
+        world.pass(100);
+
+        ClusterClient device = connect("n1", 3_600);
+        announce(device);
+        world.pass(1_000);
+
+        assertOnlineAfterReconnect(device, 3_600);
     }
 }
