@@ -163,6 +163,12 @@ final class ShardPort implements LocalShard, GroupPort {
     }
 
     @Override
+    public boolean isReplicated() {
+        Cluster cluster = node.cluster();
+        return cluster != null && cluster.settings().replicated();
+    }
+
+    @Override
     public boolean isAway(LongPredicate peer) {
         Cluster cluster = node.cluster();
         return cluster != null && cluster.replicated().isAway(peer, now());

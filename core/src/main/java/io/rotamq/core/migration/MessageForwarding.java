@@ -19,6 +19,7 @@ import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.session.SessionTransfer;
 import io.rotamq.core.share.MessageStore;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -136,6 +137,8 @@ final class MessageForwarding {
             entry.session().transfer().keepPlainMessages();
         }
         Forwarder forwarder = begin(entry, request, NEVER);
+        // It may have unsubscribed while it was in doubt, or before a restart.
+        forwarder.endAwaited |= request != null;
         router.owners.afterSnapshot(() -> loop.execute(forwarder::awaitCurrentRoutes));
     }
 
@@ -152,6 +155,21 @@ final class MessageForwarding {
         // A later session of the client may be stored by another shard.
         loop.flush();
         return new Forwarder(entry, ownerSeen);
+    }
+
+    /**
+     * Keeps the owner waiting while it is unknown whether a transfer has arrived. The session may
+     * have moved on to a node that hears this one, and would take its silence for the end.
+     */
+    void beatWhile(SessionEntry entry, BooleanSupplier unanswered) {
+        loop.schedule(
+                HEARTBEAT_MILLIS,
+                () -> {
+                    if (unanswered.getAsBoolean()) {
+                        send(snapshots.heartbeat(entry), NEVER, _ -> {});
+                        beatWhile(entry, unanswered);
+                    }
+                });
     }
 
     /** Ends an evicted session that no other node has, and forwards its plain messages. */
@@ -282,7 +300,7 @@ final class MessageForwarding {
     /** Forwards what a moved session has queued since its snapshot, one batch at a time. */
     private final class Forwarder {
         private final SessionEntry entry;
-        private final boolean endAwaited;
+        private boolean endAwaited;
         private int ownerSeen;
         private boolean flushed;
         private Timer heartbeat = loop.schedule(HEARTBEAT_MILLIS, this::beat);

@@ -172,6 +172,7 @@ final class OutboundTransfers {
         private final SessionEntry entry;
         private final Request request;
         private final boolean willDue;
+        private boolean closed;
 
         Transfer(SessionEntry entry, Request request, boolean willDue) {
             this.entry = entry;
@@ -207,6 +208,7 @@ final class OutboundTransfers {
         }
 
         private void send(SessionSnapshot snapshot, Runnable done) {
+            forwarding.beatWhile(entry, () -> !closed);
             sender.ask(
                     request,
                     snapshot,
@@ -223,6 +225,7 @@ final class OutboundTransfers {
         }
 
         private void close() {
+            closed = true;
             router.fetchRequests.close(request, willDue);
             active.computeIfPresent(entry.clientId(), (_, count) -> count > 1 ? count - 1 : null);
         }

@@ -325,6 +325,7 @@ final class SupersededCopies {
             if (!resumable || !sessions.reinstate(entry)) {
                 replaced();
             }
+            forwarding.beatWhile(entry, () -> equals(doubts.get(entry)));
             poll();
         }
 

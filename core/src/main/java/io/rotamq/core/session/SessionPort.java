@@ -119,4 +119,9 @@ public interface SessionPort {
 
     /** The last member of the group has left. */
     void groupEnded(Group group);
+
+    /** Whether sessions move as frozen copies, between replicated stores. */
+    default boolean isReplicated() {
+        return false;
+    }
 }

@@ -401,7 +401,7 @@ public final class SessionTransfer {
             forwarded.forEach(message -> importForwarded(message, following, remembered));
             return;
         }
-        int rank = held.heard(from, snapshot.history().copy(), port.now());
+        int rank = held.heard(from, snapshot.history().copy(), port.isReplicated(), port.now());
         if (!forwarded.isEmpty()) {
             outbox.schedulePurge();
             deliveries.queueAhead(

@@ -9,6 +9,7 @@ import io.rotamq.core.link.Frame;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.GroupSettings;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -258,6 +259,56 @@ class ForwardingGapTest {
         world.skip(12_000);
         publish(qos, "3");
         world.links.release("n1", "n3");
+        world.links.release("n2", "n1");
+
+        assertAllArriveInOrder();
+    }
+
+    /** After 30 s without an answer, the transfer is in doubt. */
+    @ParameterizedTest
+    @CsvSource({"15000", "45000"})
+    void theNextNodeWaitsForAnOwnerWhoseTransferIsUnanswered(long millis) {
+        move(
+                false,
+                () -> {
+                    world.links.jam("n2", "n1");
+                    publish(1, "1");
+                    world.links.lose(frame -> frame instanceof Frame.Moved);
+                });
+        world.links.cut("n1", "n3");
+        world.links.lose(null);
+        world.links.release("n4", "n1");
+        device = connect("n4", "device");
+        world.links.release("n2", "n1");
+        publish(1, "2");
+        world.pass(millis);
+        publish(1, "3");
+        world.links.heal("n1", "n3");
+        world.pass(5_000);
+
+        assertAllArriveInOrder();
+    }
+
+    /** n5 stores a frozen copy with the held message, and dies before it commits the move. */
+    @Test
+    void theCopyOfAFailedMoveReleasesNoHeldMessage() {
+        move(
+                true,
+                () -> {
+                    world.links.jam("n2", "n1");
+                    publish(1, "1");
+                });
+        ClusterWorld.Box n5 = world.start("n5");
+        world.pass(1_100);
+        publish(1, "2");
+        n5.storing = false;
+        connect("n5", "device");
+        n5.store.run();
+        world.kill("n5");
+        world.restart("n5", n5);
+        world.pass(3_000);
+        device = connect("n3", "device");
+        publish(1, "3");
         world.links.release("n2", "n1");
 
         assertAllArriveInOrder();
