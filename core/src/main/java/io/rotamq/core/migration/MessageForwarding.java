@@ -166,10 +166,25 @@ final class MessageForwarding {
                 HEARTBEAT_MILLIS,
                 () -> {
                     if (unanswered.getAsBoolean()) {
-                        send(snapshots.heartbeat(entry), NEVER, _ -> {});
+                        sendHeartbeat(entry);
                         beatWhile(entry, unanswered);
                     }
                 });
+    }
+
+    /** A node without the registry does not know where the session is, so it tells all. */
+    private void sendHeartbeat(SessionEntry entry) {
+        SessionSnapshot heartbeat = snapshots.heartbeat(entry);
+        send(heartbeat, NEVER, _ -> {});
+        if (router.cluster.isOutdated()) {
+            router.peers.live().stream()
+                    .filter(
+                            node ->
+                                    !node.equals(router.peers.self())
+                                            && router.peers.isReachable(node))
+                    .forEach(
+                            node -> sender.push(loop.unsolicitedRequest(node), heartbeat, _ -> {}));
+        }
     }
 
     /** Ends an evicted session that no other node has, and forwards its plain messages. */
@@ -389,7 +404,7 @@ final class MessageForwarding {
         private void beat() {
             heartbeat = loop.schedule(HEARTBEAT_MILLIS, this::beat);
             noteOwner();
-            send(snapshots.heartbeat(entry), ownerSeen, _ -> {});
+            sendHeartbeat(entry);
         }
 
         private void answered(SessionTransfer.QueuedMessages rest, Frame.Verdict verdict) {

@@ -313,4 +313,25 @@ class ForwardingGapTest {
 
         assertAllArriveInOrder();
     }
+
+    /** Its view still names itself as the owner. */
+    @Test
+    void aSessionWaitsForAPreviousOwnerWithoutTheRegistry() {
+        move(
+                false,
+                () -> {
+                    world.links.jam("n2", "n1");
+                    publish(1, "1");
+                    world.box("n1").registry.partition();
+                });
+        world.links.release("n2", "n1");
+        world.boxes().forEach(box -> box.registry.partition());
+        publish(1, "2");
+        world.pass(15_000);
+        publish(1, "3");
+        world.boxes().forEach(box -> box.registry.heal());
+        world.pass(5_000);
+
+        assertAllArriveInOrder();
+    }
 }
