@@ -289,10 +289,10 @@ public final class ClusterShard {
         shard.meter().count(Counter.CLUSTER_REPEATED);
     }
 
-    void linkUp(Peer peer, long incarnation) {
+    void linkUp(Peer peer, long incarnation, long stream) {
         peer.retryAnswers(cluster.ports().link());
         deliveries.linkUp(peer, incarnation);
-        plainForwarder.linkUp(peer, incarnation);
+        plainForwarder.linkUp(peer, incarnation, stream);
         credits.linkUp(peer);
         if (isFirst()) {
             cluster.retained().up(peer.name());

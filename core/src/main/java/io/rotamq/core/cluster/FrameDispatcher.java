@@ -250,7 +250,7 @@ final class FrameDispatcher implements Link.Listener {
         AtomicInteger left = new AtomicInteger(node.shards());
         cluster.onEveryShard(
                 target -> {
-                    target.linkUp(peer, incarnation);
+                    target.linkUp(peer, incarnation, stream);
                     if (left.decrementAndGet() == 0) {
                         index.streamReady(peer, stream);
                     }

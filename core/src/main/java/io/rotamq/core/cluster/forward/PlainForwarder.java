@@ -69,6 +69,9 @@ public final class PlainForwarder {
         /** The peer's process that the link last connected to. */
         long incarnation;
 
+        /** The latest link stream that this shard knows of. */
+        long stream;
+
         /** The size of the copies that are only in memory. */
         long bytes;
 
@@ -193,7 +196,7 @@ public final class PlainForwarder {
                 && !queue.queued.element().awaitsPublish(shard.index())) {
             ToNode next = queue.queued.remove();
             queue.inFlight.put(RequestIds.key(next.id), next);
-            queue.stalled = queue.stalled || !transmit(next);
+            queue.stalled = queue.stalled || !transmit(queue, next);
         }
     }
 
@@ -253,7 +256,7 @@ public final class PlainForwarder {
         queue.inFlight.put(RequestIds.key(copy.id), copy);
         if (queue.up) {
             remoteAcks.track(copy, now);
-            queue.stalled = queue.stalled || !transmit(copy);
+            queue.stalled = queue.stalled || !transmit(queue, copy);
         }
     }
 
@@ -288,7 +291,11 @@ public final class PlainForwarder {
         }
     }
 
-    private boolean transmit(ToNode copy) {
+    private boolean transmit(PeerQueue queue, ToNode copy) {
+        if (!queue.peer.isOnStream(queue.stream)) {
+            // On a newer stream it would overtake the copies that linkUp has yet to resend.
+            return false;
+        }
         Frame frame = new Frame.Plain(copy.id, Carried.of(copy.message, shard.now()));
         copy.sent = link.send(copy.peer.name(), frame) == Link.Sent.QUEUED;
         copy.sentAt = shard.now();
@@ -391,7 +398,7 @@ public final class PlainForwarder {
                     || link.sinceCongested(queue.peer.name()) < settings.answerTimeout()) {
                 return;
             }
-            if (!transmit(copy)) {
+            if (!transmit(queue, copy)) {
                 queue.stalled = true;
                 return;
             }
@@ -401,7 +408,7 @@ public final class PlainForwarder {
     private void sendUnsent(PeerQueue queue) {
         queue.stalled = false;
         for (ToNode copy : queue.inFlight.values()) {
-            if (!copy.sent && !transmit(copy)) {
+            if (!copy.sent && !transmit(queue, copy)) {
                 queue.stalled = true;
                 return;
             }
@@ -447,10 +454,11 @@ public final class PlainForwarder {
     }
 
     /** Handles a new link stream. Copies addressed to an earlier process are dropped. */
-    public void linkUp(Peer peer, long incarnation) {
+    public void linkUp(Peer peer, long incarnation, long stream) {
         linkDown(peer);
         PeerQueue queue = queue(peer);
         queue.up = true;
+        queue.stream = stream;
         drop(
                 queue,
                 each -> each.incarnation != incarnation && each.incarnation != 0,

@@ -142,6 +142,11 @@ public final class Peer implements LogSubject {
         return reachable;
     }
 
+    /** Whether the link has gone neither down nor up since that stream started. */
+    public boolean isOnStream(long number) {
+        return stream.get() == number;
+    }
+
     void reachable(boolean now) {
         if (now) {
             reached = incarnation;
