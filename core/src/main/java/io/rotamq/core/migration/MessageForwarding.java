@@ -19,6 +19,7 @@ import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.session.SessionTransfer;
 import io.rotamq.core.share.MessageStore;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -136,6 +137,8 @@ final class MessageForwarding {
             entry.session().transfer().keepPlainMessages();
         }
         Forwarder forwarder = begin(entry, request, NEVER);
+        // It may have unsubscribed while it was in doubt, or before a restart.
+        forwarder.endAwaited |= request != null;
         router.owners.afterSnapshot(() -> loop.execute(forwarder::awaitCurrentRoutes));
     }
 
@@ -152,6 +155,36 @@ final class MessageForwarding {
         // A later session of the client may be stored by another shard.
         loop.flush();
         return new Forwarder(entry, ownerSeen);
+    }
+
+    /**
+     * Keeps the owner waiting while it is unknown whether a transfer has arrived. The session may
+     * have moved on to a node that hears this one, and would take its silence for the end.
+     */
+    void beatWhile(SessionEntry entry, BooleanSupplier unanswered) {
+        loop.schedule(
+                HEARTBEAT_MILLIS,
+                () -> {
+                    if (unanswered.getAsBoolean()) {
+                        sendHeartbeat(entry);
+                        beatWhile(entry, unanswered);
+                    }
+                });
+    }
+
+    /** A node without the registry does not know where the session is, so it tells all. */
+    private void sendHeartbeat(SessionEntry entry) {
+        SessionSnapshot heartbeat = snapshots.heartbeat(entry);
+        send(heartbeat, NEVER, _ -> {});
+        if (router.cluster.isOutdated()) {
+            router.peers.live().stream()
+                    .filter(
+                            node ->
+                                    !node.equals(router.peers.self())
+                                            && router.peers.isReachable(node))
+                    .forEach(
+                            node -> sender.push(loop.unsolicitedRequest(node), heartbeat, _ -> {}));
+        }
     }
 
     /** Ends an evicted session that no other node has, and forwards its plain messages. */
@@ -239,6 +272,17 @@ final class MessageForwarding {
                         shard -> shard.inbound.deliverForwarded(self, messages, reply));
     }
 
+    /**
+     * The owner's wait does not run out while it cannot hear this node, however long that takes.
+     */
+    private void repeatEnd(SessionSnapshot last, int ownerSeen, Frame.Verdict verdict) {
+        if (verdict == Frame.Verdict.NOT_OWNER || verdict == Frame.Verdict.GONE) {
+            loop.schedule(
+                    HEARTBEAT_MILLIS,
+                    () -> send(last, ownerSeen, next -> repeatEnd(last, ownerSeen, next)));
+        }
+    }
+
     /** Pages wait for as long as the registry names an owner, since its node may return. */
     private void sendPage(SessionSnapshot page, Consumer<PageForwarding.Outcome> outcome) {
         String clientId = page.session().clientId();
@@ -271,7 +315,7 @@ final class MessageForwarding {
     /** Forwards what a moved session has queued since its snapshot, one batch at a time. */
     private final class Forwarder {
         private final SessionEntry entry;
-        private final boolean endAwaited;
+        private boolean endAwaited;
         private int ownerSeen;
         private boolean flushed;
         private Timer heartbeat = loop.schedule(HEARTBEAT_MILLIS, this::beat);
@@ -360,7 +404,7 @@ final class MessageForwarding {
         private void beat() {
             heartbeat = loop.schedule(HEARTBEAT_MILLIS, this::beat);
             noteOwner();
-            send(snapshots.heartbeat(entry), ownerSeen, _ -> {});
+            sendHeartbeat(entry);
         }
 
         private void answered(SessionTransfer.QueuedMessages rest, Frame.Verdict verdict) {
@@ -391,7 +435,7 @@ final class MessageForwarding {
             }
         }
 
-        /** By the deadline, the new owner has stopped waiting by itself. */
+        /** Until the deadline, a stop of this node waits for the answer. */
         private void reportEnd(SessionSnapshot last, long deadline) {
             send(
                     last,
@@ -401,6 +445,7 @@ final class MessageForwarding {
                             loop.schedule(INTERVAL_MILLIS, () -> reportEnd(last, deadline));
                         } else {
                             loop.afterCommit(() -> active--);
+                            repeatEnd(last, ownerSeen, verdict);
                         }
                     });
         }

@@ -6,8 +6,10 @@ import io.rotamq.core.ClusterClient;
 import io.rotamq.core.ClusterWorld;
 import io.rotamq.core.cluster.ClusterSettings;
 import io.rotamq.core.link.Frame;
+import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.GroupSettings;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -198,6 +200,137 @@ class ForwardingGapTest {
 
         restartN1(dead);
         publish(laterQos, "3");
+
+        assertAllArriveInOrder();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void theEndOfForwardingIsReportedAfterALongPartition(boolean replicated) {
+        move(replicated);
+        world.links.cut("n1", "n3");
+        world.links.release("n4", "n1");
+        world.pass(45_000);
+        publish(1, "1");
+        assertThat(device.received).isEmpty();
+
+        world.links.heal("n1", "n3");
+        world.pass(3_500);
+
+        assertThat(device.received).containsExactly("1");
+        assertThat(world.total(Counter.CLUSTER_MOVES_UNHEARD)).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1", "2"})
+    void theWaitDoesNotRunOutWhileTheNextNodeCommitsItsFrozenCopy(int qos) {
+        move(true);
+        world.start("n5");
+        world.pass(1_100);
+        world.links.jam("n2", "n1");
+        world.links.jam("n2", "n3");
+        publish(qos, "1");
+        world.box("n5").storing = false;
+        connect("n5", "device");
+        publish(qos, "2");
+        world.pass(15_000);
+        world.box("n5").storing = true;
+        world.pass(200);
+        device = connect("n5", "device");
+        publish(qos, "3");
+        world.links.release("n2", "n1");
+        world.links.release("n2", "n3");
+
+        assertAllArriveInOrder();
+        assertThat(world.total(Counter.CLUSTER_MOVES_UNHEARD)).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1", "2"})
+    void theWaitDoesNotRunOutWhileItsOwnNodeStandsStill(int qos) {
+        move(
+                false,
+                () -> {
+                    world.links.jam("n2", "n1");
+                    publish(qos, "1");
+                });
+        publish(qos, "2");
+        world.links.jam("n1", "n3");
+        world.skip(12_000);
+        publish(qos, "3");
+        world.links.release("n1", "n3");
+        world.links.release("n2", "n1");
+
+        assertAllArriveInOrder();
+    }
+
+    /** After 30 s without an answer, the transfer is in doubt. */
+    @ParameterizedTest
+    @CsvSource({"15000", "45000"})
+    void theNextNodeWaitsForAnOwnerWhoseTransferIsUnanswered(long millis) {
+        move(
+                false,
+                () -> {
+                    world.links.jam("n2", "n1");
+                    publish(1, "1");
+                    world.links.lose(frame -> frame instanceof Frame.Moved);
+                });
+        world.links.cut("n1", "n3");
+        world.links.lose(null);
+        world.links.release("n4", "n1");
+        device = connect("n4", "device");
+        world.links.release("n2", "n1");
+        publish(1, "2");
+        world.pass(millis);
+        publish(1, "3");
+        world.links.heal("n1", "n3");
+        world.pass(5_000);
+
+        assertAllArriveInOrder();
+    }
+
+    /** n5 stores a frozen copy with the held message, and dies before it commits the move. */
+    @Test
+    void theCopyOfAFailedMoveReleasesNoHeldMessage() {
+        move(
+                true,
+                () -> {
+                    world.links.jam("n2", "n1");
+                    publish(1, "1");
+                });
+        ClusterWorld.Box n5 = world.start("n5");
+        world.pass(1_100);
+        publish(1, "2");
+        n5.storing = false;
+        connect("n5", "device");
+        n5.store.run();
+        world.kill("n5");
+        world.restart("n5", n5);
+        world.pass(3_000);
+        device = connect("n3", "device");
+        publish(1, "3");
+        world.links.release("n2", "n1");
+
+        assertAllArriveInOrder();
+    }
+
+    /** Its view still names itself as the owner. */
+    @Test
+    void aSessionWaitsForAPreviousOwnerWithoutTheRegistry() {
+        move(
+                false,
+                () -> {
+                    world.links.jam("n2", "n1");
+                    publish(1, "1");
+                    world.box("n1").registry.partition();
+                });
+        world.links.release("n2", "n1");
+        world.boxes().forEach(box -> box.registry.partition());
+        publish(1, "2");
+        world.pass(15_000);
+        publish(1, "3");
+        world.boxes().forEach(box -> box.registry.heal());
+        world.pass(5_000);
 
         assertAllArriveInOrder();
     }
