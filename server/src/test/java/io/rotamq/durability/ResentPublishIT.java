@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.BrokerProcess;
+import io.rotamq.testkit.ClusterNode;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
+import io.rotamq.testkit.TestCluster;
 import io.rotamq.testkit.Type;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,6 +56,43 @@ class ResentPublishIT {
                     assertStoredOnce(admin);
                 }
             }
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void theSameHoldsWhenTheDeviceResumesOnAnotherNode() {
+        List<String> names = List.of("n1", "n2", "n3");
+        try (TestCluster cluster =
+                new TestCluster(
+                        directory,
+                        "cluster.replicas=3",
+                        "cluster.replication.slots=2",
+                        "cluster.etcd.lease-ttl=10s")) {
+            names.forEach(name -> cluster.node(name).inOwnProcess());
+            cluster.start("n1", "n2", "n3");
+            cluster.awaitSettled();
+            declare(cluster.node("n1").admin());
+            for (int i = 0; i < names.size(); i++) {
+                ClusterNode node = cluster.node(names.get(i));
+                try (RawClient device = node.open()) {
+                    resume(device);
+                    publish(device, 300);
+                    node.kill();
+                }
+                ClusterNode next = cluster.node(names.get((i + 1) % names.size()));
+                TestCluster.eventually()
+                        .ignoreExceptions()
+                        .untilAsserted(
+                                () -> {
+                                    try (RawClient device = next.open()) {
+                                        resume(device);
+                                    }
+                                });
+                cluster.start(node.name);
+                cluster.awaitSettled();
+            }
+            assertStoredOnce(cluster.node("n1").admin());
         }
     }
 

@@ -76,7 +76,7 @@ public final class SessionTransfer {
         subscriptions
                 .values()
                 .forEach(each -> builder.subscription(each.record(SessionSnapshot.SESSION)));
-        state.awaitingPubrel().forEach(builder::inbound);
+        state.inboundRecords().forEach(builder::inbound);
 
         deliveries.addTo(builder);
         Deduplicator known =
@@ -298,7 +298,7 @@ public final class SessionTransfer {
         SessionRestorer restorer = session.restorer();
         snapshot.subscriptions()
                 .forEach(record -> restorer.importRecord(record, generations.getAsLong()));
-        snapshot.inbound().forEach(record -> state.storeInbound(record.packetId()));
+        snapshot.inbound().forEach(state::importInbound);
         PageTransfer manifest = session.isDurable() ? snapshot.pages() : null;
         List<DeliveryRecord> all = snapshot.deliveries();
         int ahead = manifest == null ? all.size() : manifest.ahead();

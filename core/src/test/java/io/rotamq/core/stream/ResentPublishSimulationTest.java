@@ -141,7 +141,20 @@ class ResentPublishSimulationTest {
             cluster.kill(node);
             cluster.start(node);
             cluster.await(() -> cluster.instances.get(node).ready);
+            move(index);
         }
+    }
+
+    /** Without replicas, a kill in the middle of the move could end the session. */
+    private void move(int index) {
+        world.pass(1_000);
+        homes.set(index, pick(StreamCluster.NAMES));
+        world.await(
+                () -> {
+                    online(index).step();
+                    return devices.get(index).isConnected();
+                });
+        world.pass(1_000);
     }
 
     private void publish(Qos2Device device) {

@@ -34,8 +34,8 @@ public final class SnapshotBuilder {
         subscriptions.add(subscription);
     }
 
-    public void inbound(int packetId) {
-        inbound.add(new InboundRecord(SessionSnapshot.SESSION, packetId));
+    public void inbound(InboundRecord record) {
+        inbound.add(record);
     }
 
     /** Deliveries are restored in the order in which they are added. */
