@@ -288,7 +288,7 @@ public final class BacklogRecovery {
             group.addPending(entry.message());
             memory.charge(BacklogEntry.cost(entry.message()));
         }
-        boolean appends = starting && group.ordersByKey();
+        boolean appends = starting && group.ordersByKey() && !hasInDoubt(group);
         posted.add(group.toString());
         postedTasks++;
         mailboxes.post(
@@ -305,6 +305,15 @@ public final class BacklogRecovery {
                     }
                     loop.execute(this::placed);
                 });
+    }
+
+    /**
+     * Messages in doubt return later, and would pass an appended one. That may be older, since a
+     * peer can have refused it and left the following ones unanswered.
+     */
+    private boolean hasInDoubt(Group group) {
+        String name = group.toString();
+        return inDoubt.stream().anyMatch(key -> key.group().equals(name));
     }
 
     /** Before its task, a group's shard would take the empty backlog for one that has moved. */

@@ -1,0 +1,51 @@
+package io.rotamq.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.core.link.Frame;
+import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.GroupSettings.Choice;
+import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.registry.RendezvousHash;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** A node crashes while it forwards QoS 2 messages to the owner of their key queue. */
+class RecoveredKeyOrderTest {
+    private static final String GROUP = "$share/g/t";
+    private static final GroupSettings KEY_SHARED =
+            new GroupSettings(
+                    "test",
+                    Choice.of(StrategyName.KEY_SHARED),
+                    GroupSettings.OfflineMembers.SKIP,
+                    GroupSettings.DEFAULTS.backlog(),
+                    GroupSettings.DEFAULTS.maximumMembers());
+
+    @Test
+    void aRefusedMessageKeepsItsPlaceAmongThoseInDoubt() {
+        ClusterWorld world = new ClusterWorld(1, 1, KEY_SHARED, true, "n1", "n2");
+        String owner = RendezvousHash.owner(GROUP, List.of("n1", "n2"));
+        ClusterWorld.Box sender = world.box(owner.equals("n1") ? "n2" : "n1");
+        ClusterClient worker = sender.client(0, "worker");
+        ClusterClient publisher = sender.client(0, "publisher");
+        world.settle();
+        worker.subscribe(GROUP, 2);
+        world.pass(1_000);
+
+        // Only the second arrives, and is refused for lack of the first.
+        AtomicInteger sent = new AtomicInteger();
+        world.links.lose(frame -> frame instanceof Frame.Lane && sent.incrementAndGet() != 2);
+        List.of("0", "1", "2").forEach(text -> publisher.publish("t", 2, text));
+        world.pass(300);
+        assertThat(sent).hasValue(3);
+        world.kill(sender.name);
+        world.links.lose(null);
+        ClusterWorld.Box restarted = world.restart(sender.name, sender);
+        world.pass(5_000);
+        ClusterClient returned = restarted.client(0, "worker");
+        world.pass(5_000);
+
+        assertThat(returned.news()).containsExactly("0", "1", "2");
+    }
+}
