@@ -175,13 +175,16 @@ final class Ownership implements Registration {
      * is published now, so that it precedes the client's return even if the registry is slow here.
      */
     void superseded(Frame.Take take) {
-        if (epoch > take.epoch() || !SessionFetcher.showsRecordedWill(take)) {
+        boolean presumedDead = take.will() == SessionFetcher.WILL_PUBLISHED;
+        if (epoch > take.epoch() || !(presumedDead || SessionFetcher.showsRecordedWill(take))) {
             return;
         }
+        // The will that a peer has published is the written one, or that of the write in flight.
+        long seen = presumedDead ? fingerprintInFlight() : take.will();
         for (Step step : List.copyOf(steps)) {
             Claim claim = step.claim();
             if (claim != null
-                    && claim.fingerprint() != take.will()
+                    && claim.fingerprint() != seen
                     && claim.fingerprint() != written.willFingerprint()) {
                 wills.publishUnrecorded(claim);
             }

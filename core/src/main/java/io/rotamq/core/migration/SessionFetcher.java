@@ -23,7 +23,7 @@ final class SessionFetcher {
     static final long SEARCH = 4;
 
     /** Likewise: a node that presumed the owner dead has taken the will from the record. */
-    private static final long WILL_PUBLISHED = 6;
+    static final long WILL_PUBLISHED = 6;
 
     /** The delay between attempts to send the request. */
     private static final long RETRY_MILLIS = 20;

@@ -273,6 +273,37 @@ class WillOrderTest {
         assertThat(device.isClosed()).isFalse();
     }
 
+    /** The peers' disks stall while they publish the first will, so n1 cannot record another. */
+    @Test
+    void anUnrecordedWillComesFirstAfterItsNodeWasPresumedDead() {
+        start(1);
+        connect("n1", 3_600);
+        world.settle();
+        world.boxes().forEach(box -> box.storing = box.name.equals("n1"));
+        world.box("n1").registry.partition();
+        world.box("n1").registry.expireLease();
+        world.pass(3_000);
+        byte[] payload = "gone".getBytes(StandardCharsets.UTF_8);
+        Will second = new Will(OFFLINE.topic(), payload, 1, true, 0, -1, new byte[0]);
+        announce(
+                new ClusterClient(world.box("n1").node, 0, "device")
+                        .connect(100, 3_600, false, second));
+        world.box("n1").registry.heal();
+        world.pass(1_000);
+        world.box("n1").registry.partition();
+        world.boxes().forEach(box -> box.storing = true);
+        world.pass(100);
+
+        ClusterClient device = connect("n2", 3_600);
+        announce(device);
+        world.pass(500);
+        world.box("n1").registry.heal();
+
+        assertRetainedOnline(0);
+        assertThat(device.isClosed()).isFalse();
+        assertThat(witness.news()).containsOnlyOnce("offline", "gone");
+    }
+
     /** The will's claim is retried every 500 ms, and the client is back before the next attempt. */
     @Test
     void aClientReconnectsAfterALateWillAtTheNodeThatHadLostItsSession() {
