@@ -229,6 +229,9 @@ public final class Broker implements RunningBroker {
 
     private void startShards(ConnectPrecheck precheck) {
         loops.start(node, precheck);
+        if (membership != null) {
+            loops.raisePriority();
+        }
         awaitRecoveryTasks();
         if (access != null) {
             access.security().watch(node::reauthorize);

@@ -439,7 +439,7 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
         sink.gauge(
                 "peers_beyond",
                 "Other nodes whose non-shared subscriptions get nothing from here, for there are"
-                    + " too many",
+                        + " too many",
                 status.peers().stream().filter(Peer::overPeerLimit).count());
         sink.gauge(
                 "facts_not_held",

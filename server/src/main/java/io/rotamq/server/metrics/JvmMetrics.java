@@ -73,7 +73,7 @@ final class JvmMetrics implements MetricsSource {
                 ofPool.gauge(
                         "jvm_memory_pool_collection_used_bytes",
                         "Memory in use in a memory pool of the JVM after its last garbage"
-                            + " collection.",
+                                + " collection.",
                         live.getUsed());
             }
         }

@@ -10,6 +10,7 @@ import io.rotamq.core.port.Waker;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.server.admission.Admission;
 import io.rotamq.server.admission.RejectedLogins;
+import io.rotamq.server.admission.ThreadPriority;
 import io.rotamq.server.net.buffer.InboundMemory;
 import io.rotamq.server.net.buffer.OutboundMemory;
 import java.time.Duration;
@@ -107,6 +108,12 @@ public final class EventLoops implements Waker {
         for (ShardLoop loop : loops) {
             loop.executor().execute(() -> loop.coalescer().setInterval(pollInterval));
         }
+    }
+
+    /** Lets the loops run ahead of the node's other threads. Call it after {@link #start}. */
+    @Internal
+    public void raisePriority() {
+        loops.forEach(loop -> loop.executor().execute(ThreadPriority::raise));
     }
 
     /** The thread of a shard, for a client inside this process. */

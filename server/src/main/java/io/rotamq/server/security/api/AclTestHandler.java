@@ -97,7 +97,7 @@ record AclTestHandler(ReloadableSecurity security) implements Route.Handler {
         if (isPlainSubscription && security.filtersDeliveries()) {
             notes.add(
                     "security.filter-deliveries accepts every non-shared subscription; test a topic"
-                        + " to see whether it is delivered");
+                            + " to see whether it is delivered");
         }
         return notes;
     }
