@@ -26,6 +26,7 @@ import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.client5.http.config.ConnectionConfig;
 import org.apache.hc.client5.http.config.RequestConfig;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
+import org.apache.hc.client5.http.impl.classic.HttpClientBuilder;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
 import org.apache.hc.client5.http.impl.io.ManagedHttpClientConnectionFactory;
 import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
@@ -57,7 +58,8 @@ public final class HttpCaller {
     private static final Http1Config HEADER_LIMITS =
             Http1Config.custom().setMaxLineLength(32 * 1024).setMaxHeaderCount(200).build();
 
-    private final CloseableHttpClient http;
+    private final CloseableHttpClient pooled;
+    private final CloseableHttpClient unpooled;
     private final Duration timeout;
     private final int maxBytes;
 
@@ -71,26 +73,34 @@ public final class HttpCaller {
 
     /** Fails if {@code security.http.ca} cannot be used. */
     public HttpCaller(HttpSettings settings, int maxBytes) throws IOException {
-        CloseableHttpClient client =
-                HttpClients.custom()
-                        .setConnectionManager(connections(settings))
-                        .setRoutePlanner(new SystemDefaultRoutePlanner(ProxySelector.getDefault()))
-                        .setDefaultRequestConfig(
-                                RequestConfig.custom()
-                                        .setProtocolUpgradeEnabled(false)
-                                        .setAuthenticationEnabled(false)
-                                        .build())
-                        .setUserAgent("RotaMQ")
-                        .disableRedirectHandling()
-                        .disableAutomaticRetries()
-                        .disableCookieManagement()
-                        .disableContentCompression()
-                        .disableConnectionState()
-                        .build();
-        CLEANER.register(this, () -> client.close(CloseMode.IMMEDIATE));
-        this.http = client;
+        this.pooled = closedWithThis(builder(settings));
+        this.unpooled =
+                closedWithThis(builder(settings).setConnectionReuseStrategy((_, _, _) -> false));
         this.timeout = settings.timeout();
         this.maxBytes = maxBytes;
+    }
+
+    private CloseableHttpClient closedWithThis(HttpClientBuilder builder) {
+        CloseableHttpClient client = builder.build();
+        CLEANER.register(this, () -> client.close(CloseMode.IMMEDIATE));
+        return client;
+    }
+
+    private static HttpClientBuilder builder(HttpSettings settings) throws IOException {
+        return HttpClients.custom()
+                .setConnectionManager(connections(settings))
+                .setRoutePlanner(new SystemDefaultRoutePlanner(ProxySelector.getDefault()))
+                .setDefaultRequestConfig(
+                        RequestConfig.custom()
+                                .setProtocolUpgradeEnabled(false)
+                                .setAuthenticationEnabled(false)
+                                .build())
+                .setUserAgent("RotaMQ")
+                .disableRedirectHandling()
+                .disableAutomaticRetries()
+                .disableCookieManagement()
+                .disableContentCompression()
+                .disableConnectionState();
     }
 
     private static HttpClientConnectionManager connections(HttpSettings settings)
@@ -141,10 +151,10 @@ public final class HttpCaller {
         long deadline = System.nanoTime() + timeout.toNanos();
         try {
             try {
-                return send(request, deadline);
+                return send(pooled, request, deadline);
             } catch (ExecutionException first) {
-                // The service may just have closed a pooled connection.
-                return send(request, deadline);
+                // The service may just have closed a pooled connection, and the others too.
+                return send(unpooled, request, deadline);
             }
         } catch (ExecutionException e) {
             throw new IOException(describe(e.getCause()));
@@ -161,7 +171,7 @@ public final class HttpCaller {
     /**
      * On a thread of its own, so that one deadline covers the look-up, the handshake and the body.
      */
-    private Response send(Request request, long deadline)
+    private Response send(CloseableHttpClient http, Request request, long deadline)
             throws ExecutionException, TimeoutException, InterruptedException {
         String body = request.body();
         HttpUriRequestBase exchange =
