@@ -73,7 +73,7 @@ final class FormerStreams {
                 unchecked.addAll(List.of(streams.split(",")));
             }
         }
-        for (String stream : unchecked) {
+        for (String stream : List.copyOf(unchecked)) {
             checkStream(List.of(stream.split(" ")));
             unchecked.remove(stream);
         }

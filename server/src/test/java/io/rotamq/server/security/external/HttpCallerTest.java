@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.rotamq.config.settings.HttpSettings;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
@@ -34,7 +35,8 @@ class HttpCallerTest {
 
     @Test
     void getsAnAnswerWhenTheServiceClosesSeveralPooledConnections() throws Exception {
-        HttpServer service = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpServer service =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         service.setExecutor(Thread::startVirtualThread);
         service.createContext("/", this::answerOnce);
         service.start();
