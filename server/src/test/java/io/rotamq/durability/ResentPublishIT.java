@@ -14,6 +14,7 @@ import io.rotamq.testkit.TestCluster;
 import io.rotamq.testkit.Type;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,29 @@ class ResentPublishIT {
                     assertStoredOnce(admin);
                 }
             }
+        }
+    }
+
+    @Test
+    void aBurstOfLargeMessagesIsSlowedInsteadOfRefused() throws IOException {
+        String payload = "x".repeat(256 << 10);
+        List<RawClient> devices = new ArrayList<>();
+        try (BrokerProcess broker = BrokerProcess.start(directory, BrokerProcess.ADMINISTERED);
+                Admin admin = broker.admin()) {
+            Cli.output("groups", "create", "g", "big/#", "--admin", admin.url());
+            for (int i = 0; i < 200; i++) {
+                devices.add(RawClient.connect(broker.port()));
+                devices.getLast().connect(ConnectPacket.v4("device-" + i).resume());
+            }
+            for (int id = 1; id <= 4; id++) {
+                PublishPacket packet = PublishPacket.of("big/a", payload).qos(2, id);
+                devices.forEach(each -> each.send(packet));
+            }
+            for (int id = 1; id <= 4; id++) {
+                devices.forEach(each -> each.expect(Type.PUBREC));
+            }
+        } finally {
+            devices.forEach(RawClient::close);
         }
     }
 

@@ -128,7 +128,7 @@ final class LocalConnection implements Connection {
                 return true;
             }
         }
-        return false;
+        return local.node().streams().isCongested(shard.index());
     }
 
     private ScheduledExecutorService executor() {

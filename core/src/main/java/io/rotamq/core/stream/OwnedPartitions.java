@@ -433,6 +433,11 @@ public final class OwnedPartitions {
 
     private final class Events implements Partition.Listener {
         @Override
+        public void queued(long bytes) {
+            home.postedBytes().addAndGet(bytes);
+        }
+
+        @Override
         public void committed(int records) {
             appended += records;
             subscriptions.values().forEach(DurableSubscription::wake);

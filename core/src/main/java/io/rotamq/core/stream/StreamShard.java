@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * What the streams of one shard share.
  *
- * @param postedBytes of the records in the shard's mailbox
+ * @param postedBytes of the records in the shard's mailbox, or behind an earlier QoS 2 append
  */
 @Internal
 public record StreamShard(

@@ -130,7 +130,7 @@ public final class Streams {
         return shards.get(nextShard++ % shards.size());
     }
 
-    /** Whether other shards should stop reading until this one has taken their records. */
+    /** Whether all shards should stop reading until this one has taken their records. */
     public boolean isCongested(int shard) {
         return index != null && shards.get(shard).postedBytes().get() > MAX_POSTED_BYTES;
     }

@@ -331,9 +331,9 @@ final class ShardLoop {
         closing.remove(connection);
     }
 
-    /** Whether another shard's mailbox is full, so that this loop must stop reading. */
+    /** Whether this loop must stop reading, for another shard's mailbox or for its own streams. */
     boolean isCongested() {
-        return loops.isCongestedBesides(this);
+        return loops.isCongestedBesides(this) || loops.node().streams().isCongested(index);
     }
 
     /** Whether this shard's mailbox is above its limit; any thread. */

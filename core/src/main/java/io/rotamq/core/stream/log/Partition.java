@@ -87,13 +87,16 @@ public final class Partition implements PartitionWriter {
 
         /** An append failed; {@code unawaited} of its records have no listener to report that. */
         void failed(int unawaited, StreamException problem);
+
+        /** The bytes that wait for an earlier QoS 2 append have changed by so many. */
+        default void queued(long bytes) {}
     }
 
     public Partition(int index, Log log, EventLoop loop, RecordCache cache, Listener listener) {
         this.index = index;
         this.log = new OwnedLog(log, loop);
         this.purged = new PurgedRecords(this.log);
-        this.repeats = new RepeatFilter(this.log, loop, this::appendUnrepeated);
+        this.repeats = new RepeatFilter(this.log, loop, this::appendUnrepeated, listener::queued);
         this.loop = loop;
         this.cache = cache;
         this.listener = listener;
@@ -151,6 +154,7 @@ public final class Partition implements PartitionWriter {
     /** Fails every append that is not with the log yet. */
     public void close() {
         state = State.CLOSED;
+        repeats.close();
         flush();
     }
 
@@ -166,10 +170,7 @@ public final class Partition implements PartitionWriter {
         return log;
     }
 
-    /**
-     * The {@code stream-id} of the record at an offset: the stream's own, or another if the record
-     * was stored after a restore. Any thread.
-     */
+    /** A record's {@code stream-id}: the stream's own, or another after a restore. Any thread. */
     @Internal
     public long streamId(long offset, long declared) {
         return streamIds.at(offset, declared);

@@ -9,7 +9,7 @@ import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.LongConsumer;
 
 /**
  * Keeps a resent QoS 2 publish out of a partition that has it [MQTT-4.3.3-10], by receipts that are
@@ -23,23 +23,28 @@ final class RepeatFilter implements AppendFilter {
     private static final long SWEEP_PAUSE_MILLIS = 3_600_000;
     private static final int SWEEP_ROWS = 128;
     private static final int SWEEP_BYTES = 64 << 10;
-    private static final long MAX_QUEUED_BYTES = 32 << 20;
 
     private final OwnedLog log;
     private final EventLoop loop;
     private final BiConsumer<Log.Append, Callback<BitSet>> next;
+    private final LongConsumer queuedChanged;
 
     /** The first is running. */
     private final Deque<Queued> queue = new ArrayDeque<>(0);
 
     private long queuedBytes;
+    private boolean closed;
     private Log.RowRange unswept = RowTable.RECEIPTS.all();
     private long sweepAt = Long.MIN_VALUE;
 
-    /** Without a batch, it fails in its turn. */
-    private record Queued(@Nullable ReceiptBatch batch, long bytes, Callback<BitSet> then) {}
+    private record Queued(ReceiptBatch batch, long bytes, Callback<BitSet> then) {}
 
-    RepeatFilter(OwnedLog log, EventLoop loop, BiConsumer<Log.Append, Callback<BitSet>> next) {
+    RepeatFilter(
+            OwnedLog log,
+            EventLoop loop,
+            BiConsumer<Log.Append, Callback<BitSet>> next,
+            LongConsumer queuedChanged) {
+        this.queuedChanged = queuedChanged;
         this.log = log;
         this.loop = loop;
         this.next = next;
@@ -52,12 +57,12 @@ final class RepeatFilter implements AppendFilter {
 
     @Override
     public void append(Log.Append published, Callback<BitSet> then) {
-        if (queuedBytes >= MAX_QUEUED_BYTES) {
-            queue.add(new Queued(null, 0, then));
-            return;
-        }
-        long bytes = published.records().stream().mapToLong(record -> record.length).sum();
-        queuedBytes += bytes;
+        // A producer sends one batch at a time, and bounds its own queue.
+        long bytes =
+                published.cursors().isEmpty()
+                        ? published.records().stream().mapToLong(record -> record.length).sum()
+                        : 0;
+        count(bytes);
         queue.add(new Queued(new ReceiptBatch(published), bytes, then));
         if (queue.size() == 1) {
             loop.execute(this::runFirst);
@@ -75,12 +80,21 @@ final class RepeatFilter implements AppendFilter {
         return running == null ? commit : running.complete(commit, loop.clock().wallMillis());
     }
 
+    /** What is still queued holds no publisher back any more. */
+    void close() {
+        count(-queuedBytes);
+        closed = true;
+    }
+
+    private void count(long bytes) {
+        if (!closed) {
+            queuedBytes += bytes;
+            queuedChanged.accept(bytes);
+        }
+    }
+
     private void runFirst() {
         ReceiptBatch batch = queue.element().batch();
-        if (batch == null) {
-            failAll(StreamException.unavailable("too many messages await their commit"));
-            return;
-        }
         Callback<BitSet> ended = Callback.of(_ -> committed(batch), this::failAll);
         Callback<List<Log.Row>> read =
                 ended.after(rows -> next.accept(batch.withoutRepeats(rows), ended));
@@ -116,7 +130,7 @@ final class RepeatFilter implements AppendFilter {
 
     private void committed(ReceiptBatch batch) {
         Queued first = queue.remove();
-        queuedBytes -= first.bytes();
+        count(-first.bytes());
         if (!isIdle()) {
             loop.execute(this::runFirst);
         }
@@ -126,7 +140,7 @@ final class RepeatFilter implements AppendFilter {
     private void failAll(StreamException problem) {
         List<Queued> all = List.copyOf(queue);
         queue.clear();
-        queuedBytes = 0;
+        count(-queuedBytes);
         all.forEach(each -> each.then().failed(problem));
     }
 }
