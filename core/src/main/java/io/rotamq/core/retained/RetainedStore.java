@@ -1,5 +1,6 @@
 package io.rotamq.core.retained;
 
+import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.RetainedRecord;
 import io.rotamq.core.durable.RetainedRecord.TopicVersion;
 import io.rotamq.core.index.Replay;
@@ -16,14 +17,18 @@ import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** The node's retained messages within their bounds; shared by all shards. */
 public final class RetainedStore {
+    private static final int DEFERRED_BYTES_PER_CALL = 1 << 20;
+
     private final RetainedMessages<Message> messages;
     private final CoreSettings.Limits limits;
     private final AtomicLong bytes = new AtomicLong();
@@ -33,6 +38,9 @@ public final class RetainedStore {
 
     /** Null on a standalone node. */
     private final @Nullable RetainedVersions versions;
+
+    /** The changes that are in memory only, because the store took nothing new when they came. */
+    private final SequencedMap<TopicName, Change> deferred = new LinkedHashMap<>();
 
     /** Tombstones evicted early and not counted yet. */
     private int evictedEarly;
@@ -56,7 +64,7 @@ public final class RetainedStore {
             TopicVersion stored = stamp == null ? null : toRecord(stamp);
             if (message != null) {
                 new RetainedRecord(messageStore.content(message), stored).put(batch);
-            } else if (stored != null && messageStore.journal().accepts()) {
+            } else if (stored != null) {
                 RetainedRecord.tombstone(topic, stored).put(batch);
             } else {
                 RetainedRecord.delete(batch, topic);
@@ -69,13 +77,9 @@ public final class RetainedStore {
     /**
      * A publish with RETAIN; with an empty payload it only removes [MQTT-3.3.1-6] [MQTT-3.3.1-7].
      */
-    private Decision decide(
-            Message message, @Nullable Version version, @Nullable MessageStore messageStore) {
+    private Decision decide(Message message, @Nullable Version version) {
         boolean removes = message.publish().payload().length == 0;
-        boolean kept =
-                !removes
-                        && hasRoomFor(message)
-                        && (messageStore == null || messageStore.journal().accepts());
+        boolean kept = !removes && hasRoomFor(message);
         State state = kept ? State.PRESENT : removes ? State.REMOVED : State.MISSING;
         Stamp stamp =
                 version == null
@@ -88,9 +92,31 @@ public final class RetainedStore {
 
     private void execute(Change change, @Nullable MessageStore messageStore) {
         if (messageStore != null) {
-            change.write(messageStore);
+            writeOrDefer(change, messageStore);
         }
         replay(change);
+    }
+
+    private void writeOrDefer(Change change, MessageStore messageStore) {
+        deferred.remove(change.topic());
+        if (messageStore.journal().accepts()
+                || (change.message() == null && change.stamp() == null)) {
+            change.write(messageStore);
+        } else {
+            // Otherwise a restart would bring back the outdated message.
+            RetainedRecord.delete(messageStore.journal().record(), change.topic());
+            deferred.put(change.topic(), change);
+        }
+    }
+
+    /** Writes some of the deferred changes, if the store takes them now. */
+    private void writeDeferred(MessageStore messageStore) {
+        Journal journal = messageStore.journal();
+        while (!deferred.isEmpty()
+                && journal.accepts()
+                && journal.openBytes() < DEFERRED_BYTES_PER_CALL) {
+            deferred.pollFirstEntry().getValue().write(messageStore);
+        }
     }
 
     /** The only method that alters retained messages, both live and at recovery. */
@@ -116,7 +142,7 @@ public final class RetainedStore {
 
     /** Retains the message without replicating it; false if there is no room for it. */
     synchronized boolean put(Message message, @Nullable MessageStore messageStore) {
-        Decision decision = decide(message, null, messageStore);
+        Decision decision = decide(message, null);
         execute(decision.change(), messageStore);
         flush(messageStore);
         return decision.reply() == Outcome.APPLIED;
@@ -158,7 +184,7 @@ public final class RetainedStore {
         if (!versions().isNewer(topic, version, !removes)) {
             return Outcome.STALE;
         }
-        Decision decision = decide(message, version, messageStore);
+        Decision decision = decide(message, version);
         execute(decision.change(), messageStore);
         evictTombstones(messageStore);
         flush(messageStore);
@@ -257,7 +283,7 @@ public final class RetainedStore {
         return messages.replay(filter);
     }
 
-    /** Removes expired messages, examining at most {@code maxSteps} entries. */
+    /** Removes expired messages among {@code maxSteps} entries, and writes deferred changes. */
     synchronized void purge(int maxSteps, long now, @Nullable MessageStore messageStore) {
         messages.purge(
                 maxSteps,
@@ -269,6 +295,9 @@ public final class RetainedStore {
                 });
         if (versions != null) {
             evictTombstones(messageStore);
+        }
+        if (messageStore != null) {
+            writeDeferred(messageStore);
         }
         flush(messageStore);
     }

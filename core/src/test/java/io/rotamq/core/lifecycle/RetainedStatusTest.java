@@ -82,7 +82,7 @@ class RetainedStatusTest {
     }
 
     @Test
-    void onAFullDiskSubscribersGetTheWillAndTheOldStatusIsRemoved() {
+    void onAFullDiskSubscribersGetTheWillAndTheOldStatusNeverReturns() {
         Peer device = online(0, 1);
         Peer mirror = broker.peer(1, "mirror").connect();
         mirror.subscribe("status", 1);
@@ -92,8 +92,10 @@ class RetainedStatusTest {
 
         device.drop();
 
-        assertThat(status()).isEmpty();
+        assertThat(status()).containsExactly("offline");
         assertThat(mirror.news()).containsExactly("offline/0/0");
+        broker.crash();
+        assertThat(status()).isEmpty();
     }
 
     private Peer online(long expiry, int qos) {

@@ -265,6 +265,33 @@ class ClusterRetainedTest {
     }
 
     @Test
+    void aNodeWithAFullDiskHasTheChangesOfTheOthersAndStoresThemLater() {
+        ClusterWorld world = world(true);
+        ClusterClient publisher = publisher(world, "n1");
+        publisher.retain("changed", 1, "old");
+        publisher.retain("removed", 1, "old");
+        world.settle();
+        ClusterWorld.Box full = world.box("n3");
+        full.store.setFreeBytes(0);
+        publisher.retain("changed", 1, "changed");
+        publisher.retain("removed", 1, "");
+        publisher.retain("twice", 1, "first");
+        world.pass(2_000);
+        full.store.setFreeBytes(Long.MAX_VALUE);
+        publisher.retain("twice", 1, "second");
+        world.settle();
+        assertEverywhere(world, "#", "changed", "second");
+
+        world.pass(2_000);
+        world.links.lose(Frame.Retained.class::isInstance);
+        world.kill("n3");
+        world.restart("n3", full);
+        world.pass(1_000);
+
+        assertThat(versions(world, "n3")).hasSize(3).isEqualTo(versions(world, "n1"));
+    }
+
+    @Test
     void aQuestionThatWasLostIsAskedAgain() {
         ClusterWorld world = world(false);
         world.links.cut("n1", "n2");
