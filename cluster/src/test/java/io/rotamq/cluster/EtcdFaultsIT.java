@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.etcd.jetcd.api.WatchResponse;
 import io.rotamq.core.cluster.Outcome;
+import io.rotamq.core.registry.Registry;
 import io.rotamq.core.registry.Registry.Write;
 import io.rotamq.testkit.process.EtcdProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -205,6 +207,32 @@ class EtcdFaultsIT {
             assertThat(node.replica.values()).isEqualTo(Map.of("leased", "1"));
             assertThat(node.replica.leasesLost()).isZero();
             assertThat(node.read("leased").entry()).isNotNull();
+        }
+    }
+
+    /** A large fleet's snapshot takes this long, and losing either would mean another one. */
+    @Test
+    void keepsItsLeaseAndItsWatchWhileACallbackTakesLong() {
+        try (Node node = Node.of(etcd.endpoint())) {
+            node.put("leased", "1", true);
+            AtomicBoolean returned = new AtomicBoolean();
+            node.registry.read(
+                    "leased",
+                    new Registry.Reading() {
+                        @Override
+                        public void found(Registry.Entry entry) {
+                            pass(Duration.ofSeconds(2 * EtcdSettings.LEASE_SECONDS));
+                            returned.set(true);
+                        }
+
+                        @Override
+                        public void failed(String reason) {}
+                    });
+            until(returned::get);
+
+            pass(Duration.ofSeconds(1));
+            assertThat(node.read("leased").entry()).isNotNull();
+            assertThat(node.replica.outdated()).isEmpty();
         }
     }
 

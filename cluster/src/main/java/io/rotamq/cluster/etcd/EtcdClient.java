@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The {@link Registry} on etcd. One thread does all the work and runs all callbacks; other threads
- * only queue requests. It uses one etcd member at a time, in an {@link EtcdSession}, and moves to
- * the next member when the session ends.
+ * only queue requests and renew the lease. It uses one etcd member at a time, in an {@link
+ * EtcdSession}, and moves to the next member when the session ends.
  */
 public final class EtcdClient implements Registry, AutoCloseable {
     /** Named after the public class, by which operators know and filter these lines. */
@@ -41,6 +41,9 @@ public final class EtcdClient implements Registry, AutoCloseable {
      * wake this node and etcd once. A short lease needs more frequent ticks.
      */
     private static final Duration LONGEST_TICK = Duration.ofMillis(500);
+
+    /** A node whose registry thread hangs must give up its lease in the end. */
+    private static final long LONGEST_STALL = TimeUnit.MINUTES.toNanos(1);
 
     private static final long CLOSE_POLL_MILLIS = 20;
     private static final long MAXIMUM_BACKOFF_MILLIS = 1000;
@@ -67,6 +70,7 @@ public final class EtcdClient implements Registry, AutoCloseable {
                     new DefaultThreadFactory("rotamq-registry", true));
     private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean woken = new AtomicBoolean();
+    private final AtomicBoolean tickQueued = new AtomicBoolean();
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CountDownLatch ended = new CountDownLatch(1);
     private final EtcdSession.Context common;
@@ -75,7 +79,6 @@ public final class EtcdClient implements Registry, AutoCloseable {
     private final EtcdWrites writes;
     private final EtcdReads reads;
     private @Nullable Watcher watcher;
-    private @Nullable EtcdSession session;
     private Endpoint endpoint;
     private long lease;
     private int attempts;
@@ -84,6 +87,8 @@ public final class EtcdClient implements Registry, AutoCloseable {
     private long warnedAt;
 
     // Written by the loop, read by any thread.
+    private volatile @Nullable EtcdSession session;
+    private volatile long lastTick = System.nanoTime();
     private volatile @Nullable EtcdChannel channel;
     private volatile long lastResponse;
     private volatile String lastFailure = "not connected yet";
@@ -114,7 +119,7 @@ public final class EtcdClient implements Registry, AutoCloseable {
                         counters,
                         new SessionEvents());
         long tick = Math.min(LONGEST_TICK.toNanos(), EtcdLease.interval(settings.leaseSeconds()));
-        loop.scheduleWithFixedDelay(this::tick, tick, tick, TimeUnit.NANOSECONDS);
+        network.scheduleWithFixedDelay(this::renewAndTick, tick, tick, TimeUnit.NANOSECONDS);
     }
 
     @Override
@@ -221,9 +226,29 @@ public final class EtcdClient implements Registry, AutoCloseable {
         return rounds == 0 ? 0 : Math.min(MAXIMUM_BACKOFF_MILLIS, 50L << Math.min(rounds, 5));
     }
 
-    private void tick() {
+    /**
+     * On the network's thread. The tick is queued behind the responses that came before its time,
+     * so a busy loop does not take them for missing.
+     */
+    private void renewAndTick() {
+        long now = System.nanoTime();
         try {
-            long now = System.nanoTime();
+            EtcdSession active = session;
+            if (active != null && now - lastTick < LONGEST_STALL) {
+                active.renewLease(now);
+            }
+        } catch (RuntimeException e) { // it would cancel all later ticks
+            LOG.error("The renewal of the etcd lease failed", e);
+        }
+        if (!tickQueued.getAndSet(true)) {
+            loop.execute(() -> tick(now));
+        }
+    }
+
+    private void tick(long now) {
+        lastTick = System.nanoTime();
+        tickQueued.set(false);
+        try {
             EtcdSession active = session;
             if (active != null) {
                 active.tick(now);
@@ -232,7 +257,7 @@ public final class EtcdClient implements Registry, AutoCloseable {
                 expire(now - settings.callTimeout().toNanos());
             }
         } catch (RuntimeException e) {
-            // Top of the loop: an exception would cancel all later ticks.
+            // Top of the loop: the executor would swallow it.
             LOG.error("The registry's periodic work failed", e);
         }
     }

@@ -5,6 +5,8 @@ import io.etcd.jetcd.api.LeaseGrantResponse;
 import io.etcd.jetcd.api.LeaseKeepAliveRequest;
 import io.etcd.jetcd.api.LeaseKeepAliveResponse;
 import io.grpc.Status;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -13,19 +15,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps the node's lease alive over one connection, or obtains a new lease. The session ends if the
  * keep-alive stream ends or a keep-alive is not answered, because the lease can then no longer be
- * trusted. Confined to the registry's thread.
+ * trusted. Confined to the registry's thread, except for {@link #renew}.
  */
-final class EtcdLease implements StreamObserver<LeaseKeepAliveResponse> {
+final class EtcdLease
+        implements ClientResponseObserver<LeaseKeepAliveRequest, LeaseKeepAliveResponse> {
     private final EtcdChannel channel;
     private final EtcdSession session;
     private final int seconds;
     private final long interval;
     private final long timeout;
-    private @Nullable StreamObserver<LeaseKeepAliveRequest> stream;
+    private volatile @Nullable Renewals renewals;
     private long id;
     private boolean confirmed;
-    private long sent;
-    private boolean unanswered;
     private boolean answeredOnStream;
 
     EtcdLease(EtcdChannel channel, EtcdSession session, int seconds, Duration timeout, long id) {
@@ -70,35 +71,63 @@ final class EtcdLease implements StreamObserver<LeaseKeepAliveResponse> {
 
     private void open() {
         answeredOnStream = false;
-        stream = channel.leaseStream().leaseKeepAlive(this);
-        send(System.nanoTime());
+        renewals = new Renewals(channel.leaseStream().leaseKeepAlive(this));
     }
 
-    private void send(long now) {
-        if (stream != null) {
+    /** The keep-alives of one stream. After the first, only the network's thread sends them. */
+    private final class Renewals {
+        private final StreamObserver<LeaseKeepAliveRequest> stream;
+        private final LeaseKeepAliveRequest request =
+                LeaseKeepAliveRequest.newBuilder().setID(id).build();
+
+        /** When the first was sent that came after the last answer; null if none was. */
+        private volatile @Nullable Long unansweredSince;
+
+        private long sent;
+
+        Renewals(StreamObserver<LeaseKeepAliveRequest> stream) {
+            this.stream = stream;
+            send(System.nanoTime());
+        }
+
+        void send(long now) {
             sent = now;
-            unanswered = true;
-            stream.onNext(LeaseKeepAliveRequest.newBuilder().setID(id).build());
+            if (unansweredSince == null) {
+                unansweredSince = now;
+            }
+            stream.onNext(request);
+        }
+    }
+
+    /** On the network's thread, because applying a large snapshot can outlast the lease. */
+    void renew(long now) {
+        Renewals current = renewals;
+        if (current != null && now - current.sent >= interval) {
+            current.send(now);
         }
     }
 
     void tick(long now) {
-        if (stream == null || session.hasEnded()) {
-            return;
-        }
-        if (unanswered && now - sent > timeout) {
+        Renewals current = renewals;
+        Long oldest = current == null ? null : current.unansweredSince;
+        if (oldest != null && now - oldest > timeout) {
             session.end("the lease's keep-alive was not answered");
-        } else if (!unanswered && now - sent >= interval) {
-            send(now);
         }
+    }
+
+    /** Lets all answers that have arrived go ahead of the next tick. */
+    @Override
+    public void beforeStart(ClientCallStreamObserver<LeaseKeepAliveRequest> call) {
+        call.disableAutoRequestWithInitial(Integer.MAX_VALUE);
     }
 
     @Override
     public void onNext(LeaseKeepAliveResponse response) {
-        if (session.hasEnded()) {
+        Renewals current = renewals;
+        if (current == null || session.hasEnded()) {
             return;
         }
-        unanswered = false;
+        current.unansweredSince = null;
         answeredOnStream = true;
         if (response.getTTL() <= 0) {
             id = 0;
@@ -112,7 +141,7 @@ final class EtcdLease implements StreamObserver<LeaseKeepAliveResponse> {
     @Override
     public void onError(Throwable error) {
         Status status = Status.fromThrowable(error);
-        stream = null;
+        renewals = null;
         // A stream keeps the token that it was opened with.
         if (!answeredOnStream || !session.renewToken(status, this::open)) {
             session.end("lease: " + EtcdReply.text(status));

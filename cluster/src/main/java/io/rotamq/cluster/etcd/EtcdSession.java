@@ -162,6 +162,11 @@ final class EtcdSession implements EtcdWrites.Sender {
         end("the lease ran out");
     }
 
+    /** On the network's thread. */
+    void renewLease(long now) {
+        lease.renew(now);
+    }
+
     void tick(long now) {
         lease.tick(now);
         watch.tick(now);

@@ -49,6 +49,11 @@ final class EtcdWatch implements ClientResponseObserver<WatchRequest, WatchRespo
     private long lastResponse;
     private long lastProgressRequest;
 
+    /** Whether a request has had no response, and since when. Silence without one means nothing. */
+    private boolean asked;
+
+    private long askedAt;
+
     /** The revisions of this node's latest write, and of one that the watch has yet to report. */
     private long latestWrite;
 
@@ -114,7 +119,8 @@ final class EtcdWatch implements ClientResponseObserver<WatchRequest, WatchRespo
         counters.watchResponded(lastResponse);
         advanceTo(revision); // no event will come for writes that the snapshot contains
         stream = channel.watchStream().watch(this);
-        stream.onNext(
+        ask(
+                stream,
                 WatchRequest.newBuilder()
                         .setCreateRequest(
                                 WatchCreateRequest.newBuilder()
@@ -123,6 +129,14 @@ final class EtcdWatch implements ClientResponseObserver<WatchRequest, WatchRespo
                                         .setStartRevision(revision)
                                         .setProgressNotify(true))
                         .build());
+    }
+
+    private void ask(StreamObserver<WatchRequest> to, WatchRequest request) {
+        if (!asked) {
+            asked = true;
+            askedAt = System.nanoTime();
+        }
+        to.onNext(request);
     }
 
     /**
@@ -156,13 +170,14 @@ final class EtcdWatch implements ClientResponseObserver<WatchRequest, WatchRespo
         if (stream == null || session.hasEnded()) {
             return;
         }
-        if (now - lastResponse > RESPONSE_TIMEOUT) {
+        if (asked && now - askedAt > RESPONSE_TIMEOUT) {
             session.end("watch: silent");
         } else if (created && awaitedRevision != 0 && now - awaitedSince > EVENT_TIMEOUT) {
             session.end("watch: did not report revision " + awaitedRevision);
         } else if (created && now - lastProgressRequest > PROGRESS_INTERVAL) {
             lastProgressRequest = now;
-            stream.onNext(
+            ask(
+                    stream,
                     WatchRequest.newBuilder()
                             .setProgressRequest(WatchProgressRequest.getDefaultInstance())
                             .build());
@@ -178,6 +193,7 @@ final class EtcdWatch implements ClientResponseObserver<WatchRequest, WatchRespo
                 && stream instanceof ClientCallStreamObserver<WatchRequest> call) {
             call.request(RESPONSES_AHEAD / 2);
         }
+        asked = false;
         lastResponse = System.nanoTime();
         counters.watchResponded(lastResponse);
         List<Event> events =
