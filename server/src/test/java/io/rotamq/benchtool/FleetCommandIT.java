@@ -156,7 +156,9 @@ class FleetCommandIT {
 
             assertThat(run.status()).as(run.toString()).isZero();
             assertThat(run.out()).doesNotContain("pw-");
-            assertThat(atSecond).containsExactlyInAnyOrder("a-1 pw-a-1", "a-3 pw-a-3");
+            assertThat(atSecond)
+                    .containsExactlyInAnyOrder(
+                            "a-1 pw-a-1", "a-3 pw-a-3", "a-inspector pw-a-inspector");
         }
     }
 
@@ -232,6 +234,25 @@ class FleetCommandIT {
                                         : packet);
 
         assertFails(run, "status-1 had no retained status online");
+    }
+
+    @Test
+    void findsAStatusThatOneNodeLacksAndSkipsANodeThatIsDown() {
+        FaultyProxy.Fault hide =
+                (_, toClient, packet) ->
+                        toClient && isPublish(packet, "n/status/n-1") ? null : packet;
+        try (FaultyProxy second = new FaultyProxy(broker.port(), hide)) {
+            String address = "127.0.0.1:" + second.port();
+            BenchRun run =
+                    BenchRun.against(
+                            broker.port(),
+                            QUICK
+                                    + "--name n --devices 3 --timeout 3s --nodes %s,127.0.0.1:%d"
+                                            .formatted(address, FreePort.take()));
+
+            assertFails(run, "n-1 had no retained status online at .*" + address);
+            assertThat(run.result("errors")).hasSize(1);
+        }
     }
 
     @ParameterizedTest

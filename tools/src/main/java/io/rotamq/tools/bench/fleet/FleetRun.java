@@ -208,11 +208,14 @@ public final class FleetRun implements AutoCloseable {
         if (!awaitNone("commands", () -> fleet.commands.missing(uncommanded).cardinality())) {
             fail(name(uncommanded) + " did not receive a command" + inspectorFailure());
         }
-        if (!awaitStatuses()) {
-            fail(
-                    name(inspector.notOnline())
-                            + " had no retained status online"
-                            + inspectorFailure());
+        for (int node = 0; node < settings.nodes().size(); node++) {
+            if (!awaitStatuses(node)) {
+                fail(
+                        name(inspector.notOnline())
+                                + " had no retained status online at "
+                                + settings.nodes().get(inspector.node()).address()
+                                + inspectorFailure());
+            }
         }
         inspector.stop();
         if (!awaitNone("messages", () -> fleet.data.missing(acknowledged).cardinality())) {
@@ -252,16 +255,19 @@ public final class FleetRun implements AutoCloseable {
     }
 
     /** Asks again for the missing statuses, until three tries in a row have ended without one. */
-    private boolean awaitStatuses() throws IOException {
+    private boolean awaitStatuses(int node) throws IOException {
         IntSupplier missing = () -> inspector.notOnline().cardinality();
         Duration patience = settings.times().verification();
+        inspector.readStatuses(node);
         for (int fruitless = 0; fruitless < 3; ) {
             int before = missing.getAsInt();
-            inspector.readStatuses();
             if (awaitNone("statuses", missing, patience.dividedBy(3))) {
                 return true;
             }
             fruitless = missing.getAsInt() < before ? 1 : fruitless + 1;
+            if (fruitless < 3) {
+                inspector.readMissingStatuses();
+            }
         }
         return false;
     }

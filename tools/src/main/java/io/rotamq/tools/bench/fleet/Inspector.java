@@ -31,20 +31,22 @@ final class Inspector extends Service {
             String id = settings.clientId(Integer.toString(device));
             outbox.add(fleet.commands, settings.commandTopic(id, "check").getBytes(UTF_8), 0);
         }
-        notOnline.set(0, settings.devices());
         task = Task.SEND_COMMANDS;
-        start(0);
+        restartAt(0);
     }
 
-    /**
-     * Connects anew, and subscribes to get the retained statuses. A broker may drop some of so
-     * many, so each further call asks for the missing ones singly.
-     */
-    void readStatuses() {
-        stop();
-        task = task == Task.SEND_COMMANDS ? Task.READ_ALL_STATUSES : Task.READ_MISSING_STATUSES;
+    /** Reads all retained statuses from the node or, if that is down, from the next one. */
+    void readStatuses(int node) {
+        notOnline.set(0, fleet.settings.devices());
+        task = Task.READ_ALL_STATUSES;
+        restartAt(node);
+    }
+
+    /** Asks for the missing statuses singly, because a broker may drop some of so many. */
+    void readMissingStatuses() {
+        task = Task.READ_MISSING_STATUSES;
         nextToAsk = 0;
-        start(0);
+        restartAt(nextNode());
     }
 
     /** The devices whose status has not been seen to be {@code online}. */

@@ -7,7 +7,7 @@ abstract class Service extends Client {
     private static final long QUICK_NANOS = 2_000_000_000L;
 
     private final boolean clean;
-    private int losses;
+    private int nextNode;
     private int quickFailures;
     private @Nullable String lastFailure;
 
@@ -26,12 +26,19 @@ abstract class Service extends Client {
         return quickFailures >= fleet.settings.nodes().size();
     }
 
+    /** Connects anew, and tries the given node first. */
+    final void restartAt(int node) {
+        stop();
+        nextNode = node;
+        start(0);
+    }
+
     /** The connection ended after it had been ready. */
     void onDropped() {}
 
     @Override
     final int nextNode() {
-        return losses % fleet.settings.nodes().size();
+        return nextNode;
     }
 
     @Override
@@ -41,7 +48,7 @@ abstract class Service extends Client {
 
     @Override
     final void onLost(Loss loss, String cause) {
-        losses++;
+        nextNode = (nextNode + 1) % fleet.settings.nodes().size();
         if (fleet.loop.now() - attemptStarted() < QUICK_NANOS) {
             quickFailures++;
         }
