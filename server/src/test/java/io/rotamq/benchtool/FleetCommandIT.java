@@ -255,6 +255,21 @@ class FleetCommandIT {
         }
     }
 
+    @Test
+    void readsTheStatusesElsewhereIfANodeHangs() {
+        try (FaultyProxy hung = new FaultyProxy(broker.port(), (_, _, _) -> null)) {
+            BenchRun run =
+                    BenchRun.against(
+                            broker.port(),
+                            QUICK
+                                    + "--name h --devices 1 --same-node --timeout 9s"
+                                    + " --connect-timeout 5s --nodes 127.0.0.1:"
+                                    + hung.port());
+
+            assertThat(run.status()).as(run.toString()).isZero();
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({
         "c, c/cmd/c-2/check, c-2 did not receive a command",

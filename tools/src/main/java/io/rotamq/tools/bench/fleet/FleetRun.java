@@ -259,6 +259,10 @@ public final class FleetRun implements AutoCloseable {
         IntSupplier missing = () -> inspector.notOnline().cardinality();
         Duration patience = settings.times().verification();
         inspector.readStatuses(node);
+        // An attempt at a node that hangs can take longer than a try.
+        Duration attempt = settings.times().connectTimeout().plus(settings.times().retryDelay());
+        long deadline = loop.now() + attempt.toNanos() * settings.nodes().size();
+        await(() -> inspector.isReady() || loop.now() >= deadline);
         for (int fruitless = 0; fruitless < 3; ) {
             int before = missing.getAsInt();
             if (awaitNone("statuses", missing, patience.dividedBy(3))) {
