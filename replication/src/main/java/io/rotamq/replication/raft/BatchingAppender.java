@@ -2,9 +2,12 @@ package io.rotamq.replication.raft;
 
 import io.rotamq.storage.CpuLoad;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the leader's log to one follower. An append costs both sides about the same CPU whatever
@@ -23,6 +26,7 @@ final class BatchingAppender extends GrpcLogAppender {
     private static final long MAX_BATCH = 64;
 
     private final ReplyOrder replies;
+    private final AppendsInFlight inFlight;
 
     /** Whether this appender's thread wakes by itself when the next batch is due. */
     private volatile boolean batching;
@@ -32,8 +36,19 @@ final class BatchingAppender extends GrpcLogAppender {
             LeaderState leader,
             FollowerInfo follower,
             ReplyOrder replies) {
-        super(server, leader, follower);
+        AppendsInFlight appends = new AppendsInFlight();
+        super(server, new ReplyObserver(leader, appends), follower);
         this.replies = replies;
+        inFlight = appends;
+    }
+
+    @Override
+    public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(
+            long callId, boolean heartbeat) throws RaftLogIOException {
+        if (heartbeat || !inFlight.isDraining(System.nanoTime())) {
+            return super.newAppendEntriesRequest(callId, heartbeat);
+        }
+        return getHeartbeatWaitTimeMs() > 0 ? null : super.newAppendEntriesRequest(callId, true);
     }
 
     /** Ratis also calls this at each reply and each change of a commit index. */
@@ -47,6 +62,9 @@ final class BatchingAppender extends GrpcLogAppender {
 
     @Override
     public long getWaitTimeMs() {
+        if (inFlight.isDraining(System.nanoTime())) {
+            return Math.min(INTERVAL_MILLIS, getHeartbeatWaitTimeMs());
+        }
         long due = INTERVAL_MILLIS - getFollower().getLastRpcSendTime().elapsedTimeMs();
         batching = due > 0 && isLate() && CpuLoad.at(System.nanoTime()) >= BUSY;
         return batching ? Math.min(due, getHeartbeatWaitTimeMs()) : super.getWaitTimeMs();
