@@ -12,6 +12,7 @@ import io.rotamq.core.index.Replay;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.retained.RetainedReplay;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
+import io.rotamq.core.share.Generations;
 import io.rotamq.core.share.KeyLock;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Grant;
@@ -123,9 +124,13 @@ public final class SessionRestorer {
     }
 
     /** Adds a delivery of a migration snapshot; call in sequence order. */
-    void importRecord(DeliveryRecord record, Message message) {
+    void importRecord(DeliveryRecord record, Message imported) {
         Grant grant = grant(record.options());
         Member member = member(record.group(), grant);
+        Message message =
+                member != null && member.group().ordersByKey()
+                        ? imported.withArrival(Generations.dispatched(record.sequence()))
+                        : imported;
         KeyLock keyLock = member == null ? null : port.adoptLock(member.group(), message);
         QueuedDelivery queued = new QueuedDelivery(message, grant, member, keyLock, null);
         changes(record, queued.withRef(state.writer.nextRef(queued)), state::execute);

@@ -29,6 +29,16 @@ public final class Generations {
         return arrival < BASE ? Math.min((BASE - arrival - 1) >> SEQUENCE_BITS, RETURNED) : NONE;
     }
 
+    /**
+     * The arrival number of a message that another node has dispatched. Unlike the lock on its key,
+     * this survives a crash, so the message still returns to the head of its queue.
+     *
+     * @param sequence orders several such messages of one key
+     */
+    public static long dispatched(long sequence) {
+        return start(RETURNED) + (sequence & ((1L << SEQUENCE_BITS) - 1));
+    }
+
     /** The lowest arrival number of a generation. */
     public static long start(long generation) {
         return BASE - ((generation + 1) << SEQUENCE_BITS);

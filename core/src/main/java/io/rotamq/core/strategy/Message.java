@@ -131,6 +131,12 @@ public final class Message implements TracedMessage {
         return new Message(publish, other, arrival, identity, arrivedAt, deadline);
     }
 
+    /** The same message at another place in the order. */
+    @Internal
+    public Message withArrival(long other) {
+        return new Message(publish, publisher, other, identity, arrivedAt, deadline);
+    }
+
     /**
      * A message forwarded by another node.
      *

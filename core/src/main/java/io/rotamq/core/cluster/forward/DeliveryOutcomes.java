@@ -82,6 +82,9 @@ final class DeliveryOutcomes {
         uncertain(delivery);
         if (delivery.qos == 1) {
             redispatch(delivery);
+        } else if (delivery.keepsKeyLocked()) {
+            // A paused peer may still deliver it. If not, the verification of locks frees the key.
+            accepted(delivery);
         } else {
             delivery.releaseAck();
             finish(delivery);

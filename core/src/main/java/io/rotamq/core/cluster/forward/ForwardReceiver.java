@@ -16,6 +16,7 @@ import io.rotamq.core.link.RequestIds;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
+import io.rotamq.core.share.Generations;
 import io.rotamq.core.share.KeyLock;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.share.MessageStore;
@@ -183,7 +184,8 @@ public final class ForwardReceiver {
             answer(peer, frame.id(), Verdict.BUSY, 0);
             return;
         }
-        Message message = message(frame.message());
+        long arrival = frame.held() ? Generations.dispatched(0) : shard.nextArrival();
+        Message message = message(frame.message(), arrival);
         Grant grant = member.grant();
         long claim = claim(session, member, grant, message);
         if (claim < 0 && claim != DispatchAttempt.QUEUED_OFFLINE) {

@@ -154,7 +154,7 @@ final class KeyQueueReceiver {
     private long arrival(Place place, OwnershipState state, Frame.Lane frame) {
         return switch (place) {
             case NEW -> shard.nextArrival();
-            case HEAD -> -Frame.Lane.RETURNED;
+            case HEAD -> Generations.dispatched(0);
             case MERGED -> state.merge.nextArrival(generation(state, frame));
             case END -> state.queued.append();
         };
