@@ -82,13 +82,13 @@ class RecoveredIdsIT {
     }
 
     private void run(RecoveryCluster cluster, String job) {
-        try (RawClient device = RawClient.connect(cluster.node("n1").port());
-                Worker _ =
+        try (Worker _ =
                         Worker.builder(
                                         HiveMqConnector.to("127.0.0.1", cluster.node("n2").port()),
                                         "worker-" + applied.size())
                                 .subscribe("$share/pool/jobs/#")
-                                .start(gate)) {
+                                .start(gate);
+                RawClient device = RawClient.connect(cluster.node("n1").port())) {
             device.connect(ConnectPacket.v5("device"));
             assertThat(device.publish("jobs/a", job, 1).code()).isZero();
             eventually().untilAsserted(() -> assertThat(applied).contains(job));
