@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node fails while it has the first job of a key, whose queue is on another node. */
@@ -49,7 +50,7 @@ class RemoteKeyOrderTest {
         world.links.lose(Frame.Lane.class::isInstance);
         worker.drop();
         world.pass(200);
-        loseOtherNode();
+        lose(OTHER, OWNER);
 
         assertThat(connect(OWNER, "spare").received).containsExactly("0", "1", "2");
     }
@@ -81,7 +82,7 @@ class RemoteKeyOrderTest {
         world.pass(200);
         world.links.lose(null);
         if (nodeDies) {
-            loseOtherNode();
+            lose(OTHER, OWNER);
             worker = connect(OWNER, "spare");
         }
         world.pass(10_000);
@@ -90,13 +91,53 @@ class RemoteKeyOrderTest {
         assertThat(world.total(Counter.CLUSTER_UNCERTAIN)).isOne();
     }
 
-    private void loseOtherNode() {
-        ClusterWorld.Box dead = world.box(OTHER);
-        world.kill(OTHER);
+    @ParameterizedTest(name = "session expiry {0}, hand-over {1}")
+    @CsvSource({
+        "3600, complete",
+        "3600, unreported",
+        "0, complete",
+        "0, unreported",
+        "0, uncommitted"
+    })
+    void aJobThatStaysWhenItsQueueMovesGoesFirst(long expiry, String handOver) {
+        ClusterClient worker = new ClusterClient(world.box(OWNER).node, 0, "worker");
+        worker.connect(100, expiry).stuck();
+        world.pass(1_000);
+        worker.subscribe(GROUP, 1);
+        world.pass(1_000);
+        List.of("0", "1", "2").forEach(text -> publisher.publish("t", 1, text));
+        world.pass(200);
+        assertThat(worker.unacknowledged()).hasSize(1);
+
+        world.box(OWNER).storing = !handOver.equals("uncommitted");
+        world.links.lose(
+                frame -> handOver.equals("unreported") && frame instanceof Frame.LanesHeld);
+        String next = nextOwner();
+        world.start(next);
+        world.pass(3_000);
+        world.links.lose(frame -> frame instanceof Frame.Lane || frame instanceof Frame.LanesHeld);
+        worker.drop();
+        world.pass(200);
+        lose(OWNER, next);
+
+        assertThat(connect(next, "spare").received).containsExactly("0", "1", "2");
+    }
+
+    private static String nextOwner() {
+        return Stream.iterate(4, i -> i + 1)
+                .map(i -> "n" + i)
+                .filter(name -> RendezvousHash.owner(GROUP, List.of(OWNER, name)).equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void lose(String node, String adopter) {
+        ClusterWorld.Box dead = world.box(node);
+        world.kill(node);
         world.links.lose(null);
         world.pass(10_000);
-        world.adopt(dead, OWNER);
-        world.stop(OTHER);
+        world.adopt(dead, adopter);
+        world.stop(node);
         world.pass(5_000);
     }
 

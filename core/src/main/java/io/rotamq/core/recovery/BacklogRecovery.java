@@ -5,6 +5,7 @@ import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ReplicatedNodes;
 import io.rotamq.core.durable.BacklogRecord;
+import io.rotamq.core.durable.DispatchedRecord;
 import io.rotamq.core.durable.ForwardKey;
 import io.rotamq.core.durable.KeyQueueRecord;
 import io.rotamq.core.durable.MessageRef;
@@ -18,6 +19,7 @@ import io.rotamq.core.retry.FailureCounts.Attempts;
 import io.rotamq.core.retry.RetryDelays;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.BacklogEntry;
+import io.rotamq.core.share.Generations;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupOwner;
 import io.rotamq.core.share.Member;
@@ -26,6 +28,7 @@ import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,6 +64,10 @@ public final class BacklogRecovery {
     private int postedTasks;
 
     private final Set<ForwardKey> inDoubt = new HashSet<>();
+
+    /** By group, the ids in its {@link DispatchedRecord}s, until the store has been read. */
+    private final Map<String, Set<Long>> dispatched = new HashMap<>();
+
     private long deadline = Long.MAX_VALUE;
 
     public BacklogRecovery(
@@ -83,6 +90,33 @@ public final class BacklogRecovery {
 
     private record Orphan(SubscriptionFilter group, BacklogEntry entry) {}
 
+    /** Call before the backlogs are read. */
+    void restoreDispatched(byte[] key, byte[] value, RecoveredMessages messages, Batch repairs) {
+        DispatchedRecord record = DispatchedRecord.read(key, value);
+        if (record == null) {
+            return;
+        }
+        if (record.messages().stream().allMatch(id -> messages.get(id) == null)) {
+            record.delete(repairs);
+        } else {
+            dispatched
+                    .computeIfAbsent(record.group(), _ -> new HashSet<>())
+                    .addAll(record.messages());
+        }
+    }
+
+    /** Moves a dispatched message to the head of its key's queue, for this group alone. */
+    private Message inOrderOf(String group, Message message) {
+        StoredMessage stored = Objects.requireNonNull(message.stored());
+        Set<Long> ids = dispatched.get(group);
+        if (ids == null || !ids.contains(stored.id())) {
+            return message;
+        }
+        Message first = message.withArrival(Generations.dispatched(0));
+        first.store(null, stored);
+        return first;
+    }
+
     void restore(BacklogRecord record, RecoveredMessages messages, Batch repairs) {
         Message message = messages.get(record.message());
         if (message == null) {
@@ -90,6 +124,7 @@ public final class BacklogRecovery {
             return;
         }
         ForwardKey forward = ForwardKey.parse(record.group());
+        message = inOrderOf(forward == null ? record.group() : forward.group(), message);
         if (forward != null && cluster != null) {
             restoreForward(cluster.replicated(), forward, replay(record, message));
             return;
@@ -231,6 +266,7 @@ public final class BacklogRecovery {
      * holds its key, though two shards may have numbered their arrivals the other way round.
      */
     void fill() {
+        dispatched.clear();
         drain(true);
         if (cluster == null) {
             dropPages();

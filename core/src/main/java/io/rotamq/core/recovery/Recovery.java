@@ -74,6 +74,9 @@ public final class Recovery {
                 Kind.MESSAGE,
                 (key, value) -> messages.add(MessageRecord.read(key, value)),
                 progress);
+        store.forEach(
+                Kind.META,
+                (key, value) -> backlogs.restoreDispatched(key, value, messages, repairs));
         PageRecovery pages = new PageRecovery();
         store.forEach(
                 Kind.BACKLOG,

@@ -30,8 +30,9 @@ public final class Generations {
     }
 
     /**
-     * The arrival number of a message that another node has dispatched. Unlike the lock on its key,
-     * this survives a crash, so the message still returns to the head of its queue.
+     * The arrival number of a message that was dispatched, and whose queue is on another node.
+     * Unlike the lock on its key, this survives a crash, so the message still returns to the head
+     * of its queue.
      *
      * @param sequence orders several such messages of one key
      */

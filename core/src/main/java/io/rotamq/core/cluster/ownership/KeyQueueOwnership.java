@@ -114,7 +114,8 @@ public final class KeyQueueOwnership {
         if (known == null) {
             QueuedMessages queued =
                     new QueuedMessages(shard, group, recovered.takeGeneration(group));
-            states.put(group, new OwnershipState(group, queued));
+            states.put(
+                    group, new OwnershipState(group, queued, new DispatchedMessages(shard, group)));
             locks().handOver(group, HandOverStage.MERGING);
         } else if (known.paused) {
             shard.groups().resumeDispatch(group); // it was paused twice
@@ -169,6 +170,7 @@ public final class KeyQueueOwnership {
         if (current == null || current.equals(state.group)) {
             state.queued.forget(); // otherwise the record is that of its successor
         }
+        state.dispatched.forget();
         endHandOver(state);
         detachFromOwner(state);
         resume(state);
@@ -382,12 +384,17 @@ public final class KeyQueueOwnership {
         state.remoteOwner = remote;
         pause(state);
         state.group.setKeyOwner(remote.member());
-        forwardOnceAnswered(state);
+        startForwarding(state, owner);
     }
 
-    /** After a crash, an unanswered delivery would be recovered behind what had moved meanwhile. */
-    private void forwardOnceAnswered(OwnershipState state) {
-        if (state.paused && !deliveries.hasLockedMessages(state.group)) {
+    /** Waits until a crash can no longer put a dispatched message behind those that move. */
+    private void startForwarding(OwnershipState state, Peer owner) {
+        if (!state.paused || deliveries.hasLockedMessages(state.group)) {
+            return;
+        }
+        state.dispatched.store();
+        // Without replicas, the owner's query could time out while this waits for a stalled disk.
+        if (state.dispatched.isCommitted() || !owner.isReplicated()) {
             resume(state);
         }
     }
@@ -444,7 +451,7 @@ public final class KeyQueueOwnership {
         if (state.group.hasEnded() || !state.group.ordersByKey()) {
             forget(state);
         } else if (state.remoteOwner != null) {
-            forwardOnceAnswered(state);
+            startForwarding(state, state.remoteOwner.peer());
             reporter.answer(state);
         } else if (state.isQuerying()) {
             if (now - state.queryStartedAt >= QUERY_TIMEOUT_MILLIS

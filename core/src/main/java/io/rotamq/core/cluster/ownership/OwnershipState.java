@@ -73,6 +73,8 @@ final class OwnershipState {
     /** The messages that must reach a new owner before its query is answered. */
     final QueuedMessages queued;
 
+    final DispatchedMessages dispatched;
+
     /** The progress of the latest hand-over to this node. */
     BacklogMerge merge = new BacklogMerge();
 
@@ -82,9 +84,10 @@ final class OwnershipState {
     /** Whether the barrier that precedes the answer is running. */
     boolean answering;
 
-    OwnershipState(Group group, QueuedMessages queued) {
+    OwnershipState(Group group, QueuedMessages queued, DispatchedMessages dispatched) {
         this.group = group;
         this.queued = queued;
+        this.dispatched = dispatched;
     }
 
     /** A group has at most one owner, and only that owner's query is answered. */

@@ -1,0 +1,69 @@
+package io.rotamq.core.cluster.ownership;
+
+import io.rotamq.core.cluster.forward.LocalShard;
+import io.rotamq.core.durable.DispatchedRecord;
+import io.rotamq.core.durable.Journal;
+import io.rotamq.core.durable.StoredMessage;
+import io.rotamq.core.share.Generations;
+import io.rotamq.core.share.Group;
+import io.rotamq.core.share.MessageStore;
+import io.rotamq.core.strategy.Message;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records the messages that stay with local members when a group's key queues move away. Their
+ * locks would not survive a crash, and their arrival numbers would put them behind what has moved.
+ * Owned by the group's owner shard.
+ */
+final class DispatchedMessages {
+    private final LocalShard shard;
+    private final Group group;
+    private @Nullable DispatchedRecord record;
+    private int uncommitted;
+
+    DispatchedMessages(LocalShard shard, Group group) {
+        this.shard = shard;
+        this.group = group;
+    }
+
+    /** Writes the record, unless it has them all. */
+    void store() {
+        MessageStore store = shard.messageStore();
+        Set<Long> locked = locked();
+        if (store == null
+                || locked.isEmpty()
+                || (record != null && record.messages().containsAll(locked))) {
+            return;
+        }
+        long id = record == null ? store.ids().next() : record.id();
+        record = new DispatchedRecord(id, group.toString(), locked);
+        record.put(store.journal().record());
+        uncommitted++;
+        shard.afterCommit(-1, Journal.Action.eitherWay(() -> uncommitted--));
+    }
+
+    private Set<Long> locked() {
+        Set<Long> ids = new TreeSet<>();
+        for (Message message : shard.groups().keyLocks().lockedLocally(group)) {
+            StoredMessage stored = message.stored();
+            if (stored != null && Generations.of(message.arrival()) != Generations.RETURNED) {
+                ids.add(stored.id());
+            }
+        }
+        return ids;
+    }
+
+    boolean isCommitted() {
+        return uncommitted == 0;
+    }
+
+    /** The group has ended, or has no key queues any more. */
+    void forget() {
+        MessageStore store = shard.messageStore();
+        if (store != null && record != null) {
+            record.delete(store.journal().record());
+        }
+    }
+}
