@@ -272,7 +272,8 @@ class ReplayAndPurgeIT {
                         jobs + " unfinished job",
                         "1 dead letter");
 
-        api.awaitValue("/overview", "/dropped/purged", before + jobs);
+        // The dead letter is counted too, a moment after the jobs.
+        api.awaitValue("/overview", "/dropped/purged", before + jobs + 1);
         for (String listing :
                 List.of(
                         "streams find NAME",
@@ -307,6 +308,7 @@ class ReplayAndPurgeIT {
         giveUp(group, 2, "no total");
         group.output("groups set NAME --key topic --wait");
         group.publish(2, 2);
+        long before = purged();
 
         assertThat(group.output("streams purge NAME-2 --key 1"))
                 .contains("Purged 0 messages", "0 dead letters");
@@ -314,6 +316,7 @@ class ReplayAndPurgeIT {
 
         assertThat(purge.out()).contains("Purged 1 message", "1 dead letter");
         assertThat(purge.err()).contains("read as topic-level:2", group.name + "-2");
+        api.awaitValue("/overview", "/dropped/purged", before + 2);
     }
 
     @Test
