@@ -28,8 +28,15 @@ final class DispatchedMessages {
         this.group = group;
     }
 
+    /** Records the messages; false while the hand-over must wait for the commit. */
+    boolean prepareHandOver(boolean replicated) {
+        store();
+        // Without replicas, the owner's query could time out while this waits for a stalled disk.
+        return uncommitted == 0 || !replicated;
+    }
+
     /** Writes the record, unless it has them all. */
-    void store() {
+    private void store() {
         MessageStore store = shard.messageStore();
         Set<Long> locked = locked();
         if (store == null
@@ -53,10 +60,6 @@ final class DispatchedMessages {
             }
         }
         return ids;
-    }
-
-    boolean isCommitted() {
-        return uncommitted == 0;
     }
 
     /** The group has ended, or has no key queues any more. */

@@ -389,12 +389,9 @@ public final class KeyQueueOwnership {
 
     /** Waits until a crash can no longer put a dispatched message behind those that move. */
     private void startForwarding(OwnershipState state, Peer owner) {
-        if (!state.paused || deliveries.hasLockedMessages(state.group)) {
-            return;
-        }
-        state.dispatched.store();
-        // Without replicas, the owner's query could time out while this waits for a stalled disk.
-        if (state.dispatched.isCommitted() || !owner.isReplicated()) {
+        if (state.paused
+                && !deliveries.hasLockedMessages(state.group)
+                && state.dispatched.prepareHandOver(owner.isReplicated())) {
             resume(state);
         }
     }
