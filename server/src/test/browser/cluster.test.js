@@ -17,6 +17,21 @@ test("needs no login without tokens, and shows a member on another node", async 
   await eventually(delivered, true);
 });
 
+test("drains another node, and ends that", async (t) => {
+  await open("cluster");
+  const row = card("Nodes").locator('tr[data-key="N2"]');
+  await button("Drain", row).click();
+  await button("Drain", page.getByRole("dialog")).click();
+  await see(/draining\s*(no|\d+) clients? left/, row);
+  await assert.rejects(connect(t, "late"), /use another server/i);
+  await open("overview");
+  await see("Node N2: draining", card("Needs attention"));
+  await open("cluster");
+  await confirm("End drain");
+  await button("Drain", row).waitFor();
+});
+
+// The first user closes the broker for good, so the tests with anonymous clients come before this one.
 test("a user and a rule added here reach the test client of N3, until the user is removed", async (t) => {
   await open("users");
   await confirm("Add user", { Name: "pump", Password: "a long password", [FORCE_USER]: true });
@@ -40,20 +55,6 @@ test("a user and a rule added here reach the test client of N3, until the user i
   await eventually(() => pump.connected, false);
   await assert.rejects(connect(t, "pump", login), /bad user name or password/i);
   await see("No users");
-});
-
-test("drains another node, and ends that", async (t) => {
-  await open("cluster");
-  const row = card("Nodes").locator('tr[data-key="N2"]');
-  await button("Drain", row).click();
-  await button("Drain", page.getByRole("dialog")).click();
-  await see(/draining\s*(no|\d+) clients? left/, row);
-  await assert.rejects(connect(t, "late"), /use another server/i);
-  await open("overview");
-  await see("Node N2: draining", card("Needs attention"));
-  await open("cluster");
-  await confirm("End drain");
-  await button("Drain", row).waitFor();
 });
 
 test("shows leaders, then a killed node and the missing replicas", async () => {
