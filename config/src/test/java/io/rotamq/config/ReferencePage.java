@@ -105,9 +105,7 @@ final class ReferencePage {
         String standard =
                 fallback == null ? code(setting.defaultText()) : "as " + code(fallback.key());
         String allowed =
-                setting.type() instanceof EntryListType
-                        ? "a list, see below"
-                        : setting.type().allowed();
+                setting.type() instanceof EntryListType ? "a list, see below" : allowed(setting);
         return cells(key, standard, allowed, setting.doc());
     }
 
@@ -121,7 +119,12 @@ final class ReferencePage {
                 setting.equals(SecuritySettings.ACL_TOPIC)
                         ? "required"
                         : code(setting.defaultText());
-        return cells(key, standard, setting.type().allowed(), setting.doc());
+        return cells(key, standard, allowed(setting), setting.doc());
+    }
+
+    /** An error message names the units, which the page has once, under "Syntax". */
+    private static String allowed(Setting<?> setting) {
+        return setting.type().allowed().replaceAll(" \\(plain number: [^)]*\\)", "");
     }
 
     private static String cells(String key, String standard, String allowed, String doc) {

@@ -1,11 +1,10 @@
 package io.rotamq.server.cli;
 
-import io.rotamq.commands.remote.AdminOptions;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.server.Broker;
 import java.io.PrintWriter;
 import java.io.Writer;
-import java.lang.reflect.Field;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -13,7 +12,6 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 
 /** Writes docs/reference/commands.md from the commands' own definitions. */
 final class CommandReference {
@@ -41,17 +39,16 @@ final class CommandReference {
     }
 
     private String page() {
-        CommandLine.Help status = command("status").getHelp();
-        String connection = status.optionListExcludingGroups(connection(status.commandSpec()));
-        StringBuilder page =
-                new StringBuilder(
-                        introduction(Cli.output("--help").strip(), connection.stripTrailing()));
         List<CommandLine> all =
                 Overview.names().stream()
                         .map(this::command)
                         .flatMap(CommandReference::tree)
                         .toList();
-        all.stream().filter(each -> !isHidden(each)).forEach(each -> page.append(section(each)));
+        List<CommandLine> listed = all.stream().filter(each -> !isHidden(each)).toList();
+        List<SharedOptions> shared = SharedOptions.of(listed);
+        StringBuilder page = new StringBuilder(introduction(Cli.output("--help").strip()));
+        shared.forEach(options -> page.append(options.section()));
+        listed.forEach(each -> page.append(section(each, shared)));
         return page
                 + UNLISTED
                 + Stream.concat(
@@ -61,7 +58,7 @@ final class CommandReference {
                         .collect(Collectors.joining());
     }
 
-    private static String introduction(String overview, String connection) {
+    private static String introduction(String overview) {
         return """
         # Commands
 
@@ -73,15 +70,11 @@ final class CommandReference {
         %s
         ```
 
-        ## Connection options
+        ## Shared options
 
-        The commands that ask a running broker all take these options, so they are listed only here.
-
-        ```text
-        %s
-        ```
+        Many commands take the same options. These are listed only here, and each command names the sets that it takes.
         """
-                .formatted(overview, connection);
+                .formatted(overview);
     }
 
     private CommandLine command(String name) {
@@ -103,19 +96,14 @@ final class CommandReference {
         return command.getCommandSpec().usageMessage().hidden();
     }
 
-    private static List<OptionSpec> connection(CommandSpec command) {
-        return command.options().stream()
-                .filter(
-                        option ->
-                                option.userObject() instanceof Field field
-                                        && field.getDeclaringClass() == AdminOptions.class)
-                .toList();
-    }
-
-    private static String section(CommandLine command) {
+    private static String section(CommandLine command, List<SharedOptions> shared) {
         CommandSpec spec = command.getCommandSpec();
-        List<OptionSpec> connection = connection(spec);
-        connection.forEach(spec::remove);
+        List<String> links = new ArrayList<>();
+        for (SharedOptions options : shared) {
+            if (options.removeFrom(spec)) {
+                links.add(options.link());
+            }
+        }
         String usage =
                 command.getUsageMessage()
                         .replaceAll("(?m)^ +-h, --help .*\\n", "")
@@ -126,11 +114,12 @@ final class CommandReference {
                         spec.parent().parent() == null ? "##" : "###",
                         spec.qualifiedName(),
                         usage.strip(),
-                        connection.isEmpty()
-                                ? ""
-                                : "\n"
-                                        + "It also takes the [connection"
-                                        + " options](#connection-options).\n");
+                        links.isEmpty() ? "" : "\nIt also takes " + series(links) + ".\n");
+    }
+
+    private static String series(List<String> items) {
+        String first = String.join(", ", items.subList(0, items.size() - 1));
+        return first.isEmpty() ? items.getLast() : first + " and " + items.getLast();
     }
 
     private static String row(CommandLine command) {
