@@ -66,7 +66,6 @@ class GetStartedIT {
     void aPlainGroupsWorkersTakeTurnsAndStayWhenItBecomesDurable() throws IOException {
         Page page = Page.read("docs/concepts/groups-and-streams.md");
         startBroker();
-        terminal.run(page.next());
         Terminal first = sandbox.openTerminal();
         Terminal second = sandbox.openTerminal();
         first.paste(page.next().commands());
