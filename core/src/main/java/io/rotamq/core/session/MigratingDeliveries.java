@@ -18,6 +18,7 @@ import io.rotamq.core.share.RedeliveryOffer;
 import io.rotamq.core.strategy.Message;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -117,15 +118,18 @@ final class MigratingDeliveries {
         List<QueuedDelivery> waiting =
                 queue.select(each -> each.member() == null && held.isBehind(each.message(), rank));
         Map<Long, List<QueuedDelivery>> byIdentity = new LinkedHashMap<>();
+        Map<String, NavigableSet<Long>> byPublisher = new HashMap<>();
         for (QueuedDelivery each : waiting) {
-            byIdentity
-                    .computeIfAbsent(each.message().identity(), _ -> new ArrayList<>(1))
-                    .add(each);
+            Message message = each.message();
+            if (!byIdentity.containsKey(message.identity())) {
+                identitiesOf(message, byPublisher).add(message.identity());
+            }
+            byIdentity.computeIfAbsent(message.identity(), _ -> new ArrayList<>(1)).add(each);
         }
 
         state.execute(new SessionChange.Dequeued(waiting, Disposition.REASSIGNED));
-        NavigableSet<Long> identities = new TreeSet<>(byIdentity.keySet());
         for (Message message : forwarded) {
+            NavigableSet<Long> identities = identitiesOf(message, byPublisher);
             boolean arrivedDirectly = identities.contains(message.identity());
             for (long identity : HeldMessages.removeUpTo(identities, message.identity())) {
                 List<QueuedDelivery> direct = Objects.requireNonNull(byIdentity.remove(identity));
@@ -142,6 +146,12 @@ final class MigratingDeliveries {
         }
         byIdentity.values().forEach(this::requeue);
         session.outbox.sendQueued();
+    }
+
+    /** The previous owner's shards keep only each publisher's order, not that of a whole series. */
+    private static NavigableSet<Long> identitiesOf(
+            Message message, Map<String, NavigableSet<Long>> byPublisher) {
+        return byPublisher.computeIfAbsent(message.publisher().clientId(), _ -> new TreeSet<>());
     }
 
     /** Records how far the wait for earlier owners has come, or that it is over. */

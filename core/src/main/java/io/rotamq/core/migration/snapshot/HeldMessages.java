@@ -133,6 +133,8 @@ public final class HeldMessages {
      * Removes and returns the identities of a forwarded message's series up to its own, in order.
      * Earlier ones that are still held will never be forwarded. That happens if a previous owner's
      * disk fails as it unsubscribes, and the owner subscribes again after a restart.
+     *
+     * @param identities of the held messages from the forwarded one's publisher
      */
     public static List<Long> removeUpTo(NavigableSet<Long> identities, long forwarded) {
         List<Long> removed = new ArrayList<>(1);
