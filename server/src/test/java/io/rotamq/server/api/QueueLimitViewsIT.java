@@ -85,9 +85,12 @@ class QueueLimitViewsIT {
                     "PATCH",
                     "/group?share=" + group.name,
                     "{'backlog':{'overflow':'auto','max-messages':500}}");
-            group.publish(30, 30);
-
+            group.publish(15, 15);
             assertThat(summary(group.view())).isEqualTo("configured 500 disk");
+
+            // Only messages that are published after the group's shard has begun to page are paged.
+            group.publish(15, 15);
+
             ApiBroker.eventually(
                     () -> assertThat(group.view().at("/disk/messages").asInt()).isPositive());
             assertThat(new TestGroup(api, "durable", "shared").view().get("limit").isNull())
