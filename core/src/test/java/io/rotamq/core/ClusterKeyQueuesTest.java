@@ -29,6 +29,29 @@ class ClusterKeyQueuesTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDrainedOwnerTakesMoreMessagesWithoutWaitingForATick(boolean memberOnOwner) {
+        KeyQueueCluster pool = new KeyQueueCluster(1, "n1", "n2", "n3");
+        pool.member("n1", "worker");
+        String owner = pool.keeper();
+        assertThat(owner).isNotEqualTo("n1");
+        if (memberOnOwner) {
+            pool.members.remove("worker").unsubscribe(KeyQueueCluster.GROUP);
+            pool.member(owner, "local");
+        }
+        // More keys than the member has room for: an idle member would keep the credit open.
+        for (int key = 0; key < 300; key++) {
+            pool.publish("n1", "key" + key, 5);
+            pool.settle();
+        }
+        assertThat(pool.pendingOn("n1")).as("held back by the owner").isPositive();
+
+        pool.finish();
+
+        pool.allArrived();
+    }
+
+    @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
     void eachKeyKeepsItsOrderWhileMembersAndNodesComeAndGo(long seed) {
         new Turmoil(seed).run();

@@ -196,6 +196,12 @@ final class KeyQueueCluster {
         assertThat(world.dropped()).isZero();
     }
 
+    int pendingOn(String node) {
+        List<Integer> pending = new ArrayList<>();
+        world.box(node).node.forEachGroup(group -> pending.add(group.pending()));
+        return pending.getFirst();
+    }
+
     /** The node that keeps the lanes, by the memory of all. */
     String keeper() {
         List<String> keepers = new ArrayList<>();

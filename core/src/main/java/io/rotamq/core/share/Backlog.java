@@ -66,6 +66,9 @@ final class Backlog {
 
     HandOverStage handOver = HandOverStage.NONE;
 
+    /** See {@link ClusterKeyLocks#whenAtLowWater}. */
+    @Nullable Runnable atLowWater;
+
     /** The messages behind those here; null unless the backlog pages. */
     @Nullable BacklogPages pages;
 

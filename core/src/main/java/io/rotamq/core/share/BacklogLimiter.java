@@ -208,6 +208,11 @@ final class BacklogLimiter {
             group.backpressure().timedOut(false);
         }
         release(group.backpressure());
+        Runnable atLowWater = group.backlog.atLowWater;
+        if (atLowWater != null && group.pending() <= limits.lowWater()) {
+            group.backlog.atLowWater = null;
+            atLowWater.run();
+        }
     }
 
     /** Ends back-pressure that has not helped within its time limit. */

@@ -154,6 +154,14 @@ public final class ClusterKeyLocks {
         }
     }
 
+    /**
+     * Runs the action once, when the backlog has shrunk to its low-water mark. It replaces an
+     * earlier action, and must not dispatch.
+     */
+    public void whenAtLowWater(Group group, Runnable action) {
+        group.backlog.atLowWater = action;
+    }
+
     /** By {@linkplain Generations generation}, the highest arrival number in the backlog. */
     public Map<Long, Long> generations(Group group) {
         Map<Long, Long> latest = new HashMap<>();

@@ -259,6 +259,14 @@ final class KeyQueueReceiver {
             return RemoteSession.KEY_QUEUE_WINDOW;
         }
         state.peersWithoutCredit.add(peer);
+        // Fast members would empty the backlog long before the next tick.
+        locks().whenAtLowWater(
+                        state.group,
+                        () -> {
+                            if (state.isOwner && !state.isUnsettled()) {
+                                sendCreditUpdates(state);
+                            }
+                        });
         return 0;
     }
 
