@@ -1,6 +1,7 @@
 package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.Log;
 import io.rotamq.core.stream.failure.FailingJobs;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
@@ -365,19 +366,24 @@ final class PartitionReader {
         long position = cursor.position();
         long logPosition = cursor.logPosition();
         long next = cursor.next();
+        List<Log.RowChange> doneJobs = progress.takeUnsaved();
         parked.save(
                 context.definition().cursorName(),
                 logPosition,
                 cursor.encode(),
-                then.after(
+                doneJobs,
+                Callback.of(
                         _ -> {
                             savedRevision = revision;
                             savedPosition = logPosition;
                             savedNext = next;
                             savedFirst = position;
                             then.done(position);
+                        },
+                        problem -> {
+                            progress.restoreUnsaved(doneJobs);
+                            then.failed(problem);
                         }));
-        progress.save(context::storageFailed);
         failing.removeFinished();
     }
 

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The jobs of one subscription and partition whose records have been copied to rows, so that the
@@ -180,24 +181,28 @@ public final class ParkedJobs {
 
     /** Deletes the rows of the jobs that finished first. */
     public void deleteAhead(Callback<Long> then) {
-        write(Map.of(), PAGE_ROWS, then);
+        write(Map.of(), List.of(), PAGE_ROWS, then);
     }
 
-    /** Saves a cursor and deletes the rows of finished jobs, both or neither. */
-    public void save(String name, long position, byte[] state, Callback<Long> then) {
-        if (deletions.isEmpty()) {
+    /** Saves a cursor with its rows and deletes the rows of finished jobs, all or none. */
+    public void save(
+            String name, long position, byte[] state, List<RowChange> rows, Callback<Long> then) {
+        if (deletions.isEmpty() && rows.isEmpty()) {
             partition.log().saveCursor(name, position, state, then);
         } else {
             write(
                     Map.of(name, new Log.Cursor(position, new long[0], state)),
+                    rows,
                     deletions.size(),
                     then);
         }
     }
 
-    private void write(Map<String, Log.Cursor> cursors, int count, Callback<Long> then) {
+    private void write(
+            Map<String, Log.Cursor> cursors, List<RowChange> rows, int count, Callback<Long> then) {
         long through = deleted + count;
-        List<RowChange> page = deletions.stream().limit(count).toList();
+        List<RowChange> page =
+                Stream.concat(deletions.stream().limit(count), rows.stream()).toList();
         Callback<Long> written =
                 then.after(
                         end -> {

@@ -6,11 +6,9 @@ import io.rotamq.core.port.Log;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.log.RowTable;
 import io.rotamq.core.stream.model.Callback;
-import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.mqtt.UserProperty;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,7 +102,8 @@ public final class PartitionProgress {
         run = earlier.run;
         runStart = earlier.runStart;
         done = earlier.done;
-        unsaved = earlier.unsaved;
+        // The earlier cursor's last save may still fail.
+        unsaved = !done.equals(DoneJobs.NONE);
     }
 
     /**
@@ -185,21 +184,20 @@ public final class PartitionProgress {
         tail = null;
     }
 
-    /** Call after each save of the cursor. */
-    public void save(Consumer<StreamException> failed) {
+    /**
+     * The rows that must be committed with the cursor. A cursor that is stored ahead of them would
+     * pass jobs whose loss no worker could notice.
+     */
+    public List<Log.RowChange> takeUnsaved() {
         if (!unsaved) {
-            return;
+            return List.of();
         }
         unsaved = false;
-        partition
-                .log()
-                .changeRows(
-                        List.of(new Log.Row(key(group.subscription), done.encode())),
-                        Callback.of(
-                                _ -> {},
-                                problem -> {
-                                    unsaved = true;
-                                    failed.accept(problem);
-                                }));
+        return List.of(new Log.Row(key(group.subscription), done.encode()));
+    }
+
+    /** The rows from {@link #takeUnsaved} were not committed. */
+    public void restoreUnsaved(List<Log.RowChange> rows) {
+        unsaved |= !rows.isEmpty();
     }
 }
