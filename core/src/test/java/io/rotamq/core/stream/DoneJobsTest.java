@@ -40,7 +40,7 @@ class DoneJobsTest {
         world.tick(5_000);
         boolean busy = true;
         while (busy) {
-            busy = world.run(0) | world.run(1);
+            busy = world.run(0) || world.run(1);
         }
         int left = writes;
         for (MemoryLog log : world.logs.values()) {
@@ -53,7 +53,7 @@ class DoneJobsTest {
     }
 
     private static List<Integer> doneOffsets(StreamClient.Seen job) {
-        String[] fields = job.property(PartitionProgress.PROPERTY).split(" ");
+        String[] fields = job.property(PartitionProgress.PROPERTY).split(" ", -1);
         return fields[8].equals("0") ? List.of() : List.of(Integer.parseInt(fields[10]));
     }
 }
