@@ -112,9 +112,13 @@ public final class MemorySlots {
         terms[slot].listener.elected(terms[slot].leadership);
     }
 
-    /** Moves a slot in an orderly way. */
+    /** Moves a slot in an orderly way, unless it is moving already. */
     public void transfer(int slot, String node) {
         Term old = terms[slot];
+        if (old.resigning) {
+            return;
+        }
+        old.resigning = true;
         old.listener.resigning(
                 old.leadership,
                 () -> {
@@ -217,6 +221,7 @@ public final class MemorySlots {
         final Slots.Listener listener;
         final Slots.Leadership leadership;
         final Deque<Call> pending = new ArrayDeque<>();
+        boolean resigning;
         boolean revoked;
 
         Term(int slot, String node) {
