@@ -16,6 +16,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -149,11 +151,26 @@ class GrowingIT {
 
         client.subscribe("state", 1);
         assertThat(client.receive().text()).isEqualTo("on");
-        client.subscribe(GROUP, 1);
-        for (int job = FINISHED; job <= JOBS; job++) {
-            assertThat(client.receive().text()).isEqualTo("" + job);
-        }
+        assertTheUnfinishedJobsArrive(client);
         assertThat(Cli.output("users", "list", "--admin", cluster.url("n3"))).contains("meter");
+    }
+
+    /**
+     * In order, and each once. Only an election may repeat some, since the new leader begins at the
+     * saved cursor; a busy machine causes one now and then.
+     */
+    private void assertTheUnfinishedJobsArrive(RawClient worker) {
+        List<String> termsBefore = cluster.terms();
+        worker.subscribe(GROUP, 1);
+        List<Integer> jobs = new ArrayList<>();
+        while (!jobs.contains(JOBS)) {
+            jobs.add(Integer.valueOf(worker.receive().text()));
+        }
+        List<String> termsAfter = cluster.terms();
+
+        assertThat(termsAfter.equals(termsBefore) ? jobs : jobs.stream().distinct().toList())
+                .as("%s, with the terms %s and then %s", jobs, termsBefore, termsAfter)
+                .isEqualTo(IntStream.rangeClosed(FINISHED, JOBS).boxed().toList());
     }
 
     private void assertAFileAppliesOnAllNodes(String export) throws IOException {

@@ -134,6 +134,14 @@ final class RecoveryCluster extends TestCluster {
         return node(name).admin().ready();
     }
 
+    /** Of every Raft group as each running node knows it. An election changes them. */
+    List<String> terms() {
+        return running().stream()
+                .map(node -> node.cluster().at("/replication/groups"))
+                .flatMap(groups -> groups.findValuesAsString("term").stream())
+                .toList();
+    }
+
     /** Until every replica has every entry. */
     void awaitReplicated() {
         awaitReplicas(all -> assertThat(all.findValues("lag")).allMatch(lag -> lag.asLong() <= 0));
