@@ -190,7 +190,7 @@ test("changes a group's key and filter, and says what the change waits for", asy
   await checkLayout("group-changing");
 
   await api("POST", "/group/seek?share=rekey", { to: "latest" });
-  await see("$share/rekey/rekey/+");
+  await see("$share/rekey/rekey/+", page.locator("main .tags"));
   await confirm("Delete group");
   assert.equal((await api("GET", "/streams?search=rekey")).total, 0);
 });

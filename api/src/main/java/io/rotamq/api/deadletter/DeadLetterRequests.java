@@ -138,9 +138,14 @@ public final class DeadLetterRequests {
         if (error == null) {
             return view(verb, decider.decide(ids, ids == null ? limit(body) : ids.size()));
         }
-        DeadLetterSearch.Selected selected =
-                letters.search(group)
-                        .select(DeadLetterCause.of(error), Math.min(batch, limit(body)));
+        DeadLetterSearch.Selected selected;
+        SubscriptionFilter name;
+        do {
+            name = letters.currentName(group);
+            selected =
+                    letters.search(name)
+                            .select(DeadLetterCause.of(error), Math.min(batch, limit(body)));
+        } while (!name.equals(letters.currentName(group)));
         long count =
                 selected.ids().isEmpty()
                         ? 0

@@ -265,21 +265,25 @@ public final class DeadLetterService {
         for (Place place : places(group)) {
             Set<Long> offsets = selected.getOrDefault(place, new HashSet<>());
             DeadLetterReply reply;
+            SubscriptionFilter name;
             do {
+                name = currentName(group);
                 long left = System.nanoTime() - begun > WORK_NANOS ? 0 : limit - count;
                 reply =
                         ask(
                                 place,
                                 new DeadLetterRequest(
                                         action,
-                                        group.toString(),
+                                        name.toString(),
                                         List.copyOf(offsets),
                                         0,
                                         ids == null ? (int) left : offsets.size()));
                 reply.decided().forEach(offsets::remove);
                 count += reply.decided().size();
-            } while (!offsets.isEmpty() && (!reply.decided().isEmpty() || reply.unscanned() > 0));
-            remaining += reply.count(group.toString());
+            } while (!name.equals(currentName(group))
+                    || (!offsets.isEmpty()
+                            && (!reply.decided().isEmpty() || reply.unscanned() > 0)));
+            remaining += reply.count(name.toString());
         }
         List<String> unknown = new ArrayList<>();
         selected.forEach((place, offsets) -> offsets.forEach(each -> unknown.add(place.id(each))));
@@ -287,6 +291,12 @@ public final class DeadLetterService {
             throw missing(group, unknown.getFirst());
         }
         return new Decided(count, remaining, unknown);
+    }
+
+    /** A group's letters take its new filter when its change ends, which a request may outlast. */
+    SubscriptionFilter currentName(SubscriptionFilter group) {
+        String name = streams.changes().currentNames().get(group.toString());
+        return name == null ? group : Objects.requireNonNull(SubscriptionFilter.parse(name));
     }
 
     /** Creates a stream for a dead-letter topic, named after the share, unless it has one. */

@@ -80,7 +80,6 @@ public final class BrokerState {
         StreamDefinition stream =
                 StreamOptions.stream(
                         Map.of(), fields(view, StreamOption.ALL.stream().map(StreamOption::key)));
-        boolean counted = view.path("unavailable-partitions").isEmpty();
         for (JsonNode each : view.path("subscriptions")) {
             Stream<String> keys =
                     Stream.concat(
@@ -90,6 +89,7 @@ public final class BrokerState {
                     StreamOptions.subscription(Map.of(), fields(each, keys))
                             .withPaused(each.path("paused").asBoolean(false));
             stream = stream.with(subscription);
+            boolean counted = each.path("cursors").size() == stream.partitions();
             long unfinished = counted ? each.path("lag").asLong(0) : -1;
             groups.put(
                     subscription.group(),
@@ -146,7 +146,7 @@ public final class BrokerState {
                     return endsWithItsGroups(rest) ? null : rest;
                 });
         long unfinished =
-                change.path("earlier-jobs").asLong(0) + change.path("later-jobs").asLong(0);
+                old.unfinished() < 0 || messages(name) < 0 ? -1 : old.unfinished() + messages(name);
         groups.put(next.group(), new Group(next, name, unfinished, false, true));
     }
 

@@ -55,7 +55,7 @@ final class DurableStatuses {
         if (stream == null) {
             return group.stream().partitions();
         }
-        return local ? 0 : stream.unavailablePartitions().size();
+        return local ? 0 : group.stream().partitions() - of(group).partitions().size();
     }
 
     /** 0 if the stream did not answer. */

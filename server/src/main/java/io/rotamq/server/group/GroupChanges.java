@@ -14,13 +14,13 @@ import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.formats.text.Tokens;
 import io.rotamq.server.sharing.Sharing;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -43,13 +43,13 @@ record GroupChanges(GroupDirectory groups) {
     record Outcome(SharingRule rule, int groups, List<String> warnings) {}
 
     /** Changes one group, which need not exist yet; returns the warnings. */
-    List<String> set(GroupName name, Map<String, String> named) throws ApiException {
+    List<String> set(GroupName name, Map<String, String> named) throws ApiException, IOException {
         Map<String, String> options = normalized(named);
         if (options.isEmpty() || options.containsKey("share")) {
             throw ApiException.badRequest(
                     "name the group in the query, and the options to set in the body");
         }
-        GroupDirectory.Durable durable = groups.durable().get(name);
+        GroupDirectory.Durable durable = groups.durable(name);
         if (durable == null
                 && (options.containsKey("filter") || options.containsKey("partitions"))) {
             throw ApiException.badRequest(
@@ -64,7 +64,7 @@ record GroupChanges(GroupDirectory groups) {
         SharingRule rule = admission.isEmpty() ? null : ruleFor(name, admission);
         try {
             Redefinition redefinition = new Redefinition(groups, durable, options);
-            List<String> warnings = new ArrayList<>(setDurable(name, durable, options));
+            List<String> warnings = new ArrayList<>(setDurable(name, options));
             if (rule != null) {
                 save(rule, true);
             }
@@ -94,7 +94,7 @@ record GroupChanges(GroupDirectory groups) {
     }
 
     /** A rule that holds nothing but the pause goes with it, since rules are limited. */
-    void pause(GroupName name, boolean paused) throws ApiException {
+    void pause(GroupName name, boolean paused) throws ApiException, IOException {
         Glob share = new Glob(name.share());
         Glob filter = new Glob(name.filter());
         boolean onlyPause =
@@ -110,15 +110,13 @@ record GroupChanges(GroupDirectory groups) {
         if (!paused && onlyPause && !name.toString().contains("*")) {
             resetRule(share, filter);
         }
-        if (paused
-                || groups.durable().containsKey(name)
-                || groups.settings(name).get(GroupOption.PAUSED)) {
+        if (paused || isDurable(name) || groups.settings(name).get(GroupOption.PAUSED)) {
             set(name, Map.of(PAUSED, Boolean.toString(paused)));
         }
     }
 
     /** Sets a rule, and gives its options to the durable groups that it matches now. */
-    Outcome setRule(Map<String, String> texts, boolean merged) throws ApiException {
+    Outcome setRule(Map<String, String> texts, boolean merged) throws ApiException, IOException {
         Map<String, String> options = normalized(texts);
         Map<String, String> forRule = new LinkedHashMap<>(options);
         forRule.keySet().removeAll(DURABLE_ONLY);
@@ -147,7 +145,7 @@ record GroupChanges(GroupDirectory groups) {
         if (!rule.isEmpty()) {
             save(rule, merged);
         }
-        boolean anyPlain = matching.isEmpty() || !groups.durable().keySet().containsAll(matching);
+        boolean anyPlain = matching.isEmpty() || !matching.stream().allMatch(this::isDurable);
         if (anyPlain && !Collections.disjoint(options.keySet(), FAILURE_OPTIONS)) {
             warnings.addAll(
                     deadLetterWarnings(
@@ -194,9 +192,8 @@ record GroupChanges(GroupDirectory groups) {
             List<GroupName> matching,
             Map<String, String> options,
             List<String> warnings)
-            throws ApiException {
-        Map<GroupName, GroupDirectory.Durable> all = groups.durable();
-        List<GroupName> durable = matching.stream().filter(all::containsKey).toList();
+            throws ApiException, IOException {
+        List<GroupName> durable = matching.stream().filter(this::isDurable).toList();
         if (isDefault(rule)) {
             warnings.addAll(keptOptions(durable));
             return durable.size();
@@ -204,7 +201,7 @@ record GroupChanges(GroupDirectory groups) {
         int unchanged = 0;
         for (GroupName name : durable) {
             try {
-                warnings.addAll(setDurable(name, Objects.requireNonNull(all.get(name)), options));
+                warnings.addAll(new MoveRetry(groups).write(name, now -> setDurable(now, options)));
             } catch (ApiException e) {
                 if (matching.size() == 1 && !rule.share().pattern().contains("*")) {
                     throw e;
@@ -216,9 +213,16 @@ record GroupChanges(GroupDirectory groups) {
         return unchanged;
     }
 
-    private List<String> setDurable(
-            GroupName name, GroupDirectory.Durable durable, Map<String, String> options)
+    private boolean isDurable(GroupName name) {
+        return groups.durable(name) != null;
+    }
+
+    private List<String> setDurable(GroupName name, Map<String, String> options)
             throws ApiException {
+        GroupDirectory.Durable durable = groups.durable(name);
+        if (durable == null) {
+            throw ApiException.notFound(name + " has been deleted");
+        }
         Map<String, String> patch = new LinkedHashMap<>(options);
         patch.keySet().removeAll(ADMISSION);
 
@@ -261,7 +265,7 @@ record GroupChanges(GroupDirectory groups) {
         if (option.isPresent()
                 && (isDefault(rule)
                         || matching.isEmpty()
-                        || !groups.durable().keySet().containsAll(matching))) {
+                        || !matching.stream().allMatch(this::isDurable))) {
             throw ApiException.conflict(
                     option.get()
                             + ": only durable groups have this option; see rotamq groups"

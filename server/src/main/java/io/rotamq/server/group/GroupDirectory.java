@@ -66,6 +66,12 @@ public final class GroupDirectory {
         return index().groups();
     }
 
+    /** Also by its name with a former or the coming filter. Null for a plain group. */
+    @Nullable Durable durable(GroupName name) {
+        Index known = index();
+        return known.groups().get(known.current().getOrDefault(name, name));
+    }
+
     /** The group's present name, if this is its name with a former or the coming filter. */
     GroupName current(GroupName name) {
         return index().current().getOrDefault(name, name);
@@ -157,7 +163,7 @@ public final class GroupDirectory {
         String share = GroupName.share(request);
         GroupName exact =
                 request.query("filter").isPresent() ? current(GroupName.of(request)) : null;
-        if (exact != null && (find(exact) != null || durable().containsKey(exact))) {
+        if (exact != null && (find(exact) != null || durable(exact) != null)) {
             return exact;
         }
         Set<GroupName> all = names(streams.deadLetters().counts());
@@ -170,7 +176,10 @@ public final class GroupDirectory {
                                                 : name.equals(exact))
                         .toList();
         // A worker with a mistyped filter leaves a plain group, which must not hide the pool.
-        List<GroupName> pools = found.stream().filter(durable()::containsKey).toList();
+        List<GroupName> pools =
+                durable().keySet().stream()
+                        .filter(name -> exact == null && name.share().equals(share))
+                        .toList();
         if (pools.size() == 1) {
             return pools.getFirst();
         }

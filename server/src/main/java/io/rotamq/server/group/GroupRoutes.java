@@ -7,7 +7,6 @@ import io.rotamq.api.ApiModule;
 import io.rotamq.api.ApiRequest;
 import io.rotamq.api.NodeQuery;
 import io.rotamq.api.Nodes;
-import io.rotamq.api.Refusals;
 import io.rotamq.api.Route;
 import io.rotamq.api.deadletter.DeadLetterRequests;
 import io.rotamq.api.paging.PageCollector;
@@ -46,6 +45,8 @@ public final class GroupRoutes implements ApiModule {
     private final GroupDirectory groups;
     private final WorkerCommand worker;
     private final GroupChanges changes;
+    private final MoveRetry moves;
+    private final JobRequests jobs;
     private final LocalGroups local;
     private final NodeQuery<LocalGroups.Selection, JsonNode> describe;
     private final NodeQuery<Boolean, JsonNode> backlogs;
@@ -71,6 +72,8 @@ public final class GroupRoutes implements ApiModule {
         this.groups = groups;
         this.worker = worker;
         this.changes = new GroupChanges(groups);
+        this.moves = new MoveRetry(groups);
+        this.jobs = new JobRequests(groups.node().streams(), groups.streams());
         this.local = new LocalGroups(groups, nodes.local());
         this.describe =
                 nodes.register(
@@ -83,13 +86,10 @@ public final class GroupRoutes implements ApiModule {
     @Override
     public List<Route> routes() {
         DeadLetterRequests letters = new DeadLetterRequests(groups.streams().deadLetters());
-        JobRequests jobs = new JobRequests(groups.node().streams(), groups.streams());
         return List.of(
                 Route.get("/groups", new GroupsHandler(local)).exposedTo(Route.Exposure.ANYONE),
-                Route.get(
-                        "/api/v1/groups",
-                        request -> new GroupList(groups, report(), backlogs).page(request)),
-                on("GET", GROUP, this::show),
+                Route.get("/api/v1/groups", this::list),
+                on("GET", GROUP, this::details),
                 on("PATCH", GROUP, (name, request) -> set(name, request, request.flatBody())),
                 on("POST", GROUP + "/pause", (name, request) -> pause(name, request, true)),
                 on("POST", GROUP + "/resume", (name, request) -> pause(name, request, false)),
@@ -99,8 +99,16 @@ public final class GroupRoutes implements ApiModule {
                 on("DELETE", GROUP + "/backlog", (name, _) -> purgeAll(name)),
                 of("GET", JOBS, jobs::list),
                 of("GET", GROUP + "/job", jobs::show),
-                of("POST", JOBS + "/retry", jobs::retry),
-                of("POST", JOBS + "/skip", jobs::skip),
+                on(
+                        "POST",
+                        JOBS + "/retry",
+                        (name, request) ->
+                                withFailing(name, jobs.retry(request, name.subscription()))),
+                on(
+                        "POST",
+                        JOBS + "/skip",
+                        (name, request) ->
+                                withFailing(name, jobs.skip(request, name.subscription()))),
                 of("GET", DEAD_LETTERS, letters::list),
                 of("GET", DEAD_LETTERS + "/errors", letters::errors),
                 of("POST", DEAD_LETTERS + "/redrive", letters::redrive),
@@ -118,11 +126,11 @@ public final class GroupRoutes implements ApiModule {
                 method,
                 path,
                 request -> {
-                    try {
-                        return action.answer(groups.resolve(request), request);
-                    } catch (StreamException e) {
-                        throw Refusals.of(e);
-                    }
+                    GroupName name = groups.resolve(request);
+                    MoveRetry.GroupAttempt<Object> attempt = now -> action.answer(now, request);
+                    return method.equals("GET")
+                            ? moves.read(name, attempt)
+                            : moves.write(name, attempt);
                 });
     }
 
@@ -134,7 +142,24 @@ public final class GroupRoutes implements ApiModule {
         return GroupReport.ofAllNodes(local, describe::askAll);
     }
 
-    private ObjectNode show(GroupName name, ApiRequest request) throws ApiException {
+    private GroupList.Listed list(ApiRequest request) throws ApiException, IOException {
+        return moves.readAll(() -> new GroupList(groups, report(), backlogs).page(request));
+    }
+
+    /** A read of its own, because skipping the last earlier job ends a change. */
+    private Map<String, ?> withFailing(GroupName name, Map<String, ?> decided)
+            throws ApiException, IOException {
+        Map<String, @Nullable Object> view = new LinkedHashMap<>(decided);
+        view.put("failing", moves.read(name, now -> jobs.failing(now.subscription())));
+        return view;
+    }
+
+    /** The group after a write, which may have ended its change. */
+    private ObjectNode show(GroupName name, ApiRequest request) throws ApiException, IOException {
+        return moves.read(name, now -> details(now, request));
+    }
+
+    private ObjectNode details(GroupName name, ApiRequest request) throws ApiException {
         PageRequest paging = PageRequest.of(request);
         PageCollector<MemberSnapshot> page = new PageCollector<>(paging);
         groups.snapshot(name).members().stream()
@@ -149,9 +174,9 @@ public final class GroupRoutes implements ApiModule {
     }
 
     private ObjectNode set(GroupName name, ApiRequest request, Map<String, String> options)
-            throws ApiException {
+            throws ApiException, IOException {
         List<String> warnings = changes.set(name, options);
-        return show(groups.current(name), request).putPOJO("warnings", warnings);
+        return show(name, request).putPOJO("warnings", warnings);
     }
 
     private ObjectNode pause(GroupName name, ApiRequest request, boolean paused)
@@ -180,7 +205,7 @@ public final class GroupRoutes implements ApiModule {
                     ? view
                     : view.putPOJO("unreachable", purged.unreachable());
         }
-        if (skipsAll && !groups.durable().containsKey(name)) {
+        if (skipsAll && groups.durable(name) == null) {
             long backlog = show(name, request).at("/waiting/messages").asLong(0);
             return moved(name, request, to, dropping(backlog));
         }
@@ -207,7 +232,7 @@ public final class GroupRoutes implements ApiModule {
 
     private Seeks.Moved move(GroupName name, @Nullable Integer partition, SeekRequest request)
             throws ApiException, StreamException {
-        GroupDirectory.Durable durable = groups.durable().get(name);
+        GroupDirectory.Durable durable = groups.durable(name);
         if (durable == null) {
             throw ApiException.conflict(
                     name
@@ -222,7 +247,7 @@ public final class GroupRoutes implements ApiModule {
     }
 
     private ObjectNode moved(GroupName name, ApiRequest request, Position to, Seeks.Moved moved)
-            throws ApiException {
+            throws ApiException, IOException {
         ObjectNode view = show(name, request).put("to", to.toString());
         moved.fields().forEach(view::putPOJO);
         return view;
@@ -271,7 +296,7 @@ public final class GroupRoutes implements ApiModule {
     private ObjectNode storeDeadLetters(GroupName name, ApiRequest request)
             throws ApiException, StreamException, IOException {
         request.fields();
-        GroupDirectory.Durable durable = groups.durable().get(name);
+        GroupDirectory.Durable durable = groups.durable(name);
         RetryPolicy retry =
                 durable == null ? groups.settings(name).retry() : durable.subscription().retry();
         TopicName topic =
@@ -304,7 +329,7 @@ public final class GroupRoutes implements ApiModule {
     /** A durable group may also have a backlog from the time when it was plain. */
     private Purged purgeAll(GroupName name) throws ApiException, StreamException {
         Seeks.Moved inStream =
-                groups.durable().containsKey(name)
+                groups.durable(name) != null
                         ? move(name, null, SeekRequest.seek(Position.LATEST))
                         : dropping(0);
         Answers<Long> answers = purge.askAll(name, PURGE_TIMEOUT);

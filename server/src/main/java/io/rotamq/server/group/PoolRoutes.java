@@ -91,7 +91,9 @@ public final class PoolRoutes implements ApiModule {
         }
         List<String> warnings = new ArrayList<>(pool.warnings());
         if (!ofRule.isEmpty()) {
-            warnings.addAll(new GroupChanges(groups).set(name, ofRule));
+            warnings.addAll(
+                    new MoveRetry(groups)
+                            .write(name, now -> new GroupChanges(groups).set(now, ofRule)));
         }
         Map<String, Object> view = new LinkedHashMap<>();
         view.put("created", pool.created());
@@ -108,10 +110,14 @@ public final class PoolRoutes implements ApiModule {
         return view;
     }
 
-    private Deleted delete(ApiRequest request) throws ApiException {
-        GroupName name = groups.resolve(request);
-        if (!groups.durable().containsKey(name)) {
-            PlainGroupDeletion.Use last = plain.delete(name, request.flag("discard"));
+    private Deleted delete(ApiRequest request) throws ApiException, IOException {
+        return new MoveRetry(groups)
+                .write(groups.resolve(request), name -> delete(name, request.flag("discard")));
+    }
+
+    private Deleted delete(GroupName name, boolean discard) throws ApiException, StreamException {
+        if (groups.durable(name) == null) {
+            PlainGroupDeletion.Use last = plain.delete(name, discard);
             return new Deleted(
                     name.toString(),
                     null,
@@ -121,12 +127,7 @@ public final class PoolRoutes implements ApiModule {
                                     + " "
                                     + last.members()));
         }
-        Pools.Deletion deletion;
-        try {
-            deletion = pools.delete(name.subscription(), request.flag("discard"));
-        } catch (StreamException e) {
-            throw Refusals.of(e);
-        }
+        Pools.Deletion deletion = pools.delete(name.subscription(), discard);
         return new Deleted(
                 name.toString(),
                 deletion.stream(),

@@ -12,7 +12,9 @@ import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.stream.StreamService;
@@ -278,12 +280,19 @@ public record Pools(Streams streams, StreamService service) {
      * @param discard whether unfinished jobs may be given up
      */
     Deletion delete(SubscriptionFilter group, boolean discard) throws StreamException {
-        String name = serving(group).name();
+        StreamDefinition stream = serving(group);
+        String name = stream.name();
         service.refuseIfInFile(name, group);
-        long lag = service.status(name, group).lag() + laterJobs(group);
+        SubscriptionStatus status = service.status(name, group);
+        // The later jobs of a changing group go with it.
+        SubscriptionDefinition.Change pending =
+                serving(group).subscription(group).orElseThrow().change();
+        StreamStatus later = pending == null ? null : service.status(pending.stream());
+        long lag = status.lag() + (later == null ? 0 : later.messages());
         boolean uncounted =
                 !service.importProgress(group).isDone()
-                        || !service.status(name).unavailablePartitions().isEmpty();
+                        || status.partitions().size() < stream.partitions()
+                        || (later != null && !later.unavailablePartitions().isEmpty());
         if (!discard && (lag > 0 || uncounted)) {
             throw StreamException.conflict(
                     "%s has unfinished jobs (%s); let its workers finish, or give the jobs up with --discard"
@@ -291,7 +300,7 @@ public record Pools(Streams streams, StreamService service) {
         }
         Streams.Change change =
                 current -> {
-                    StreamDefinition rest = current.get(name).without(group);
+                    StreamDefinition rest = StreamService.without(current, name, group);
                     boolean unused =
                             rest.subscriptions().isEmpty()
                                     && rest.retention().untilAcknowledged()
@@ -303,13 +312,6 @@ public record Pools(Streams streams, StreamService service) {
         LOG.info("Deleted {} with {} unfinished jobs", group, lag);
         return new Deletion(
                 after.find(name).isEmpty() ? name : null, service.countDeleted(group, lag));
-    }
-
-    /** Those of a changing group, which go with it. */
-    private long laterJobs(SubscriptionFilter group) throws StreamException {
-        SubscriptionDefinition.Change change =
-                serving(group).subscription(group).orElseThrow().change();
-        return change == null ? 0 : service.status(change.stream()).messages();
     }
 
     private StreamDefinition serving(SubscriptionFilter group) throws StreamException {

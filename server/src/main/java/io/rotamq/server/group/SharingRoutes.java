@@ -57,7 +57,7 @@ public record SharingRoutes(GroupDirectory groups) implements ApiModule {
             return null;
         }
         return request.query("filter").isPresent()
-                ? GroupName.of(request)
+                ? groups.current(GroupName.of(request))
                 : groups.resolve(request);
     }
 
@@ -74,7 +74,7 @@ public record SharingRoutes(GroupDirectory groups) implements ApiModule {
         Stream.of("strategy", "initial-pick", "key")
                 .forEach(key -> view.put(key, options.get(key)));
         view.put("rule", settings.rule());
-        GroupDirectory.Durable durable = group == null ? null : groups.durable().get(group);
+        GroupDirectory.Durable durable = group == null ? null : groups.durable(group);
         if (durable != null) {
             view.put("strategy", durable.subscription().type().label());
             view.put("key", StreamOptions.describe(durable.stream().key()));
@@ -100,11 +100,9 @@ public record SharingRoutes(GroupDirectory groups) implements ApiModule {
                     "nothing to set; allowed: enabled, strategy, initial-pick, key");
         }
         GroupChanges changes = new GroupChanges(groups);
-        return show(
-                group,
-                group == null
-                        ? changes.setRule(options, true).warnings()
-                        : changes.set(group, options));
+        return group == null
+                ? show(null, changes.setRule(options, true).warnings())
+                : new MoveRetry(groups).write(group, now -> show(now, changes.set(now, options)));
     }
 
     private Map<String, Object> reset(ApiRequest request) throws ApiException {
@@ -114,7 +112,7 @@ public record SharingRoutes(GroupDirectory groups) implements ApiModule {
         return show(
                 group,
                 GroupChanges.keptOptions(
-                        group != null && groups.durable().containsKey(group)
+                        group != null && groups.durable(group) != null
                                 ? List.of(group)
                                 : List.of()));
     }

@@ -105,12 +105,14 @@ final class JobDecision {
                 index < partitions.size() ? begun + "." + index + "." + from : null);
     }
 
-    /** A fault, with what this request had done by then. */
+    /**
+     * A fault, with what this request had done by then. That is no refusal, so it is not repeated.
+     */
     StreamException interrupted(StreamException fault, String verb) {
         return count == 0
                 ? fault
                 : new StreamException(
-                        fault.kind(),
+                        StreamException.Kind.UNAVAILABLE,
                         "%s; jobs %s before that: %d".formatted(fault.getMessage(), verb, count));
     }
 

@@ -9,6 +9,7 @@ import io.rotamq.core.stream.dispatch.JobSnapshot;
 import io.rotamq.core.stream.jobs.JobFilter;
 import io.rotamq.core.stream.jobs.JobRequest.Action;
 import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.stream.StreamService;
@@ -37,6 +38,7 @@ public record JobRequests(Streams streams, StreamService service) {
                         request.query("key").filter(text -> !text.isEmpty()).orElse(null),
                         List.of());
         GroupJobs jobs = GroupJobs.of(streams, group);
+        SubscriptionStatus status = awaitStatus(jobs);
         MergedList.Page<JobSnapshot> page =
                 jobs.list(
                         filter,
@@ -45,7 +47,7 @@ public record JobRequests(Streams streams, StreamService service) {
         Map<String, @Nullable Object> view = new LinkedHashMap<>();
         view.put("items", page.items().stream().map(JobViews::of).toList());
         view.put("next-cursor", page.next());
-        view.put("counts", JobViews.counts(service.status(jobs.stream().name(), group)));
+        view.put("counts", JobViews.counts(status));
         view.put(
                 "unavailable-partitions",
                 page.failed().stream().map(jobs.partitions(filter.key())::get).toList());
@@ -55,7 +57,9 @@ public record JobRequests(Streams streams, StreamService service) {
     public Map<String, ?> show(ApiRequest request, SubscriptionFilter group)
             throws StreamException, ApiException {
         String id = request.required("id");
-        return JobViews.of(JobFate.of(GroupJobs.of(streams, group), service.deadLetters(), id));
+        GroupJobs jobs = GroupJobs.of(streams, group);
+        awaitStatus(jobs);
+        return JobViews.of(JobFate.of(jobs, service.deadLetters(), id));
     }
 
     public Map<String, ?> retry(ApiRequest request, SubscriptionFilter group)
@@ -68,12 +72,22 @@ public record JobRequests(Streams streams, StreamService service) {
         return decide(Action.SKIP, "skipped", request, group);
     }
 
+    public long failing(SubscriptionFilter group) throws StreamException {
+        return awaitStatus(GroupJobs.of(streams, group)).failing().count();
+    }
+
+    /** Also waits for the group's cursors, without which its jobs cannot be found. */
+    private SubscriptionStatus awaitStatus(GroupJobs jobs) throws StreamException {
+        return service.status(jobs.stream().name(), jobs.subscription().group());
+    }
+
     private Map<String, ?> decide(
             Action action, String verb, ApiRequest request, SubscriptionFilter group)
             throws StreamException, ApiException, IOException {
         JsonNode body = Selections.body(request);
         List<String> ids = Selections.ids(body, "jobs", "key", "cursor");
         GroupJobs jobs = GroupJobs.of(streams, group);
+        awaitStatus(jobs);
         JobDecision decision = new JobDecision(jobs, action);
         JobDecision.Outcome outcome;
         try {
@@ -93,7 +107,6 @@ public record JobRequests(Streams streams, StreamService service) {
         view.put("left-out", ids == null ? List.of() : outcome.leftOut());
         view.put("running", outcome.running());
         view.put("next-cursor", outcome.next());
-        view.put("failing", service.status(jobs.stream().name(), group).failing().count());
         return view;
     }
 

@@ -139,7 +139,7 @@ public final class StreamService {
     }
 
     public List<StreamStatus> list() throws StreamException {
-        return BlockingCall.of(then -> streams.status(then));
+        return LoadedStatuses.read(streams::status);
     }
 
     /** Covers only the partitions that this node leads, so that metrics add up over a cluster. */
@@ -149,7 +149,9 @@ public final class StreamService {
 
     public StreamStatus status(String name) throws StreamException {
         String known = definition(name).name();
-        return BlockingCall.of(then -> streams.status(known, then));
+        return LoadedStatuses.read(
+                        then -> streams.status(known, then.after(one -> then.done(List.of(one)))))
+                .getFirst();
     }
 
     public SubscriptionStatus status(String name, SubscriptionFilter group) throws StreamException {
@@ -327,8 +329,15 @@ public final class StreamService {
     public long unsubscribe(String name, SubscriptionFilter group) throws StreamException {
         refuseIfInFile(name, group);
         long lag = status(name, group).lag();
-        change(current -> current.with(named(current, name).without(group)));
+        change(current -> current.with(without(current, name, group)));
         return countDeleted(group, lag);
+    }
+
+    /** Refuses a group that has left the stream, and so would outlive its deletion. */
+    @Internal
+    public static StreamDefinition without(Catalog catalog, String name, SubscriptionFilter group)
+            throws StreamException {
+        return named(catalog, name).without(subscription(catalog, name, group).group());
     }
 
     public SubscriptionStatus pause(String name, SubscriptionFilter group, boolean paused)
