@@ -57,7 +57,7 @@ public record SharingRoutes(GroupDirectory groups) implements ApiModule {
             return null;
         }
         return request.query("filter").isPresent()
-                ? groups.current(GroupName.of(request))
+                ? GroupName.of(request)
                 : groups.resolve(request);
     }
 

@@ -37,8 +37,7 @@ public record JobRequests(Streams streams, StreamService service) {
                                 : JobSnapshot.State.valueOf(state.toUpperCase(Locale.ROOT)),
                         request.query("key").filter(text -> !text.isEmpty()).orElse(null),
                         List.of());
-        GroupJobs jobs = GroupJobs.of(streams, group);
-        SubscriptionStatus status = awaitStatus(jobs);
+        GroupJobs jobs = loadedJobs(group);
         MergedList.Page<JobSnapshot> page =
                 jobs.list(
                         filter,
@@ -47,7 +46,7 @@ public record JobRequests(Streams streams, StreamService service) {
         Map<String, @Nullable Object> view = new LinkedHashMap<>();
         view.put("items", page.items().stream().map(JobViews::of).toList());
         view.put("next-cursor", page.next());
-        view.put("counts", JobViews.counts(status));
+        view.put("counts", JobViews.counts(status(jobs)));
         view.put(
                 "unavailable-partitions",
                 page.failed().stream().map(jobs.partitions(filter.key())::get).toList());
@@ -57,9 +56,7 @@ public record JobRequests(Streams streams, StreamService service) {
     public Map<String, ?> show(ApiRequest request, SubscriptionFilter group)
             throws StreamException, ApiException {
         String id = request.required("id");
-        GroupJobs jobs = GroupJobs.of(streams, group);
-        awaitStatus(jobs);
-        return JobViews.of(JobFate.of(jobs, service.deadLetters(), id));
+        return JobViews.of(JobFate.of(loadedJobs(group), service.deadLetters(), id));
     }
 
     public Map<String, ?> retry(ApiRequest request, SubscriptionFilter group)
@@ -73,11 +70,17 @@ public record JobRequests(Streams streams, StreamService service) {
     }
 
     public long failing(SubscriptionFilter group) throws StreamException {
-        return awaitStatus(GroupJobs.of(streams, group)).failing().count();
+        return status(GroupJobs.of(streams, group)).failing().count();
     }
 
-    /** Also waits for the group's cursors, without which its jobs cannot be found. */
-    private SubscriptionStatus awaitStatus(GroupJobs jobs) throws StreamException {
+    /** Reading the status waits for the group's cursors, without which no job can be found. */
+    private GroupJobs loadedJobs(SubscriptionFilter group) throws StreamException {
+        GroupJobs jobs = GroupJobs.of(streams, group);
+        status(jobs);
+        return jobs;
+    }
+
+    private SubscriptionStatus status(GroupJobs jobs) throws StreamException {
         return service.status(jobs.stream().name(), jobs.subscription().group());
     }
 
@@ -86,8 +89,7 @@ public record JobRequests(Streams streams, StreamService service) {
             throws StreamException, ApiException, IOException {
         JsonNode body = Selections.body(request);
         List<String> ids = Selections.ids(body, "jobs", "key", "cursor");
-        GroupJobs jobs = GroupJobs.of(streams, group);
-        awaitStatus(jobs);
+        GroupJobs jobs = loadedJobs(group);
         JobDecision decision = new JobDecision(jobs, action);
         JobDecision.Outcome outcome;
         try {

@@ -75,6 +75,8 @@ class RedefineGroupIT {
         assertThat(refusal("groups delete @")).contains("unfinished jobs (3)");
 
         assertThat(drain()).containsExactly("1", "2", "3");
+        // Removes only the rule of the former filter, so max-members stays.
+        api.call("DELETE", named("/sharing?share=@&filter=@/%23"), "");
         JsonNode changed =
                 api.get("/group?share=" + name + "&filter=" + ApiBroker.encoded(name + "/#"));
         assertThat(
