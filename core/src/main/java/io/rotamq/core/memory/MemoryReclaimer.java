@@ -36,7 +36,9 @@ public final class MemoryReclaimer implements MemoryBudget.Listener {
     private final MemoryBudget memory;
     private final List<? extends Queues> shards;
     private final AtomicBoolean running = new AtomicBoolean();
-    private final AtomicBoolean refused = new AtomicBoolean();
+
+    /** Whether the next tick starts a pass. */
+    private final AtomicBoolean due = new AtomicBoolean();
 
     /** Lowest use seen since the last pass. Unset at first, so that recovery is not growth. */
     private final AtomicLong baseline = new AtomicLong(Long.MAX_VALUE);
@@ -59,20 +61,26 @@ public final class MemoryReclaimer implements MemoryBudget.Listener {
 
     @Override
     public void refused() {
-        refused.set(true);
+        due.set(true);
     }
 
     /** Full memory does not grow, so refusals start a pass too: at most one per tick. */
     public void tick() {
-        if (refused.getAndSet(false)) {
+        if (due.getAndSet(false)) {
             start();
         }
     }
 
     private void start() {
         long used = memory.used();
-        if (exceedsQuota(used, used) && running.compareAndSet(false, true)) {
+        if (!exceedsQuota(used, used)) {
+            return;
+        }
+        if (running.compareAndSet(false, true)) {
             new Round(Long.MAX_VALUE).measure();
+        } else {
+            // The running pass may already have visited the queue that grew.
+            due.set(true);
         }
     }
 

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MemoryReclaimerTest {
     private final MemoryBudget memory = new MemoryBudget(100_000);
@@ -57,6 +59,27 @@ class MemoryReclaimerTest {
 
         assertThat(small.held).isEqualTo(30_000);
         assertThat(large.held).isBetween(40_000L, 44_000L);
+    }
+
+    @ParameterizedTest(name = "after {0} tasks")
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6})
+    void aBurstThatEndsDuringAPassIsTrimmedWithoutAnotherMessage(int done) {
+        small.add(30_000);
+        large.add(50_000);
+        run(done);
+        for (int i = 0; i < 10; i++) {
+            large.add(5_000);
+        }
+
+        reclaimer.tick();
+        run(100);
+        reclaimer.tick();
+        run(100);
+
+        assertThat(small.held).isEqualTo(30_000);
+        assertThat(large.held).isBetween(40_000L, 44_000L);
+        reclaimer.tick();
+        assertThat(tasks).isEmpty();
     }
 
     private void run(int most) {
