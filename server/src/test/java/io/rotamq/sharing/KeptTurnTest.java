@@ -42,10 +42,8 @@ class KeptTurnTest {
         REMOVAL
     }
 
-    private ConnectPacket asA(Ending ending) {
-        return ConnectPacket.v5(idA)
-                .lasting(ending == Ending.EXPIRY ? 1 : 600)
-                .with(Property.RECEIVE_MAXIMUM, 10);
+    private ConnectPacket asA(int expiry) {
+        return ConnectPacket.v5(idA).lasting(expiry).with(Property.RECEIVE_MAXIMUM, 10);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -53,20 +51,20 @@ class KeptTurnTest {
     @EnumSource
     void theWorkOfASessionThatEndsGoesToOthersInOrder(Ending ending) {
         RawClient publisher = broker.v5();
-        RawClient a = broker.client(asA(ending));
+        RawClient a = broker.client(asA(600));
         a.subscribe(filter, 2);
         Payloads.publish(publisher, topic, range("inflight one", 1, 5), 1);
         Payloads.publish(publisher, topic, range("inflight two", 1, 5), 2);
         hold(a, 10);
         a.reset();
+        // Until then it only looks full, and new jobs wait in the backlog for any member.
+        broker.awaitOffline(idA);
         List<String> queued = range("queued one", 1, 5);
         Payloads.publish(publisher, topic, queued, 1);
         Payloads.publish(publisher, topic, range("queued two", 1, 5), 2);
         RawClient b = broker.v5();
         b.subscribe(filter, 2);
-        if (ending != Ending.EXPIRY) {
-            nothingMoreAt(b);
-        }
+        nothingMoreAt(b);
         long dropped = broker.dropped(DropReason.QOS2_SESSION_ENDED);
 
         end(broker, ending);
@@ -87,7 +85,7 @@ class KeptTurnTest {
                 TestBroker.start(
                         "sharing.offline-members=keep", "sharing.default-strategy=sticky")) {
             RawClient publisher = sticky.v5();
-            RawClient a = sticky.client(asA(ending));
+            RawClient a = sticky.client(asA(600));
             a.subscribe(filter, 2);
             publisher.publish(topic, "makes A the owner", 1);
             a.receive();
@@ -97,12 +95,11 @@ class KeptTurnTest {
             Payloads.publish(publisher, topic, range("inflight two", 1, 5), 2);
             hold(a, 10);
             a.reset();
+            sticky.awaitOffline(idA);
             List<String> queued = range("queued one", 1, 5);
             Payloads.publish(publisher, topic, queued, 1);
             Payloads.publish(publisher, topic, range("queued two", 1, 5), 2);
-            if (ending != Ending.EXPIRY) {
-                nothingMoreAt(b);
-            }
+            nothingMoreAt(b);
             end(sticky, ending);
             List<String> expected = new ArrayList<>(range("inflight one", 1, 5));
             expected.addAll(queued);
@@ -147,7 +144,10 @@ class KeptTurnTest {
     private void end(TestBroker of, Ending ending) {
         switch (ending) {
             case EXPIRY -> {
-                // Ends by itself a second after the loss of its connection.
+                // Only now is the expiry short, so that it cannot end a slow set-up.
+                RawClient back = of.client(asA(1));
+                assertThat(hold(back, 10)).allMatch(Received::dup);
+                back.reset();
             }
             case CLEAN_START -> {
                 RawClient clean = of.open();
@@ -156,7 +156,7 @@ class KeptTurnTest {
                 nothingMoreAt(clean);
             }
             case DISCONNECT_WITH_EXPIRY_0 -> {
-                RawClient back = of.client(asA(ending));
+                RawClient back = of.client(asA(600));
                 assertThat(hold(back, 10)).allMatch(Received::dup);
                 back.send(AckPacket.disconnect().with(Property.SESSION_EXPIRY, 0));
                 back.expectClosed();

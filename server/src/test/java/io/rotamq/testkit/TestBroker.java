@@ -11,6 +11,8 @@ import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.strategy.Candidate;
+import io.rotamq.core.strategy.Roster;
 import io.rotamq.server.Broker;
 import io.rotamq.server.RunningBroker;
 import io.rotamq.server.StartException;
@@ -22,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
@@ -237,6 +240,21 @@ public final class TestBroker implements AutoCloseable {
                     .orTimeout(RawClient.PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
         }
+    }
+
+    /** Waits until the groups know that a member is offline. Closing its socket does not wait. */
+    public void awaitOffline(String clientId) {
+        Awaitility.await().until(() -> !isOnlineMember(clientId));
+        awaitShards();
+    }
+
+    private boolean isOnlineMember(String clientId) {
+        Stream.Builder<Roster> rosters = Stream.builder();
+        node().forEachGroup(group -> rosters.add(group.roster()));
+        return rosters.build()
+                .flatMap(roster -> IntStream.range(0, roster.size()).mapToObj(roster::member))
+                .map(Candidate::recipient)
+                .anyMatch(each -> each.clientId().equals(clientId) && each.isOnline());
     }
 
     /** Messages discarded for this reason so far. */
