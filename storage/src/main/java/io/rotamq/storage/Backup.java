@@ -80,6 +80,14 @@ public final class Backup {
         }
     }
 
+    /** As {@link #restore}, from a broker's own store, which is refused while that broker runs. */
+    @Internal
+    public static void restoreStopped(Path store, Path target) throws IOException {
+        try (FileChannel _ = StoreDirectory.lockForReading(store)) {
+            restore(store, target);
+        }
+    }
+
     /**
      * Moves a store that was never opened, without the stores in its {@link #SLOTS}. It is valid in
      * its new place only when all of it is there. Repeatable after a crash.
@@ -104,10 +112,14 @@ public final class Backup {
         }
     }
 
+    @Internal
+    public static boolean isStore(Path directory) {
+        return Files.exists(directory.resolve(StoreDirectory.FORMAT));
+    }
+
     /** Whether a directory holds a store that no broker has opened since it was restored. */
     public static boolean isFreshlyRestored(Path directory) {
-        return Files.exists(directory.resolve(StoreDirectory.FORMAT))
-                && !Files.exists(directory.resolve(StoreDirectory.LOCK));
+        return isStore(directory) && !Files.exists(directory.resolve(StoreDirectory.LOCK));
     }
 
     private static void requireEmpty(Path target) throws IOException {

@@ -180,15 +180,26 @@ final class StoreDirectory implements AutoCloseable {
         write(directory.resolve(NEW), MAGIC + VERSION + "\n");
     }
 
-    private static FileChannel lock(Path directory) throws IOException {
+    /** Writes nothing, since a snapshot may be read-only. Null if the store was never opened. */
+    static @Nullable FileChannel lockForReading(Path directory) throws IOException {
         Path file = directory.resolve(LOCK);
+        return Files.exists(file) ? lock(directory, FileChannel.open(file), true) : null;
+    }
+
+    private static FileChannel lock(Path directory) throws IOException {
         FileChannel channel =
                 FileChannel.open(
-                        file,
+                        directory.resolve(LOCK),
                         StandardOpenOption.CREATE,
                         StandardOpenOption.READ,
                         StandardOpenOption.WRITE);
-        if (tryLock(channel) == null) {
+        return lock(directory, channel, false);
+    }
+
+    private static FileChannel lock(Path directory, FileChannel channel, boolean shared)
+            throws IOException {
+        if (tryLock(channel, shared) == null) {
+            Path file = directory.resolve(LOCK);
             String holder = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
             channel.close();
             throw new StoreException(
@@ -197,9 +208,10 @@ final class StoreDirectory implements AutoCloseable {
         return channel;
     }
 
-    private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
+    private static @Nullable FileLock tryLock(FileChannel channel, boolean shared)
+            throws IOException {
         try {
-            return channel.tryLock();
+            return channel.tryLock(0, Long.MAX_VALUE, shared);
         } catch (OverlappingFileLockException e) {
             return null; // this process holds the lock
         }

@@ -74,6 +74,8 @@ public final class Restore {
         Path store = source.resolve(target.getFileName());
         if (DataDirectory.hasReplicas(store)) {
             warnings.addAll(DirectoryRestore.run(store, target));
+        } else if (Backup.isStore(store) && !Backup.isStore(source)) {
+            Backup.restoreStopped(store, target);
         } else {
             Backup.restore(source, target);
         }

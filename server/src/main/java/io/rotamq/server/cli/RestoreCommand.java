@@ -37,7 +37,7 @@ final class RestoreCommand implements Callable<Integer> {
             paramLabel = "FROM",
             description =
                     "The directory or archive that rotamq backup made, or the data directory of a"
-                            + " stopped node with replicas.")
+                            + " stopped node.")
     private Path backup = Path.of("");
 
     @Option(

@@ -89,6 +89,27 @@ class StoreCommandsIT {
     }
 
     @Test
+    void aDataDirectoryIsRestoredOnceItsBrokerHasStopped() {
+        Path data = directory.resolve("data");
+        Path restored = directory.resolve("restored");
+        try (TestBroker broker = TestBroker.durable(data)) {
+            RawClient reader = broker.client(ConnectPacket.v5("reader").lasting(3_600));
+            reader.subscribe("t", 1);
+            reader.leave();
+            broker.v5().publish("t", "kept", 1);
+            assertThat(run("restore", data.toString(), "--data", restored.toString())).isEqualTo(1);
+            assertThat(err.toString()).contains("is in use by process");
+        }
+
+        assertThat(run("restore", data.toString(), "--data", restored.toString())).isZero();
+
+        try (TestBroker broker = TestBroker.durable(restored)) {
+            RawClient reader = broker.client(ConnectPacket.v5("reader").lasting(3_600));
+            assertThat(reader.receive().payload()).asString().isEqualTo("kept");
+        }
+    }
+
+    @Test
     void aStoreThatABrokerWorksOnIsShownAndLeftAlone() throws IOException {
         Path data = directory.resolve("data");
         try (TestBroker broker = TestBroker.durable(data)) {
