@@ -5,7 +5,10 @@ import io.rotamq.config.parser.Section;
 import io.rotamq.config.parser.Setting;
 import io.rotamq.config.settings.SecuritySettings;
 import io.rotamq.config.settings.Settings;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** Writes {@code docs/reference/configuration.md} from the table of settings. */
 final class ReferencePage {
@@ -84,8 +87,19 @@ final class ReferencePage {
         if (setting.type() instanceof EntryListType list) {
             page.append("\nEach entry of `").append(setting.key()).append("` has\n\n");
             page.append("| key | default | allowed | meaning |\n|---|---|---|---|\n");
+            List<String> overrides = new ArrayList<>();
             for (Map.Entry<String, Setting<?>> each : list.entry().settings().entrySet()) {
-                page.append(entryRow(each.getKey(), each.getValue()));
+                Setting<?> general =
+                        Objects.requireNonNullElse(each.getValue().fallback(), each.getValue());
+                if (Settings.ALL.contains(general)) {
+                    overrides.add(override(each.getKey(), general));
+                } else {
+                    page.append(entryRow(each.getKey(), each.getValue()));
+                }
+            }
+            if (!overrides.isEmpty()) {
+                page.append("\nAn entry can also override the settings above, with these keys: ");
+                page.append(String.join(", ", overrides)).append(".\n");
             }
             list.entry().settings().forEach((key, inner) -> appendInner(key, inner, page));
         }
@@ -110,11 +124,13 @@ final class ReferencePage {
     }
 
     /** An option that also exists broker-wide is described only once. */
+    private static String override(String key, Setting<?> general) {
+        return general.key().endsWith("." + key)
+                ? code(key)
+                : "%s (for %s)".formatted(code(key), code(general.key()));
+    }
+
     private static String entryRow(String key, Setting<?> setting) {
-        Setting<?> general = setting.fallback() == null ? setting : setting.fallback();
-        if (Settings.ALL.contains(general)) {
-            return cells(key, "as " + code(general.key()), "the same", "Overrides that setting.");
-        }
         String standard =
                 setting.equals(SecuritySettings.ACL_TOPIC)
                         ? "required"

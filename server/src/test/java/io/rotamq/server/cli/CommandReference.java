@@ -46,9 +46,13 @@ final class CommandReference {
                         .toList();
         List<CommandLine> listed = all.stream().filter(each -> !isHidden(each)).toList();
         List<SharedOptions> shared = SharedOptions.of(listed);
+        List<Section> sections = listed.stream().map(each -> Section.of(each, shared)).toList();
+        CommonArguments common =
+                new CommonArguments(sections.stream().map(Section::usage).toList());
         StringBuilder page = new StringBuilder(introduction(Cli.output("--help").strip()));
+        page.append(common.section());
         shared.forEach(options -> page.append(options.section()));
-        listed.forEach(each -> page.append(section(each, shared)));
+        sections.forEach(each -> page.append(each.text(common)));
         return page
                 + UNLISTED
                 + Stream.concat(
@@ -72,7 +76,7 @@ final class CommandReference {
 
         ## Shared options
 
-        Many commands take the same options. These are listed only here, and each command names the sets that it takes.
+        Many commands take the same arguments and options. These are described only here, and each command names those that it takes.
         """
                 .formatted(overview);
     }
@@ -96,25 +100,50 @@ final class CommandReference {
         return command.getCommandSpec().usageMessage().hidden();
     }
 
-    private static String section(CommandLine command, List<SharedOptions> shared) {
-        CommandSpec spec = command.getCommandSpec();
-        List<String> links = new ArrayList<>();
-        for (SharedOptions options : shared) {
-            if (options.removeFrom(spec)) {
-                links.add(options.link());
+    /** A command's help, without the sets of options to which it links. */
+    private record Section(CommandSpec spec, String usage, List<String> links) {
+        static Section of(CommandLine command, List<SharedOptions> shared) {
+            CommandSpec spec = command.getCommandSpec();
+            List<String> links = new ArrayList<>();
+            for (SharedOptions options : shared) {
+                if (options.removeFrom(spec)) {
+                    links.add(options.link());
+                }
             }
+            String usage =
+                    command.getUsageMessage()
+                            .replaceAll("(?m)^ +-h, --help .*\\n", "")
+                            .replaceAll("(?m)^(Commands|Scenarios):\\n( .*\\n)+", "")
+                            .replaceAll("(?m) +$", "");
+            return new Section(spec, usage, links);
         }
-        String usage =
-                command.getUsageMessage()
-                        .replaceAll("(?m)^ +-h, --help .*\\n", "")
-                        .replaceAll("\\nOther options:\\n(?=\\n|$)", "")
-                        .replaceAll("(?m) +$", "");
-        return "\n%s %s\n\n```text\n%s\n```\n%s"
-                .formatted(
-                        spec.parent().parent() == null ? "##" : "###",
-                        spec.qualifiedName(),
-                        usage.strip(),
-                        links.isEmpty() ? "" : "\nIt also takes " + series(links) + ".\n");
+
+        String text(CommonArguments common) {
+            List<String> others =
+                    Stream.concat(common.unnamedIn(usage).stream(), links.stream()).toList();
+            return "\n%s %s\n\n```text\n%s\n```\n%s%s"
+                    .formatted(
+                            spec.parent().parent() == null ? "##" : "###",
+                            spec.qualifiedName(),
+                            common.removeFrom(usage)
+                                    .replaceAll("\\n(Options|Other options):\\n(?=\\n|$)", "")
+                                    .strip(),
+                            sentence("It also takes", others),
+                            sentence("See", subcommands()));
+        }
+
+        private List<String> subcommands() {
+            return spec.subcommands().values().stream()
+                    .distinct()
+                    .filter(each -> !isHidden(each))
+                    .map(CommandLine::getCommandSpec)
+                    .map(each -> "[`%s`](#%s)".formatted(each.name(), each.qualifiedName("-")))
+                    .toList();
+        }
+    }
+
+    private static String sentence(String start, List<String> items) {
+        return items.isEmpty() ? "" : "\n%s %s.\n".formatted(start, series(items));
     }
 
     private static String series(List<String> items) {
