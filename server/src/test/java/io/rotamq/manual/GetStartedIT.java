@@ -79,7 +79,7 @@ class GetStartedIT {
         Wait.until("four jobs", () -> printJobs(first, second) == 4);
         assertThat(printed(first, "print/job job ")).hasSize(2);
 
-        terminal.run(page.next());
+        terminal.run(Page.read("docs/guides/groups.md").step("make-durable"));
         terminal.run(publish);
         Wait.until("four more", () -> printJobs(first, second) >= 8);
         page.assertAllWereRun();

@@ -56,6 +56,14 @@ public final class Page {
         return remaining.removeFirst();
     }
 
+    /** The first remaining block whose commands have this text. */
+    public Step step(String commands) {
+        return remaining.stream()
+                .filter(step -> step.commands().contains(commands))
+                .findFirst()
+                .orElseThrow();
+    }
+
     public void assertAllWereRun() {
         assertThat(remaining).as("blocks that were not run").isEmpty();
     }

@@ -72,7 +72,7 @@ public record JwtSettings(
                     ValueTypes.text(),
                     "",
                     "The claim with the client's [access"
-                            + " rules](../reference/hooks.md#rules-from-a-login), usually `acl`."
+                            + " rules](../reference/access.md#rules-from-a-login), usually `acl`."
                             + " Empty: none is read.");
     private static final Setting<String> ISSUER =
             Setting.of(
