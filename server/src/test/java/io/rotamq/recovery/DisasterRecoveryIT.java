@@ -213,7 +213,7 @@ class DisasterRecoveryIT {
                         Shell.documented()
                                 .get("Rebuild a node")
                                 .strip()
-                                .replace("\"$DATA\"", "'" + cluster.data("n1") + "'"));
+                                .replace("\"${DATA:?}\"", "'" + cluster.data("n1") + "'"));
         run("Rebuild a node", "n1", "");
         cluster.start("n1");
         fleet.assertNothingLost();
