@@ -8,6 +8,7 @@ import io.rotamq.server.admission.Admission;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.TestBroker;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -46,6 +47,7 @@ final class ConfiguredBroker implements AutoCloseable {
                                 "node.shards=2",
                                 "storage.sync=os",
                                 "storage.reserve=0",
+                                TestBroker.PATIENT,
                                 "node.data=" + directory.resolve("data"))
                         .map(Assignment::set)
                         .toList();

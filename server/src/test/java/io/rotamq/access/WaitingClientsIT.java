@@ -39,7 +39,6 @@ class WaitingClientsIT {
     private void startWithHook() throws Exception {
         start(
                 """
-                limits.connect-timeout: 2m
                 security.http: {max-concurrent: 1, timeout: 1m, login: {url: '%s'}}
                 """
                         .formatted(service.url()));

@@ -42,6 +42,12 @@ import org.junit.jupiter.api.Assumptions;
  * tests talk to the broker on that port instead, and those that need settings are skipped.
  */
 public final class TestBroker implements AutoCloseable {
+    /**
+     * A setting for brokers that check passwords. A test's JVM has no optimising compiler, so one
+     * hash takes a second of CPU, and on a busy machine longer than the default time-out.
+     */
+    public static final String PATIENT = "limits.connect-timeout=2m";
+
     private static final Running UNAVAILABLE = new Running(0, 0, 0, 0, 0, () -> {}, null);
 
     /** Among the settings it names a file, as for {@link BrokerProcess}. */

@@ -13,6 +13,7 @@ import io.rotamq.server.StartException;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Property;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.TestBroker;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -69,6 +70,7 @@ public final class ApiBroker implements AutoCloseable {
                         "storage.enabled=false",
                         "storage.sync=os",
                         "storage.reserve=0",
+                        TestBroker.PATIENT,
                         "mqtt.port=0",
                         "websocket.enabled=false",
                         "admin.port=0");

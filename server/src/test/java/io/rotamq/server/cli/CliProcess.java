@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.TestBroker;
 import io.rotamq.testkit.process.BrokerLauncher;
 import io.rotamq.testkit.process.Child;
 import io.rotamq.testkit.process.Commands;
@@ -32,6 +33,7 @@ public final class CliProcess implements AutoCloseable {
                     "--set=admin.port=0",
                     "--set=websocket.port=0",
                     "--set=storage.reserve=0",
+                    "--set=" + TestBroker.PATIENT,
                     "--set=node.shards=2");
 
     private final Child process;
