@@ -49,8 +49,8 @@ public record LimitSettings(
                     "limits.connect-timeout",
                     NumericTypes.duration(Duration.ofMillis(100), Duration.ofMinutes(5)),
                     "10s",
-                    "How long a new connection may take to send its whole CONNECT. Waiting for"
-                            + " admission does not count.");
+                    "How long a new connection may take to send its whole CONNECT and have its"
+                            + " login checked. Waiting for admission does not count.");
     static final Setting<Long> MAX_PACKET_SIZE =
             Setting.of(
                     "limits.max-packet-size",
