@@ -248,6 +248,44 @@ class EtcdFaultsIT {
         }
     }
 
+    /** After an election, a member completes writes while an older keep-alive is still stuck. */
+    @Test
+    void doesNotUseAConnectionBeforeItsKeepAliveIsAnswered() {
+        try (EtcdGate gate = EtcdGate.before(etcd)) {
+            gate.silentKeepAlive = true;
+            try (Node node = Node.begin(EtcdSettings.of(List.of(gate.endpoint())))) {
+                var unanswered =
+                        new Registry.State.Unreachable("the lease's keep-alive was not answered");
+                until(() -> node.registry.state().equals(unanswered));
+                assertThat(node.registry.statistics().connections()).isZero();
+                assertThat(gate.ranges).hasValue(0);
+
+                gate.silentKeepAlive = false;
+                until(node::isServing);
+                node.put("leased", "1", true);
+            }
+        }
+    }
+
+    @Test
+    void tellsRequestsInFlightWhyTheirConnectionWasClosed() {
+        try (EtcdGate gate = EtcdGate.before(etcd);
+                Node node = Node.of(gate.endpoint())) {
+            gate.holdTransactions = true;
+            Outcome write = node.write(Write.put("a", "1", false));
+            Outcome read = new Outcome();
+            node.registry.read("a", read);
+            until(() -> gate.held() == 2);
+
+            gate.completeKeepAlives();
+
+            until(() -> write.isTold() && read.isTold());
+            assertThat(write.told())
+                    .containsExactly("failed: UNAVAILABLE: lease: the stream ended");
+            assertThat(read.told()).isEqualTo(write.told());
+        }
+    }
+
     /** What was given up, and arrives after a later write of the same key, is not done. */
     @Test
     void doesNotLetALateWriteOvertakeALaterOne() {

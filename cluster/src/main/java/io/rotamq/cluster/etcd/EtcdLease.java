@@ -28,6 +28,7 @@ final class EtcdLease
     private long id;
     private boolean confirmed;
     private boolean answeredOnStream;
+    private @Nullable Runnable afterAnswer;
 
     EtcdLease(EtcdChannel channel, EtcdSession session, int seconds, Duration timeout, long id) {
         this.timeout = timeout.toNanos();
@@ -107,6 +108,16 @@ final class EtcdLease
         }
     }
 
+    /** Runs the action once no keep-alive awaits its answer, unless the session ends first. */
+    void whenAnswered(Runnable action) {
+        Renewals current = renewals;
+        if (current != null && current.unansweredSince == null) {
+            action.run();
+        } else {
+            afterAnswer = action;
+        }
+    }
+
     void tick(long now) {
         Renewals current = renewals;
         Long oldest = current == null ? null : current.unansweredSince;
@@ -135,6 +146,10 @@ final class EtcdLease
         } else if (!confirmed) {
             confirmed = true;
             session.leased(id);
+        } else if (afterAnswer != null) {
+            Runnable action = afterAnswer;
+            afterAnswer = null;
+            action.run();
         }
     }
 

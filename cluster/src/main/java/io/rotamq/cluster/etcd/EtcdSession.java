@@ -65,7 +65,7 @@ final class EtcdSession implements EtcdWrites.Sender {
     private long fenceRevision;
     private boolean heartbeatPending;
     private long lastHeartbeat;
-    private boolean ended;
+    private @Nullable String endReason;
 
     /** Whether to find out, at {@link #nextProbe}, if etcd accepts writes again. */
     private boolean probeWanted;
@@ -110,7 +110,7 @@ final class EtcdSession implements EtcdWrites.Sender {
     }
 
     private void unlessEnded(Runnable action) {
-        if (!ended) {
+        if (!hasEnded()) {
             action.run();
         }
     }
@@ -133,9 +133,13 @@ final class EtcdSession implements EtcdWrites.Sender {
         return true;
     }
 
+    /**
+     * After an election, a member can complete the fence's write while an older keep-alive is still
+     * waiting there for a leader. Its time-out would end the session just after it came into use.
+     */
     void leased(long id) {
         counters.lease.set(id);
-        call(put(fence), this::fenceSet);
+        call(put(fence), response -> lease.whenAnswered(() -> fenceSet(response)));
     }
 
     private Consumer<StreamObserver<PutResponse>> put(ByteString key) {
@@ -170,7 +174,7 @@ final class EtcdSession implements EtcdWrites.Sender {
     void tick(long now) {
         lease.tick(now);
         watch.tick(now);
-        if (ended) {
+        if (hasEnded()) {
             return;
         }
         if (fenceRevision == 0) {
@@ -188,7 +192,7 @@ final class EtcdSession implements EtcdWrites.Sender {
     private boolean noteRefusal(Status status) {
         boolean refusal =
                 status.getCode() == Status.Code.PERMISSION_DENIED || EtcdReply.isOutOfSpace(status);
-        if (refusal && !ended) {
+        if (refusal && !hasEnded()) {
             listener.writeRefusal(status);
             if (!probeWanted) {
                 probeWanted = true;
@@ -251,10 +255,16 @@ final class EtcdSession implements EtcdWrites.Sender {
                     success.accept(response);
                 },
                 status -> {
+                    Status cause = cause(status);
                     noteRefusal(status);
                     endIfBroken(status);
-                    failure.accept(status);
+                    failure.accept(cause);
                 });
+    }
+
+    /** The session's end cancels its calls with a status that does not say why. */
+    private Status cause(Status status) {
+        return endReason == null ? status : Status.UNAVAILABLE.withDescription(endReason);
     }
 
     /** A rejected request does not mean that the connection is broken. */
@@ -273,7 +283,10 @@ final class EtcdSession implements EtcdWrites.Sender {
     /** Makes a read-only transaction. Exactly one of the callbacks is called, once. */
     void read(TxnRequest batch, Consumer<TxnResponse> success, Consumer<Status> failure) {
         counters.requests.incrementAndGet();
-        auth.call(reply -> channel.kv().txn(batch, reply), success, failure);
+        auth.call(
+                reply -> channel.kv().txn(batch, reply),
+                success,
+                status -> failure.accept(cause(status)));
     }
 
     void snapshot(List<Entry> entries, long revision) {
@@ -290,17 +303,17 @@ final class EtcdSession implements EtcdWrites.Sender {
     }
 
     boolean hasEnded() {
-        return ended;
+        return endReason != null;
     }
 
     @Override
     public boolean isOpen() {
-        return fenceRevision != 0 && !ended;
+        return fenceRevision != 0 && !hasEnded();
     }
 
     void end(String reason) {
-        if (!ended) {
-            ended = true;
+        if (!hasEnded()) {
+            endReason = reason;
             counters.watchLost();
             channel.close();
             listener.ended(this, reason);
