@@ -269,6 +269,17 @@ public record GroupOption<T>(
                             the disk is short of space. 0: none are kept.
                             """);
 
+    public static final GroupOption<KeyAffinity> AFFINITY =
+            option("affinity", DURABLE, new OneOf<>(KeyAffinity.class), KeyAffinity.HASH)
+                    .since(5)
+                    .declare(
+                            "Affinity",
+                            """
+                            Which worker gets a key's next job in a `key_shared` group: `none` for
+                            whichever is free, or `hash` for always the same one. Under `none` the
+                            keys also take turns. Choose `hash` if a worker keeps state per key in
+                            its memory.
+                            """);
     public static final GroupOption<UnmatchedKeys> UNMATCHED_KEYS =
             option("unmatched-keys", DURABLE, new OneOf<>(UnmatchedKeys.class), UnmatchedKeys.SKIP)
                     .declare(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rotamq.core.port.DeliveryRate;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
+import io.rotamq.core.port.KeyAffinity;
 import io.rotamq.core.port.OptionType;
 import io.rotamq.core.stream.catalog.MixedCluster;
 import io.rotamq.core.stream.model.Catalog;
@@ -25,6 +26,7 @@ class NewerOptionsTest {
         GroupOptions base = GroupOptions.DEFAULTS;
         return List.of(
                 Arguments.of("retry-for", base.with(GroupOption.RETRY_FOR, OptionType.FOREVER)),
+                Arguments.of("affinity", base.with(GroupOption.AFFINITY, KeyAffinity.NONE)),
                 Arguments.of("keep", base.with(GroupOption.KEEP, 60_000L)),
                 Arguments.of("max-running", base.with(GroupOption.MAX_RUNNING, 5)),
                 Arguments.of(

@@ -2,6 +2,7 @@ package io.rotamq.core.stream.model;
 
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
+import io.rotamq.core.port.KeyAffinity;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.mqtt.Internal;
@@ -158,6 +159,12 @@ public record SubscriptionDefinition(
 
     public <T> T get(GroupOption<T> option) {
         return options.get(option);
+    }
+
+    /** Whether it keeps order per key, and gives a key's next job to any free worker. */
+    @Internal
+    public boolean usesAnyFreeWorker() {
+        return type == SubscriptionType.KEY_SHARED && get(GroupOption.AFFINITY) == KeyAffinity.NONE;
     }
 
     public RetryPolicy retry() {
