@@ -70,6 +70,7 @@ class BenchCommandIT {
         "durable --subscribers 2 --backlog, 200",
         "durable --subscribers 3 --own-topics --mqtt 3, 100",
         "stream --topic-prefix s/ --type key_shared --keys 16 --backlog, 100",
+        "stream --topic-prefix s/ --type key_shared --keys 16 --backlog --arrivals sequential, 100",
         "stream --topic-prefix s/ --share explicit --settle explicit --receive-maximum 2, 100"
     })
     void accountsForEveryMessageAndLeavesNoSession(String scenario, long deliveries) {
@@ -196,6 +197,8 @@ class BenchCommandIT {
         "conn --html /, --html",
         "conn --pid 0, no process",
         "stream --keys 8, declare it as a durable group",
+        "stream --arrivals sequential, needs --messages",
+        "stream --arrivals late, --arrivals must be",
         "keyed --qos 0, needs --qos 1"
     })
     void refusesBadOptions(String arguments, String message) {

@@ -3,6 +3,7 @@ package io.rotamq.tools.bench;
 import io.rotamq.tools.bench.load.ClientSettings;
 import io.rotamq.tools.bench.load.MessageRun;
 import io.rotamq.tools.bench.load.RunListener;
+import io.rotamq.tools.bench.load.Traffic;
 import io.rotamq.tools.bench.load.Workload;
 import io.rotamq.tools.bench.report.Result;
 import io.rotamq.tools.client.Endpoint;
@@ -104,7 +105,11 @@ abstract class MessageScenario extends Scenario {
 
     final Workload combine(
             Workload.Publishers from, List<Workload.Group> to, Workload.Subscribers behaviour) {
-        return new Workload(from, to, behaviour, traffic.traffic());
+        return new Workload(from, to, behaviour, traffic());
+    }
+
+    final Traffic traffic() {
+        return traffic.traffic();
     }
 
     final String prefix() {

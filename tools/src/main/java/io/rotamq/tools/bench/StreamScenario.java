@@ -1,5 +1,6 @@
 package io.rotamq.tools.bench;
 
+import io.rotamq.tools.bench.load.Arrivals;
 import io.rotamq.tools.bench.load.Workload;
 import io.rotamq.tools.client.OptionValues;
 import java.time.Duration;
@@ -37,6 +38,14 @@ final class StreamScenario extends GroupScenario {
                             + " key); needs MQTT 5.")
     private boolean numbered;
 
+    @Option(
+            names = "--arrivals",
+            paramLabel = "HOW",
+            description =
+                    "interleaved (default): a publisher uses its keys in turn; or sequential: it"
+                            + " sends all --messages of one key before the next.")
+    private String arrivals = "interleaved";
+
     StreamScenario() {
         super(0);
     }
@@ -55,9 +64,23 @@ final class StreamScenario extends GroupScenario {
                 how.matches("puback|explicit"),
                 "--settle must be puback or explicit, not '" + settle + "'");
         return combine(
-                        keyedTopics(keys),
+                        keyedTopics(keys).arriving(arrivals()),
                         shareGroups(!name.equals("shared")),
                         behaviour(persistent, Duration.ZERO, name).settling(how.equals("explicit")))
                 .numbered(numbered);
+    }
+
+    private Arrivals arrivals() {
+        return switch (arrivals.strip().toLowerCase(Locale.ROOT)) {
+            case "interleaved" -> new Arrivals.Interleaved();
+            case "sequential" -> {
+                long messages = traffic().messages();
+                OptionValues.require(messages > 0, "--arrivals sequential needs --messages");
+                yield new Arrivals.Sequential(Math.ceilDiv(messages, publishers()));
+            }
+            default ->
+                    throw new IllegalArgumentException(
+                            "--arrivals must be interleaved or sequential, not '" + arrivals + "'");
+        };
     }
 }

@@ -6,7 +6,7 @@ import java.util.BitSet;
 /** Detects one group's missing, duplicate and reordered messages. All members share one loop. */
 final class GroupTracker {
     private final int runId;
-    private final int topicsEach;
+    private final Workload.Publishers publishers;
     private final Counters counters;
     private final BitSet[] seen;
 
@@ -23,7 +23,8 @@ final class GroupTracker {
     GroupTracker(
             int runId, Workload.Publishers publishers, Workload.Group group, Counters counters) {
         this.runId = runId;
-        this.topicsEach = publishers.topicsEach();
+        this.publishers = publishers;
+        int topicsEach = publishers.topicsEach();
         this.counters = counters;
         seen = new BitSet[publishers.count()];
         Arrays.setAll(seen, _ -> new BitSet());
@@ -45,7 +46,7 @@ final class GroupTracker {
         seen[publisher].set(sequence);
         counters.delivered++;
         int[] byKey = highest[highest.length == 1 ? 0 : member];
-        int key = publisher * topicsEach + sequence % topicsEach;
+        int key = publishers.keyOf(publisher, sequence);
         if (completedAt.length > 0) {
             overlapping += completedAt[key] != 0 && sentAt - completedAt[key] < 0 ? 1 : 0;
             completedAt[key] = now;

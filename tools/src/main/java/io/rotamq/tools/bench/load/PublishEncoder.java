@@ -64,7 +64,7 @@ final class PublishEncoder {
             out.writeByte(propertyBytes);
         }
         if (mqtt5 && propertyBytes > 0) {
-            int number = sequence / publishers.topicsEach();
+            int number = publishers.arrivals().numberInTopic(sequence, publishers.topicsEach());
             writeProperty(out, names[0], runId + number);
             writeProperty(out, names[1], runId);
             writeProperty(out, names[2], number);

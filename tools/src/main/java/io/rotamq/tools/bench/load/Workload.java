@@ -40,20 +40,39 @@ public record Workload(
     }
 
     /**
-     * Publishers, spread over the nodes. Each sends to its topics in turn, so a sequence number
-     * identifies the topic.
+     * Publishers, spread over the nodes.
      *
      * @param topicsEach topics per publisher
      * @param ownTopics whether each topic has one publisher; otherwise all use the same topics
      */
     public record Publishers(
-            List<Endpoint> nodes, int count, String prefix, int topicsEach, boolean ownTopics) {
+            List<Endpoint> nodes,
+            int count,
+            String prefix,
+            int topicsEach,
+            boolean ownTopics,
+            Arrivals arrivals) {
+        public Publishers(
+                List<Endpoint> nodes, int count, String prefix, int topicsEach, boolean ownTopics) {
+            this(nodes, count, prefix, topicsEach, ownTopics, new Arrivals.Interleaved());
+        }
+
+        /** The same with other arrivals. */
+        public Publishers arriving(Arrivals next) {
+            return new Publishers(nodes, count, prefix, topicsEach, ownTopics, next);
+        }
+
+        /** Numbers the pairs of publisher and topic, within which the order is checked. */
+        int keyOf(int publisher, int sequence) {
+            return publisher * topicsEach + arrivals.topic(publisher, sequence, topicsEach);
+        }
+
         int topics() {
             return ownTopics ? count * topicsEach : topicsEach;
         }
 
         int topicOf(int publisher, int sequence) {
-            int turn = sequence % topicsEach;
+            int turn = arrivals.topic(publisher, sequence, topicsEach);
             return ownTopics ? publisher * topicsEach + turn : (publisher + turn) % topicsEach;
         }
     }
