@@ -101,13 +101,21 @@ final class Subscription {
             Packets.properties(connect).add(new UserProperty(Progress.PROPERTY, name));
         }
         if (source.isShared()) {
-            String running = Integer.toString(settings.jobs().running());
-            Packets.properties(connect).add(new UserProperty("rotamq-concurrency", running));
+            stateCapacity(Packets.properties(connect), settings.jobs());
         }
         if (endpoint.password() != null) {
             LoginRenewal.offer(connect);
         }
         return connect;
+    }
+
+    private static void stateCapacity(MqttProperties connect, WorkSettings.Jobs jobs) {
+        connect.add(new UserProperty("rotamq-concurrency", Integer.toString(jobs.running())));
+        if (jobs.requestedPrefetch() > 0) {
+            connect.add(
+                    new UserProperty(
+                            "rotamq-prefetch", Integer.toString(jobs.requestedPrefetch())));
+        }
     }
 
     /** Subscribes to the group that the broker has found, or returns why it has found none. */

@@ -49,7 +49,9 @@ final class WorkOptions {
     @Option(
             names = "--prefetch",
             paramLabel = "N",
-            description = "Further jobs to hold ready (default: as many as can run at once).")
+            description =
+                    "Further jobs to hold ready (default: as many as can run at once; in a group"
+                            + " with affinity none, 0 unless they run in batches).")
     private @Nullable Integer prefetch;
 
     @Option(
@@ -166,7 +168,7 @@ final class WorkOptions {
                         running,
                         batch,
                         prefetch == null
-                                ? running * Math.max(1, batch)
+                                ? null
                                 : OptionValues.within("--prefetch", prefetch, 0, MAX_JOBS),
                         order,
                         OptionValues.time("--timeout", timeout),

@@ -81,6 +81,7 @@ record WorkSettings(Source source, Choice choice, Client client, Jobs jobs, Dura
 
     /**
      * @param batch the most jobs in one run; 0 if the handler takes single jobs
+     * @param prefetch null unless the user has chosen it
      * @param order null for what the group keeps in order
      * @param timeout zero for none
      * @param maxAttempts for jobs that the runner retries itself; 0 for no limit
@@ -88,14 +89,25 @@ record WorkSettings(Source source, Choice choice, Client client, Jobs jobs, Dura
     record Jobs(
             int concurrency,
             int batch,
-            int prefetch,
+            @Nullable Integer prefetch,
             @Nullable Order order,
             Duration timeout,
             int maxAttempts,
             Reply reply) {
         /** The most jobs that the runner holds. */
         int window() {
-            return Math.min(running() + prefetch, 65_535);
+            return Math.min(running() + (prefetch == null ? running() : prefetch), 65_535);
+        }
+
+        /**
+         * The further jobs that it asks for even where a group would rather give them to a free
+         * worker. A batch fills while the one before it runs, and would otherwise stay half empty.
+         */
+        int requestedPrefetch() {
+            if (prefetch != null) {
+                return prefetch;
+            }
+            return batches() ? running() : 0;
         }
 
         /** The most jobs that it runs at once. */

@@ -25,6 +25,7 @@ import io.rotamq.core.route.Routes;
 import io.rotamq.core.session.AckHandler;
 import io.rotamq.core.session.ClientLimits;
 import io.rotamq.core.stream.progress.PartitionProgress;
+import io.rotamq.core.workload.WorkerCapacity;
 import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ConnectProperties;
@@ -435,7 +436,7 @@ public final class ConnectHandler {
                         requested.receiveMaximum(),
                         requested.maximumPacketSize(),
                         connect.version().isV5(),
-                        ConnectPolicy.concurrency(connect),
+                        WorkerCapacity.stated(requested.userProperties()),
                         PartitionProgress.requested(requested.userProperties())),
                 policy.keepAlive(connect));
     }

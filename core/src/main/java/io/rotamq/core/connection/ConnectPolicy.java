@@ -190,17 +190,6 @@ final class ConnectPolicy {
         return connect.properties().userProperties().contains(EXPLICIT);
     }
 
-    /** How many jobs a worker says it can run at once; 0 without a valid number. */
-    static int concurrency(Connect connect) {
-        for (UserProperty property : connect.properties().userProperties()) {
-            String value = property.value().strip();
-            if (property.name().equals("rotamq-concurrency") && value.matches("[0-9]{1,9}")) {
-                return Integer.parseInt(value);
-            }
-        }
-        return 0;
-    }
-
     private Details features(Connect connect, Session session) {
         if (connect.properties().userProperties().isEmpty()) {
             return FEATURES;

@@ -4,6 +4,7 @@ import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings.Settle;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.workload.WorkerCapacity;
 
 /**
  * The options of a durable group that its members' connections apply.
@@ -13,8 +14,7 @@ import io.rotamq.core.stream.model.SubscriptionType;
  * @param explicit whether every member must settle explicitly
  * @param ordered whether a member's keys or partitions move only when it is gone
  * @param sequential whether a member must get the jobs of a partition in their order
- * @param prefetch whether a member may hold jobs that it cannot start yet. Under {@code
- *     max-running} they would take the places of jobs that another member could run.
+ * @param prefetch when a member may hold jobs that it cannot start yet
  */
 public record JobRules(
         long streamId,
@@ -23,9 +23,33 @@ public record JobRules(
         boolean explicit,
         boolean ordered,
         boolean sequential,
-        boolean prefetch) {
+        Prefetch prefetch) {
 
-    public static final JobRules NONE = new JobRules(0, 0, 0, false, false, false, true);
+    public static final JobRules NONE = new JobRules(0, 0, 0, false, false, false, Prefetch.ALWAYS);
+
+    /** Applies only to a member that has stated its concurrency. */
+    public enum Prefetch {
+        ALWAYS,
+        /** Under {@code affinity: none}, such a job waits although another member may be free. */
+        ON_REQUEST,
+        /** Under {@code max-running}, it takes the place of a job that another member could run. */
+        NEVER;
+
+        private static Prefetch of(SubscriptionDefinition subscription) {
+            if (subscription.get(GroupOption.MAX_RUNNING) > 0) {
+                return NEVER;
+            }
+            return subscription.usesAnyFreeWorker() ? ON_REQUEST : ALWAYS;
+        }
+
+        /** The most jobs that such a member may hold. */
+        public int limit(WorkerCapacity stated) {
+            if (this == ALWAYS || stated.concurrency() == 0) {
+                return Integer.MAX_VALUE;
+            }
+            return stated.concurrency() + (this == ON_REQUEST ? stated.prefetch() : 0);
+        }
+    }
 
     public static JobRules of(long streamId, SubscriptionDefinition subscription) {
         return new JobRules(
@@ -36,6 +60,6 @@ public record JobRules(
                 subscription.type() != SubscriptionType.SHARED,
                 subscription.type() == SubscriptionType.FAILOVER
                         || subscription.type() == SubscriptionType.EXCLUSIVE,
-                subscription.get(GroupOption.MAX_RUNNING) == 0);
+                Prefetch.of(subscription));
     }
 }

@@ -1,6 +1,7 @@
 package io.rotamq.core.session;
 
 import io.rotamq.core.strategy.ConnectionDetails;
+import io.rotamq.core.workload.WorkerCapacity;
 import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +11,7 @@ public record ClientLimits(
         int receiveMaximum,
         long maximumPacketSize,
         boolean mqtt5,
-        int concurrency,
+        WorkerCapacity capacity,
         @Nullable String checkpointName) {
     ConnectionDetails of(String remoteAddress, int window) {
         return new ConnectionDetails(
@@ -19,7 +20,7 @@ public record ClientLimits(
                 maximumPacketSize,
                 receiveMaximum,
                 mqtt5,
-                concurrency,
+                capacity,
                 checkpointName);
     }
 }

@@ -1,5 +1,6 @@
 package io.rotamq.core.strategy;
 
+import io.rotamq.core.workload.WorkerCapacity;
 import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param maximumPacketSize the client's Maximum Packet Size, in bytes
  * @param receiveMaximum the client's own limit, up to which the window may be widened
  * @param mqtt5 whether deliveries can carry properties; false if that is not known
- * @param concurrency how many jobs the client says it can run at once; 0 if it does not say
+ * @param capacity how many jobs the client says it can take
  * @param checkpointName null unless the client has asked for the progress of its durable groups
  */
 @Internal
@@ -21,7 +22,7 @@ public record ConnectionDetails(
         long maximumPacketSize,
         int receiveMaximum,
         boolean mqtt5,
-        int concurrency,
+        WorkerCapacity capacity,
         @Nullable String checkpointName) {
 
     /** For a client that does not limit the size of packets. */
@@ -31,7 +32,14 @@ public record ConnectionDetails(
 
     /** For a window that cannot be widened. */
     public ConnectionDetails(String remoteAddress, int window, long maximumPacketSize) {
-        this(remoteAddress, window, maximumPacketSize, window, false, 0, null);
+        this(
+                remoteAddress,
+                window,
+                maximumPacketSize,
+                window,
+                false,
+                WorkerCapacity.UNSTATED,
+                null);
     }
 
     /** With a window of at least that size, as far as the client allows. */
@@ -42,12 +50,12 @@ public record ConnectionDetails(
                 maximumPacketSize,
                 receiveMaximum,
                 mqtt5,
-                concurrency,
+                capacity,
                 checkpointName);
     }
 
     public ConnectionDetails withCheckpointName(String name) {
         return new ConnectionDetails(
-                remoteAddress, window, maximumPacketSize, receiveMaximum, mqtt5, concurrency, name);
+                remoteAddress, window, maximumPacketSize, receiveMaximum, mqtt5, capacity, name);
     }
 }

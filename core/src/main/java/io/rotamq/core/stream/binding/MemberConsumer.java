@@ -75,9 +75,7 @@ public final class MemberConsumer implements StreamConsumer, JobHost {
         }
         JobRules now = rules();
         int limit = now.maxInflight() == 0 ? sessionLimit : now.maxInflight();
-        if (!now.prefetch() && connection.concurrency() > 0) {
-            limit = Math.min(limit, connection.concurrency());
-        }
+        limit = Math.min(limit, now.prefetch().limit(connection.capacity()));
         return Math.min(limit, connection.receiveMaximum());
     }
 
