@@ -102,7 +102,9 @@ serviceMonitor:
   enabled: false
   labels: {}
 
-# A pool of `rotamq work`. Create its group first, with `rotamq groups create`.
+# A pool of `rotamq work`. Create its group first, in `apply.file` or with a command such as
+# `rotamq groups create billing 'orders/#' --key topic-level:2 --affinity none`. With that affinity,
+# a key's next job goes to whichever pod is free.
 workers:
   enabled: false
   # The group, such as $share/billing/orders/#.

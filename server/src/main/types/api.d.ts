@@ -449,6 +449,7 @@ declare namespace Api {
   interface GroupChoice {
     group: string;
     strategy: string;
+    affinity?: string;
     "strategy-origin"?: string | null;
     text: string;
     delivery?: Delivery;

@@ -84,6 +84,7 @@ components:
       properties:
         group: {type: string}
         strategy: {type: string, description: Or the type of a durable group.}
+        affinity: {type: string, enum: [hash, none], description: "Of a durable key_shared group. Under none, any free worker gets the message."}
         strategy-origin: {type: [string, "null"], description: "Why a plain group has it: a worker's choice, a rule or the default."}
         outcome: {type: string, enum: [chosen, random, waits, dropped]}
         chosen: {type: string, description: The worker that would get the message or be waited for.}

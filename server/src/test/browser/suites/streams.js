@@ -144,7 +144,9 @@ test("creates a durable group and its stream in one form, keeps the input after 
   const dialog = page.getByRole("dialog");
   await field("Share name").fill("pool");
   await field("Topic filter").fill("renders/#/x");
+  assert.ok(await field("Affinity").isHidden());
   await field("Keep order by").fill("json:scene.id");
+  assert.equal(await field("Affinity").inputValue(), "none");
   await checkLayout("create-group");
   await button("Create durable group", dialog).click();
   await see("renders/#/x", dialog.locator(".notice.bad"));
@@ -168,6 +170,7 @@ test("creates a durable group and its stream in one form, keeps the input after 
     property(label),
   );
   assert.deepEqual(await Promise.all(shown), ["key_shared", "json:scene.id", "3", "100/s", "8", "redeliver"]);
+  assert.equal(await property("Affinity"), "none");
   assert.equal(await property("Jobs per worker"), "the broker's default");
   await checkLayout("pool-options");
   assert.equal((await api("GET", "/group?share=pool")).settings["retry-for"], "0s");
@@ -178,6 +181,20 @@ test("creates a durable group and its stream in one form, keeps the input after 
   await confirm("Delete group");
   await api("DELETE", "/streams/pool-rejected");
   assert.equal((await api("GET", "/streams?search=pool")).total, 0);
+});
+
+test("proposes an affinity only for a group that keeps order per key", async () => {
+  const choices = {
+    keyless: {},
+    standby: { "Keep order by": "topic", Type: "failover" },
+    hashed: { "Keep order by": "topic", Affinity: "hash" },
+  };
+  for (const [share, options] of Object.entries(choices)) {
+    await open("groups");
+    await confirm("Create durable group", { "Share name": share, "Topic filter": `${share}/#`, ...options });
+    assert.equal((await api("GET", `/group?share=${share}`)).settings.affinity, "hash");
+    await api("DELETE", `/group?share=${share}`);
+  }
 });
 
 test("changes a group's key and filter, and says what the change waits for", async () => {

@@ -60,12 +60,20 @@ function pauseButton(group, page) {
   });
 }
 
+function affinityOption() {
+  return {
+    ...subscriptionOptions().affinity,
+    hint: "none: a key's next job goes to any free worker. hash: always to the same one, which may keep state per key.",
+  };
+}
+
 /** @param {Api.Group} group @param {Page} page */
 function makeDurableButton(group, page) {
   /** @type {Options} */
   const options = {
     stream: { label: "Stream", hint: "Empty: the one that covers the filter, or a new one." },
     type: { label: "Type", hint: "automatic keeps the order that the group has now.", choices: ["", ...DURABLE_TYPES] },
+    affinity: { ...affinityOption(), choices: ["", "hash", "none"] },
     partitions: { label: "Partitions", hint: "Of a new stream." },
     key: { label: "Key", hint: "Of a new stream: client-id, topic, topic-level:N, user-property:NAME or json:FIELD." },
     ...streamOptions(({ section, type }) => section === "retention" && type !== "flag"),
@@ -135,6 +143,7 @@ export function createGroupButton(filter = "") {
       label: "Keep order by",
       hint: "topic, topic-level:N, client-id, user-property:NAME or json:FIELD. Empty: jobs run in any order.",
     },
+    affinity: { ...affinityOption(), value: "none", needs: "key" },
     keep: { label: "Keep finished jobs for", hint: "For replays, such as 7d. Empty: none are kept." },
     "retry-for": {
       label: "Retry a failing job for",
@@ -145,6 +154,7 @@ export function createGroupButton(filter = "") {
   const others = subscriptionOptions();
   delete others["retry-for"];
   delete others.keep;
+  delete others.affinity;
   // Left empty, so that the broker can tell whether the user has asked for a number of attempts.
   others["max-attempts"] = { ...others["max-attempts"], value: "" };
   /** @type {Options} */
@@ -168,7 +178,9 @@ export function createGroupButton(filter = "") {
       h("details", h("summary", "Repeats and sequence numbers"), optionFields(gate, defaults)),
     ],
     async run(values) {
-      const body = changedOptions(options, { ...defaults, filter: "" }, values);
+      const body = changedOptions(options, { ...defaults, filter: "", affinity: "hash" }, values);
+      // The form proposes an affinity, which only key_shared has.
+      if (!body.key || (body.type ?? "key_shared") !== "key_shared") delete body.affinity;
       /** @type {{ created: boolean, subscription: Api.GroupId }} */
       const { created, subscription } = await change("POST", "/groups", { query: { defaults: "recommended" }, body });
       navigate("group", groupId(subscription));

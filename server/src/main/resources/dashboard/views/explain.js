@@ -94,10 +94,10 @@ function deliveryDetails({ text, subscriptions }) {
 }
 
 /** @param {Api.GroupChoice} choice */
-function groupChoice({ group, strategy, "strategy-origin": origin, text, candidates, delivery }) {
+function groupChoice({ group, strategy, affinity, "strategy-origin": origin, text, candidates, delivery }) {
   return card(
     `Group ${group}`,
-    h("p.padded.tags", badge(strategy), text),
+    h("p.padded.tags", badge(strategy), affinity && badge(`affinity ${affinity}`), text),
     origin && h("p.padded", `Type: ${origin}`),
     candidates.length > 0 &&
       table(candidates, (row) => row.client, {

@@ -51,7 +51,8 @@ final class PoolCommands {
     @Command(
             name = "create",
             headerHeading =
-                    "Example:%n  rotamq groups create billing 'orders/#' --key topic-level:2%n%n",
+                    "Example:%n  rotamq groups create billing 'orders/#' --key topic-level:2"
+                            + " --affinity none%n%n",
             customSynopsis = "rotamq groups create NAME FILTER [--key KEY] [OPTIONS]",
             description = {
                 "Creates a durable group, which collects jobs also while no worker runs, and its"
@@ -109,7 +110,7 @@ final class PoolCommands {
                             OptionFlags.add(
                                     new Create(context), GroupOption.ALL, GroupOptions.POOL));
             return new OptionSections()
-                    .section("Order", "--key", "--type")
+                    .section("Order", "--key", "--affinity", "--type")
                     .section("Failing jobs", "--retry-for", "--max-attempts", "--ack-timeout")
                     .section("Pace", "--max-rate", "--max-running")
                     .section("Replays", "--keep")
@@ -172,6 +173,11 @@ final class PoolCommands {
                                             : "existing",
                                     answer.at("/stream/name").asString("")));
             PoolText.sentences(answer).forEach(this::printLine);
+            if (PoolText.hashesKeys(answer) && !OptionFlags.given(spec).containsKey("affinity")) {
+                printLine(
+                        "Each key stays with one worker. To let any free worker take its next job,"
+                                + " set --affinity none.");
+            }
             printLine("");
             printLine("Start its workers with:");
             printLine(
@@ -219,6 +225,14 @@ final class PoolCommands {
         private @Nullable String type;
 
         @Option(
+                names = "--affinity",
+                paramLabel = "NAME",
+                description =
+                        "Of key_shared: none gives a key's next job to any free worker (default:"
+                                + " hash).")
+        private @Nullable String affinity;
+
+        @Option(
                 names = "--max-age",
                 paramLabel = "TIME",
                 description = "A new stream removes older messages.")
@@ -243,6 +257,7 @@ final class PoolCommands {
             body.put("partitions", partitions);
             body.put("key", key);
             body.put("type", type);
+            body.put("affinity", affinity);
             body.put("retention.max-age", maxAge);
             body.put("retention.max-bytes", maxBytes);
             body.put("dry-run", dryRun ? "true" : null);

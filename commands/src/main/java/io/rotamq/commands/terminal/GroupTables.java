@@ -153,7 +153,11 @@ public final class GroupTables {
                         ? PoolText.order(text(group, "strategy"), text(options, "key"))
                         : "";
         out.println();
-        Stream.of(order, text(group, "retries"), PoolText.pace(options))
+        Stream.of(
+                        order,
+                        PoolText.affinity(text(group, "strategy"), options),
+                        text(group, "retries"),
+                        PoolText.pace(options))
                 .filter(sentence -> !sentence.isEmpty())
                 .forEach(sentence -> out.println(Table.escapeControls(sentence)));
     }

@@ -16,6 +16,7 @@ public final class PoolText {
         JsonNode stream = answer.path("stream");
         List<String> lines = new ArrayList<>();
         lines.add(order(text(group, "type"), text(stream, "key")));
+        lines.add(affinity(text(group, "type"), group));
         lines.add(text(answer, "retries"));
         lines.add(pace(group));
         lines.add(retention(stream));
@@ -62,6 +63,19 @@ public final class PoolText {
             case "exclusive" -> "One worker gets all jobs, in order; a second one is refused.";
             default -> "Any worker may get any job, so the jobs keep no order.";
         };
+    }
+
+    /** Empty for the default. */
+    static String affinity(String type, JsonNode options) {
+        return type.equals("key_shared") && text(options, "affinity").equals("none")
+                ? "A key's next job goes to any free worker."
+                : "";
+    }
+
+    /** Whether the group of that answer could have {@code --affinity none}, and has not. */
+    public static boolean hashesKeys(JsonNode answer) {
+        JsonNode group = answer.path("subscription");
+        return text(group, "type").equals("key_shared") && text(group, "affinity").equals("hash");
     }
 
     /** Empty without limits. */

@@ -70,6 +70,7 @@ public final class GroupExplainer {
         return new GroupExplanation(
                 group.toString(),
                 TraceEvent.label(choice.strategy()),
+                null,
                 group.members().originOf(GroupOption.STRATEGY),
                 decision,
                 group.pending(),
@@ -105,13 +106,18 @@ public final class GroupExplainer {
             List<DispatchPreview> previews) {
         String name = subscription.group().toString();
         String type = subscription.type().label();
+        String affinity =
+                subscription.type() == SubscriptionType.KEY_SHARED
+                        ? TraceEvent.label(subscription.get(GroupOption.AFFINITY))
+                        : null;
         DispatchPreview preview =
                 previews.stream()
                         .filter(each -> each.subscription().id() == subscription.id())
                         .findFirst()
                         .orElse(null);
         if (preview == null) {
-            return new GroupExplanation(name, type, null, ELSEWHERE, 0, null, 0, List.of());
+            return new GroupExplanation(
+                    name, type, affinity, null, ELSEWHERE, 0, null, 0, List.of());
         }
         List<MemberStatus> members =
                 preview.consumers().stream().map(GroupExplainer::consumer).toList();
@@ -119,6 +125,7 @@ public final class GroupExplainer {
         return new GroupExplanation(
                 name,
                 type,
+                affinity,
                 null,
                 decision,
                 preview.lag(),
@@ -134,6 +141,10 @@ public final class GroupExplainer {
         if (subscription.paused()) {
             return PAUSED;
         }
+        if (subscription.usesAnyFreeWorker()
+                && preview.consumers().stream().anyMatch(DispatchPreview.Entry::acceptsKey)) {
+            return decideWithoutAffinity(next, preview.blocked());
+        }
         if (next == null) {
             boolean skipped =
                     keyed
@@ -148,6 +159,17 @@ public final class GroupExplainer {
         }
         return preview.blocked()
                 ? blocked(next.clientId(), keyed)
+                : new Decision(Outcome.CHOSEN, next.clientId(), null);
+    }
+
+    /** A message that waits does so for no worker in particular. */
+    private static Decision decideWithoutAffinity(
+            DispatchPreview.@Nullable Entry next, boolean blocked) {
+        if (next == null || !next.hasCredit()) {
+            return new Decision(Outcome.WAITS, null, "workers_busy");
+        }
+        return blocked
+                ? new Decision(Outcome.WAITS, null, "key_in_flight")
                 : new Decision(Outcome.CHOSEN, next.clientId(), null);
     }
 

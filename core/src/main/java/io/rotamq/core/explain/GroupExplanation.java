@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
  * What one group would do with a message.
  *
  * @param strategy the strategy, or the type of a durable subscription
+ * @param affinity null unless it is a durable {@code key_shared} group
  * @param origin why a plain group has that strategy
  * @param backlog messages queued on this node, or the lag of the partition
  * @param placement null unless the group orders by key or is served from a stream
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 public record GroupExplanation(
         String group,
         String strategy,
+        @Nullable String affinity,
         @Nullable String origin,
         Decision decision,
         long backlog,

@@ -13,6 +13,7 @@ import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -46,6 +47,18 @@ class NewerOptionsTest {
         MIXED.check(without, with);
     }
 
+    @Test
+    void aClusterRefusesAnAffinityWhileANodeOfThePreviousReleaseIsRegistered() {
+        StreamCluster cluster = new StreamCluster();
+        GroupOptions none = GroupOptions.DEFAULTS.with(GroupOption.AFFINITY, KeyAffinity.NONE);
+        cluster.declare(SubscriptionType.KEY_SHARED, 1);
+        cluster.instances.get("n3").registry.registerOlderNode(4);
+        cluster.pass(500);
+
+        assertThatThrownBy(() -> cluster.declare(SubscriptionType.KEY_SHARED, 1, none))
+                .hasMessageContaining("affinity needs a newer RotaMQ on every node; upgrade");
+    }
+
     private static Catalog catalog(GroupOptions options) {
         return new Catalog(List.of())
                 .with(
@@ -53,6 +66,6 @@ class NewerOptionsTest {
                                 1,
                                 Retention.FOREVER,
                                 StreamWorld.subscription(
-                                        "billing", SubscriptionType.SHARED, options)));
+                                        "billing", SubscriptionType.KEY_SHARED, options)));
     }
 }

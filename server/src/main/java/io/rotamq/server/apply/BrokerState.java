@@ -132,6 +132,7 @@ public final class BrokerState {
                 StreamOptions.subscription(
                                 StreamOptions.describe(old.subscription()),
                                 fields(change, Stream.of("filter", DeclaredGroup.TYPE)))
+                        .withoutUnusedAffinity()
                         .withPaused(old.subscription().paused());
         String name = reserved.path("name").asString();
         // It gets the retention of the former stream when the change ends.

@@ -129,6 +129,8 @@ final class GroupPlanner {
         request.put(StreamOption.KEY.key(), StreamOptions.describe(stream.key()));
         request.putAll(wanted.ofRule());
         request.putAll(query(wanted.group()));
+        // An earlier release would refuse the field, and no plain group has an affinity.
+        request.remove(GroupOption.AFFINITY.key(), "hash");
         if (wanted.start() != null && !isPlain(wanted.group())) {
             request.put("start", wanted.start());
             shown.put("start", wanted.start());

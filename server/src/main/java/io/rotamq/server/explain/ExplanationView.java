@@ -185,6 +185,7 @@ final class ExplanationView {
                         .createObjectNode()
                         .put("group", group.group())
                         .put("strategy", group.strategy())
+                        .put("affinity", group.affinity())
                         .put("strategy-origin", group.origin())
                         .put("outcome", TraceEvent.label(decision.outcome()))
                         .put("chosen", decision.client())
@@ -203,7 +204,7 @@ final class ExplanationView {
         if (delivery != null) {
             json.set("delivery", delivery(delivery));
         }
-        return Views.object(json.put("text", text(decision) + jobsHint(group)));
+        return Views.object(json.put("text", text(group) + jobsHint(group)));
     }
 
     /** A failing job may hold its key for a day, which "unacknowledged" alone does not suggest. */
@@ -216,9 +217,19 @@ final class ExplanationView {
                 : "";
     }
 
-    private static String text(Decision decision) {
+    private static String text(GroupExplanation group) {
+        Decision decision = group.decision();
+        boolean anyWorker = "none".equals(group.affinity());
+        if (anyWorker && "key_in_flight".equals(decision.reason())) {
+            return "it would go to any free worker, but an earlier message of its key is"
+                    + " unacknowledged";
+        }
         return switch (decision.outcome()) {
-            case CHOSEN -> decision.client() + " would get it";
+            case CHOSEN ->
+                    anyWorker
+                            ? "any free worker would get it; at present that is "
+                                    + decision.client()
+                            : decision.client() + " would get it";
             case RANDOM -> "an eligible worker would be chosen at random";
             case DROPPED -> "it would be dropped (" + decision.reason() + ")";
             case WAITS ->
@@ -232,6 +243,7 @@ final class ExplanationView {
     private static String waitReason(String reason) {
         return switch (reason) {
             case "owner_full" -> "that worker is full, and no other may take it";
+            case "workers_busy" -> "any free worker would get it, but all are busy";
             case "no_member" -> "no worker can take it now";
             case "key_in_flight" -> "an earlier message of its key is unacknowledged";
             case "backlog" -> "earlier messages come first";

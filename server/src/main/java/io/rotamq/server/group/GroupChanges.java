@@ -72,6 +72,10 @@ record GroupChanges(GroupDirectory groups) {
                 copyAdmission(name, redefinition.name());
             }
             warnings.addAll(redefinition.begin());
+            Map<String, String> later = redefinition.laterOptions();
+            if (!later.isEmpty()) {
+                warnings.addAll(new MoveRetry(groups).write(name, now -> setDurable(now, later)));
+            }
             return warnings;
         } catch (StreamException e) {
             throw Refusals.of(e);

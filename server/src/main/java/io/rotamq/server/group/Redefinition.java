@@ -5,6 +5,7 @@ import io.rotamq.api.BlockingCall;
 import io.rotamq.api.Refusals;
 import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.KeyAffinity;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.change.NewDefinition;
 import io.rotamq.core.stream.model.Catalog;
@@ -47,6 +48,8 @@ final class Redefinition {
     private final NewDefinition present;
     private final NewDefinition wanted;
 
+    private final Map<String, String> laterOptions = new LinkedHashMap<>();
+
     /** Whether the old stream goes on capturing. */
     private boolean stays;
 
@@ -61,7 +64,34 @@ final class Redefinition {
         wanted = read(options);
         if (isChange()) {
             check();
+            takeAffinity(options);
         }
+    }
+
+    /** A group that becomes key_shared by the change can have an affinity only after its start. */
+    private void takeAffinity(Map<String, String> options) throws StreamException {
+        String key = GroupOption.AFFINITY.key();
+        String text = options.get(key);
+        if (text == null
+                || SubscriptionPatch.apply(group, stream, Map.of(key, text))
+                                .get(GroupOption.AFFINITY)
+                        != KeyAffinity.NONE) {
+            return;
+        }
+        if (wanted.type() != SubscriptionType.KEY_SHARED) {
+            throw StreamException.invalid(wanted.type().refusalOfAffinity());
+        }
+        if (group.type() != SubscriptionType.KEY_SHARED) {
+            if (!streams.allNodesHave(GroupOption.AFFINITY.featureLevel())) {
+                throw StreamException.conflict(key + " needs a newer RotaMQ on every node");
+            }
+            laterOptions.put(key, options.remove(key));
+        }
+    }
+
+    /** What is left to set after {@link #begin}. */
+    Map<String, String> laterOptions() {
+        return laterOptions;
     }
 
     private NewDefinition read(Map<String, String> options) throws ApiException, StreamException {

@@ -39,7 +39,7 @@ class DeclaredOptionsIT {
         String yaml =
                 """
                 sharing.rules: [{share: plain, %s}]
-                streams: [{name: s, topics: [a], subscriptions: [{share: durable, filter: a, %s}]}]
+                streams: [{name: s, topics: [a], subscriptions: [{share: durable, filter: a, type: key_shared, %s}]}]
                 """
                         .formatted(yaml(OF_PLAIN_GROUPS), yaml(GroupOption.OF_SUBSCRIPTIONS));
         Path file = Files.writeString(directory.resolve("rotamq.yaml"), yaml);
@@ -57,7 +57,7 @@ class DeclaredOptionsIT {
             api.call(
                     "POST",
                     "/streams",
-                    "{'name':'s','topics':['a'],'subscriptions':[{'share':'durable','filter':'a'}]}");
+                    "{'name':'s','topics':['a'],'subscriptions':[{'share':'durable','filter':'a','type':'key_shared'}]}");
 
             set(api, "plain", OF_PLAIN_GROUPS);
             set(api, "durable", GroupOption.OF_SUBSCRIPTIONS);

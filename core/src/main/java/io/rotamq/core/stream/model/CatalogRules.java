@@ -1,5 +1,7 @@
 package io.rotamq.core.stream.model;
 
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.KeyAffinity;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -113,6 +115,12 @@ final class CatalogRules {
                             + " would miss messages: its filter must lie within one of the stream's"
                             + " topics "
                             + stream.topics());
+        }
+        // A group that is becoming key_shared may have it already, for its later jobs.
+        if (subscription.get(GroupOption.AFFINITY) == KeyAffinity.NONE
+                && !subscription.usesAnyFreeWorker()
+                && !subscription.changed().usesAnyFreeWorker()) {
+            throw invalid(stream, group + ": " + subscription.type().refusalOfAffinity());
         }
         TopicName deadLetters = subscription.retry().deadLetterTopic();
 

@@ -167,6 +167,14 @@ public record SubscriptionDefinition(
         return type == SubscriptionType.KEY_SHARED && get(GroupOption.AFFINITY) == KeyAffinity.NONE;
     }
 
+    /** After a change of its type: only {@code key_shared} has an affinity. */
+    @Internal
+    public SubscriptionDefinition withoutUnusedAffinity() {
+        return type == SubscriptionType.KEY_SHARED
+                ? this
+                : withOptions(options.with(GroupOption.AFFINITY, KeyAffinity.HASH));
+    }
+
     public RetryPolicy retry() {
         return options.retry();
     }
@@ -286,17 +294,18 @@ public record SubscriptionDefinition(
         former.add(filter);
         former.removeIf(change.filter()::equals);
         return new SubscriptionDefinition(
-                0,
-                share,
-                change.filter(),
-                change.type(),
-                Position.EARLIEST,
-                options,
-                paused,
-                Backlog.NONE,
-                former,
-                formerStreams,
-                null);
+                        0,
+                        share,
+                        change.filter(),
+                        change.type(),
+                        Position.EARLIEST,
+                        options,
+                        paused,
+                        Backlog.NONE,
+                        former,
+                        formerStreams,
+                        null)
+                .withoutUnusedAffinity();
     }
 
     /** Its share name with its former filters, and with the coming one. */

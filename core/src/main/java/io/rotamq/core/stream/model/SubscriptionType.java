@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.model;
 
+import io.rotamq.mqtt.Internal;
 import java.util.Locale;
 
 /** How a durable subscription divides messages among its consumers. */
@@ -15,5 +16,16 @@ public enum SubscriptionType {
 
     public String label() {
         return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Why a group of this type, which is not {@code key_shared}, cannot have that option. */
+    @Internal
+    public String refusalOfAffinity() {
+        return "affinity none needs the type key_shared, and this group's is %s; %s"
+                .formatted(
+                        label(),
+                        this == SHARED
+                                ? "it gives each job to any free worker already, in no order"
+                                : "it gives all jobs of a partition to one worker");
     }
 }

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 public final class SubscriptionPatch {
     private SubscriptionPatch() {}
 
-    /** The subscription with the options that the request names, and all others unchanged. */
+    /**
+     * The subscription with the options that the request names. All others are unchanged, but for
+     * an affinity that a new type does not have.
+     */
     public static SubscriptionDefinition apply(
             SubscriptionDefinition old, StreamDefinition stream, Map<?, ?> request)
             throws StreamException {
@@ -26,6 +29,9 @@ public final class SubscriptionPatch {
             throw StreamException.invalid(
                     "share, filter and start cannot be changed here; rotamq groups set NAME"
                             + " --filter gives a group another filter, and seek moves it");
+        }
+        if (next.type() != old.type() && !request.containsKey(GroupOption.AFFINITY.key())) {
+            next = next.withoutUnusedAffinity();
         }
         return next.withPaused(old.paused());
     }
