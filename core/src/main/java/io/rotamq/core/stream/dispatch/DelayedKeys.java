@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.dispatch;
 
+import io.rotamq.core.stream.keys.KeyQueue;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.parking.EvictedKeys;
@@ -37,7 +38,7 @@ final class DelayedKeys implements EvictedKeys.Owner {
     }
 
     void add(KeyQueue queue) {
-        queue.state = KeyQueue.State.DELAYED;
+        queue.become(KeyQueue.State.DELAYED);
         resident.put(queue.head(), queue);
         assert !queue.exempt;
         if (!dispatcher.isClosed()
@@ -64,6 +65,10 @@ final class DelayedKeys implements EvictedKeys.Owner {
             endExemption(queue);
         }
         return queue;
+    }
+
+    int resident() {
+        return resident.size();
     }
 
     int due() {

@@ -13,6 +13,7 @@ import io.rotamq.core.retry.Failure;
 import io.rotamq.core.retry.FailureReason;
 import io.rotamq.core.retry.Suspicion;
 import io.rotamq.core.stream.failure.FailureRun;
+import io.rotamq.core.stream.keys.KeyQueue;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.Objects;

@@ -1,6 +1,10 @@
 package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.stream.keys.AvailableKeys;
+import io.rotamq.core.stream.keys.DeferredRecords;
+import io.rotamq.core.stream.keys.KeyInvariants;
+import io.rotamq.core.stream.keys.KeyQueue;
 import io.rotamq.core.stream.memory.ReadAhead;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionCounter;
@@ -197,7 +201,7 @@ final class KeyDispatcher extends PartitionDispatcher {
         }
         boolean ownGap = deferred.ofKey(key) != null;
         if (queue != null
-                && (queue.state == KeyQueue.State.DELAYED
+                && (queue.state() == KeyQueue.State.DELAYED
                         || queue.queued() >= context.readAhead.keyQuota(paced)
                         || (ownGap && isFull()))) {
             deferred.deferKey(queue, offset, inScan);
@@ -231,6 +235,7 @@ final class KeyDispatcher extends PartitionDispatcher {
     }
 
     private void add(KeyQueue queue) {
+        assert !keys.containsKey(queue.key) : queue.key;
         keys.put(queue.key, queue);
         queue.turn = ++lastTurn;
         charge(ReadAhead.bytesOf(queue.key));
@@ -252,7 +257,9 @@ final class KeyDispatcher extends PartitionDispatcher {
     }
 
     private void sendHead(KeyQueue queue, StreamRecord record, ConsumerState consumer) {
-        queue.state = KeyQueue.State.IN_FLIGHT;
+        assert record.offset() == queue.head() && reader.cursor.isUnacknowledged(queue.head());
+        assert !isHeld(queue.key) && !reader.cursor.isDelayed(queue.head());
+        queue.become(KeyQueue.State.IN_FLIGHT);
         queue.turn = ++lastTurn;
         send(record, consumer, queue);
     }
@@ -265,9 +272,9 @@ final class KeyDispatcher extends PartitionDispatcher {
         if (reader.cursor.isDelayed(queue.head())) {
             holdBack(queue);
         } else if (isHeld(queue.key)) {
-            queue.state = KeyQueue.State.HELD;
+            queue.become(KeyQueue.State.HELD);
         } else if (owner >= 0) {
-            queue.state = KeyQueue.State.AVAILABLE;
+            queue.become(KeyQueue.State.AVAILABLE);
             if (failsRepeatedly(queue.head())) {
                 available.get(owner).addRetry(queue);
             } else {
@@ -277,7 +284,7 @@ final class KeyDispatcher extends PartitionDispatcher {
                         .add(queue, context.pace.isLimited() ? queue.turn : queue.head());
             }
         } else if (!context.skipsUnowned()) {
-            queue.state = KeyQueue.State.UNOWNED;
+            queue.become(KeyQueue.State.UNOWNED);
         } else {
             reader.progress.skipped(queue.key);
             context.drop(SubscriptionCounter.SKIPPED, DropReason.KEY_FILTERED, 1L + queue.queued());
@@ -328,12 +335,11 @@ final class KeyDispatcher extends PartitionDispatcher {
         available.clear();
         owners.forEach(_ -> available.add(new AvailableKeys()));
         for (KeyQueue queue : List.copyOf(keys.values())) {
-            if (queue.state == KeyQueue.State.DELAYED) {
+            if (queue.state() == KeyQueue.State.DELAYED) {
                 if (!isRetained(queue.head())) {
                     delayEnded(queue.head());
                 }
-            } else if (queue.state != KeyQueue.State.IN_FLIGHT
-                    && queue.state != KeyQueue.State.SUSPENDED) {
+            } else if (!queue.isInAttempt()) {
                 offer(queue);
             }
         }
@@ -342,7 +348,7 @@ final class KeyDispatcher extends PartitionDispatcher {
     @Override
     void attemptEnded(RecordDelivery delivery) {
         super.attemptEnded(delivery);
-        Objects.requireNonNull(delivery.key).state = KeyQueue.State.SUSPENDED;
+        Objects.requireNonNull(delivery.key).become(KeyQueue.State.SUSPENDED);
     }
 
     @Override
@@ -361,7 +367,7 @@ final class KeyDispatcher extends PartitionDispatcher {
         if (queue == null || queue.head() != record.offset()) {
             return true;
         }
-        if (queue.state == KeyQueue.State.IN_FLIGHT || queue.state == KeyQueue.State.SUSPENDED) {
+        if (queue.isInAttempt()) {
             return false;
         }
         available.forEach(each -> each.remove(queue));
@@ -432,6 +438,23 @@ final class KeyDispatcher extends PartitionDispatcher {
     @Override
     void tick() {
         delayed.tick();
+        assert isConsistent();
+    }
+
+    private boolean isConsistent() {
+        Cursor cursor = reader.cursor;
+        boolean allQueued =
+                deferred.isEmpty() && delayed.evicted() == 0 && cursor.peek() == cursor.next();
+        return KeyInvariants.hold(
+                keys,
+                available,
+                deferred,
+                new KeyInvariants.Counts(
+                        inFlight(),
+                        (int) (suspended() - cursor.delayed()),
+                        delayed.resident(),
+                        charged(),
+                        allQueued ? cursor.unacknowledged.size() : 0));
     }
 
     @Override
@@ -465,7 +488,7 @@ final class KeyDispatcher extends PartitionDispatcher {
             return false;
         }
         available.forEach(each -> each.remove(queue));
-        queue.state = KeyQueue.State.SUSPENDED;
+        queue.become(KeyQueue.State.SUSPENDED);
         return true;
     }
 

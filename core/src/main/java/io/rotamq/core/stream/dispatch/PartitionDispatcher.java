@@ -3,6 +3,7 @@ package io.rotamq.core.stream.dispatch;
 import io.rotamq.core.job.SuspectMark;
 import io.rotamq.core.retry.Suspicion;
 import io.rotamq.core.stream.failure.RedrivenJob;
+import io.rotamq.core.stream.keys.KeyQueue;
 import io.rotamq.core.stream.memory.ReadAhead;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionCounter;
@@ -173,6 +174,7 @@ abstract class PartitionDispatcher {
 
     /** Suspends the record until {@link #finish} or {@link #release}. */
     void attemptEnded(RecordDelivery delivery) {
+        assert inFlight > 0;
         inFlight--;
         context.pace.ended();
         suspended++;
@@ -256,6 +258,7 @@ abstract class PartitionDispatcher {
     }
 
     private boolean resume() {
+        assert suspended > 0;
         suspended--;
         charge(-ReadAhead.ENTRY_BYTES);
         context.wake.run();
@@ -266,8 +269,13 @@ abstract class PartitionDispatcher {
     final void charge(long bytes) {
         if (!closed) {
             readAhead += bytes;
+            assert readAhead >= 0;
             context.readAhead.add(bytes);
         }
+    }
+
+    final long charged() {
+        return readAhead;
     }
 
     final boolean isRetained(long offset) {

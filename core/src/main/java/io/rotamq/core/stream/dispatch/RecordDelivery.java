@@ -3,6 +3,7 @@ package io.rotamq.core.stream.dispatch;
 import io.rotamq.core.job.JobListener;
 import io.rotamq.core.job.JobResult;
 import io.rotamq.core.stream.failure.RedrivenJob;
+import io.rotamq.core.stream.keys.KeyQueue;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt to deliver a record. It ends with its first result. */

@@ -1,16 +1,16 @@
-package io.rotamq.core.stream.dispatch;
+package io.rotamq.core.stream.keys;
 
 import java.util.Arrays;
 import java.util.Comparator;
 
 /** The unacknowledged offsets of one routing key that have been read, in order. Never empty. */
-final class KeyQueue {
-    static final Comparator<KeyQueue> OLDEST_FIRST = (a, b) -> Long.compare(a.head, b.head);
+public final class KeyQueue {
+    public static final Comparator<KeyQueue> OLDEST_FIRST = (a, b) -> Long.compare(a.head, b.head);
 
     private static final long[] NONE = {};
 
-    final String key;
-    State state = State.AVAILABLE;
+    public final String key;
+    private State state = State.NEW;
 
     /** Orders the available keys of a consumer. */
     long rank;
@@ -18,10 +18,10 @@ final class KeyQueue {
     /**
      * Its place among the keys that take turns: behind all that were there at its last delivery.
      */
-    long turn;
+    public long turn;
 
     /** It waits for a delay, and does not count as read-ahead. */
-    boolean exempt;
+    public boolean exempt;
 
     private long head;
 
@@ -32,7 +32,9 @@ final class KeyQueue {
     private int to;
 
     /** The state of the head. */
-    enum State {
+    public enum State {
+        /** It has just been read. */
+        NEW,
         AVAILABLE,
         IN_FLIGHT,
         SUSPENDED,
@@ -40,28 +42,52 @@ final class KeyQueue {
         /** A consumer still has a delivery of the key from an earlier leader. */
         HELD,
         /** No connected consumer takes the key. */
-        UNOWNED
+        UNOWNED;
+
+        private boolean mayBecome(State next) {
+            return switch (next) {
+                case NEW -> false;
+                case IN_FLIGHT -> this == NEW || this == AVAILABLE;
+                case SUSPENDED -> this != SUSPENDED && this != NEW;
+                case AVAILABLE, DELAYED, HELD, UNOWNED -> this != IN_FLIGHT;
+            };
+        }
     }
 
-    KeyQueue(String key, long head) {
+    public KeyQueue(String key, long head) {
         this.key = key;
         this.head = head;
     }
 
-    long head() {
+    public State state() {
+        return state;
+    }
+
+    public void become(State next) {
+        assert state.mayBecome(next) : state + " to " + next;
+        state = next;
+    }
+
+    /** Whether an attempt of its head is running or has yet to be concluded. */
+    public boolean isInAttempt() {
+        return state == State.IN_FLIGHT || state == State.SUSPENDED;
+    }
+
+    public long head() {
         return head;
     }
 
-    long tail() {
+    public long tail() {
         return from == to ? head : rest[to - 1];
     }
 
     /** How many offsets are behind the head. */
-    int queued() {
+    public int queued() {
         return to - from;
     }
 
-    void add(long offset) {
+    public void add(long offset) {
+        assert offset > tail();
         if (to == rest.length) {
             resize();
         }
@@ -69,7 +95,8 @@ final class KeyQueue {
     }
 
     /** Drops the head; false if there is no other offset, which ends the queue. */
-    boolean advance() {
+    public boolean advance() {
+        assert state != State.IN_FLIGHT;
         if (from == to) {
             return false;
         }
@@ -81,7 +108,7 @@ final class KeyQueue {
     }
 
     /** Drops the offsets behind the head, of which there must be one, and returns the first. */
-    long truncate() {
+    public long truncate() {
         long first = rest[from];
         rest = NONE;
         from = 0;
@@ -90,9 +117,9 @@ final class KeyQueue {
     }
 
     /** Why its jobs cannot be sent whatever the credit; empty if they can. */
-    String obstacle() {
+    public String obstacle() {
         return switch (state) {
-            case AVAILABLE -> "";
+            case NEW, AVAILABLE -> "";
             case IN_FLIGHT -> queued() > 0 ? "unacknowledged" : "";
             case HELD -> "unacknowledged";
             case SUSPENDED, DELAYED -> "retry";

@@ -1,4 +1,4 @@
-package io.rotamq.core.stream.dispatch;
+package io.rotamq.core.stream.keys;
 
 import io.rotamq.core.stream.memory.ReadAhead;
 import java.util.ArrayDeque;
@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The queued offsets of a key are always its oldest unacknowledged ones. A key's own gap says
  * where its others begin; without one, the gap of its consumer does.
  */
-final class DeferredRecords {
+public final class DeferredRecords {
 
     /** Stands for the owner of keys that no consumer takes. */
-    static final int NO_OWNER = -1;
+    public static final int NO_OWNER = -1;
 
     /** After so many records a scan gives other gaps a turn. */
     private static final int MAX_SCAN = 65_536;
@@ -47,7 +47,7 @@ final class DeferredRecords {
     private int scanned;
 
     /** The deferred records of one key or consumer: all unacknowledged ones from an offset on. */
-    static final class Gap {
+    public static final class Gap {
         private long from;
 
         /** The scan in which it was last refused a record. */
@@ -67,16 +67,16 @@ final class DeferredRecords {
         }
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return ownerGaps == 0 && byKey.isEmpty();
     }
 
-    long bytes() {
+    public long bytes() {
         return bytes;
     }
 
     /** Sets whether a key's gap, if it has one, is left out of {@link #bytes}. */
-    void setExempt(String key, boolean exempt) {
+    public void setExempt(String key, boolean exempt) {
         Gap gap = ofKey(key);
         if (gap != null) {
             int next = exempt ? 0 : ReadAhead.bytesOf(key);
@@ -85,27 +85,28 @@ final class DeferredRecords {
         }
     }
 
-    @Nullable Gap ofKey(String key) {
+    public @Nullable Gap ofKey(String key) {
         return byKey.isEmpty() ? null : byKey.get(key);
     }
 
-    @Nullable Gap ofOwner(int owner) {
+    public @Nullable Gap ofOwner(int owner) {
         return byOwner[owner + 1];
     }
 
     /** Defers a key's records from this one on, for the rest of the scan if that has met it. */
-    void deferKey(KeyQueue queue, long offset, boolean inScan) {
+    public void deferKey(KeyQueue queue, long offset, boolean inScan) {
+        assert offset > queue.tail();
         defer(byKey.computeIfAbsent(queue.key, _ -> new Gap(offset)), offset, inScan);
         setExempt(queue.key, queue.exempt);
     }
 
     /** The same outside of a scan, for an offset that the running one may have passed. */
-    void reopenKey(KeyQueue queue, long offset) {
+    public void reopenKey(KeyQueue queue, long offset) {
         deferKey(queue, offset, true);
     }
 
     /** Counts records that have joined a key's own gap, if it has one, or have left it. */
-    void count(String key, long change) {
+    public void count(String key, long change) {
         Gap gap = ofKey(key);
         if (gap != null) {
             gap.known = Math.max(0, gap.known + change);
@@ -113,19 +114,19 @@ final class DeferredRecords {
     }
 
     /** A lower bound of the key's deferred records. */
-    long known(String key) {
+    public long known(String key) {
         Gap gap = ofKey(key);
         return gap == null ? 0 : gap.known;
     }
 
     /** The key's records will be searched for when it {@linkplain #reopenKey returns}. */
-    void forget(String key) {
+    public void forget(String key) {
         setExempt(key, true);
         byKey.remove(key);
     }
 
     /** Defers a consumer's records, as {@link #deferKey} does a key's. */
-    void deferOwner(int owner, long offset, boolean inScan) {
+    public void deferOwner(int owner, long offset, boolean inScan) {
         Gap gap = byOwner[owner + 1];
         if (gap == null) {
             gap = new Gap(offset);
@@ -143,7 +144,7 @@ final class DeferredRecords {
     }
 
     /** Notes whether a key has nothing queued, and so needs a scan. */
-    void drained(String key, boolean empty) {
+    public void drained(String key, boolean empty) {
         Gap gap = ofKey(key);
         if (gap != null) {
             gap.drained = empty;
@@ -159,12 +160,12 @@ final class DeferredRecords {
     }
 
     /** Keys may have moved, so every consumer gets the earliest gap that any had. */
-    void consumersChanged(int consumers) {
+    public void consumersChanged(int consumers) {
         deferAll(consumers, Long.MAX_VALUE);
     }
 
     /** Gives every consumer a gap from the earliest that any had, or from an earlier offset. */
-    void deferAll(int consumers, long offset) {
+    public void deferAll(int consumers, long offset) {
         if (requester != null) {
             endScan(false);
         }
@@ -183,7 +184,7 @@ final class DeferredRecords {
     /**
      * Whether a scan is running, after beginning one for a drained key or else for {@code wanted}.
      */
-    boolean scan(@Nullable Gap wanted) {
+    public boolean scan(@Nullable Gap wanted) {
         while (requester == null && !drained.isEmpty()) {
             Gap gap = drained.remove();
             gap.listed = false;
@@ -205,12 +206,12 @@ final class DeferredRecords {
         scanNumber++;
     }
 
-    long scanPosition() {
+    public long scanPosition() {
         return scanPosition;
     }
 
     /** Whether the scan may queue this record of the gap: it has passed over no earlier one. */
-    boolean admits(Gap gap, long offset) {
+    public boolean admits(Gap gap, long offset) {
         return isOpen(gap) && gap.from <= offset;
     }
 
@@ -219,7 +220,8 @@ final class DeferredRecords {
     }
 
     /** Moves the scan past a record; false if that ends it. */
-    boolean advance(long offset) {
+    public boolean advance(long offset) {
+        assert offset >= scanPosition;
         scanPosition = offset + 1;
         // Ending takes time in proportion to the gaps, so a scan reads at least as many records.
         if (++scanned < byKey.size()
@@ -233,7 +235,7 @@ final class DeferredRecords {
     /**
      * @param complete it has reached the unread records, so its open gaps are gone
      */
-    void endScan(boolean complete) {
+    public void endScan(boolean complete) {
         Gap served = Objects.requireNonNull(requester);
         requester = null;
         byKey.values().removeIf(gap -> covered(gap, complete));
@@ -245,6 +247,23 @@ final class DeferredRecords {
             }
         }
         list(served);
+    }
+
+    /** Asserts that the gaps agree with the keys' queues and with their own totals. */
+    void check(Map<String, KeyQueue> keys) {
+        assert ownerGaps == Arrays.stream(byOwner).filter(Objects::nonNull).count();
+        assert bytes == byKey.values().stream().mapToLong(gap -> gap.bytes).sum();
+        byKey.forEach(
+                (key, gap) -> {
+                    KeyQueue queue = keys.get(key);
+                    if (queue == null) {
+                        assert gap.drained && (gap.listed || gap == requester)
+                                : "no scan will read on for " + key;
+                    } else {
+                        assert !gap.drained : key;
+                        assert gap.from > queue.tail() || requester != null : key;
+                    }
+                });
     }
 
     /** Shortens a gap by what the scan has covered; true if nothing is left of it. */
