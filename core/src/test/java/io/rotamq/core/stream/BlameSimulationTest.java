@@ -65,7 +65,9 @@ class BlameSimulationTest {
                             .with(GroupOption.MAX_RETRY_DELAY, 200L);
             nodes().forEach(node -> node.deadLetterStore().enable(1 << 20));
             if (durable) {
-                world.declare(SubscriptionType.valueOf(type), 1 + random.nextInt(3), options);
+                SubscriptionType kind = SubscriptionType.valueOf(type);
+                world.declare(
+                        kind, 1 + random.nextInt(3), StreamWorld.withAffinity(options, kind, seed));
             } else {
                 GroupOptions plain =
                         options.with(GroupOption.STRATEGY, StrategyName.valueOf(type))

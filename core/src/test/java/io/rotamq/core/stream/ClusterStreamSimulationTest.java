@@ -92,6 +92,9 @@ class ClusterStreamSimulationTest {
             world.slots.shortenReads(moves);
             for (int i = 0; i < (moves ? 8_000 : 12_000); i++) {
                 act(random.nextInt(1_000));
+                if (type == SubscriptionType.KEY_SHARED && i % 3_000 == 1_000) {
+                    world.switchAffinity();
+                }
                 if (moves) {
                     move(random.nextInt(1_000));
                 }

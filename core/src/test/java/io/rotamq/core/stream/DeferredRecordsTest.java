@@ -61,6 +61,9 @@ class DeferredRecordsTest {
         StreamClient[] workers = new StreamClient[3];
         int[] budgets = new int[workers.length];
         for (int round = 0; round < 40; round++) {
+            if (round % 8 == 4) {
+                world.switchAffinity();
+            }
             int i = random.nextInt(workers.length);
             if (workers[i] == null || workers[i].closed) {
                 workers[i] = world.consumer("w" + i, 1 + random.nextInt(32));

@@ -101,6 +101,7 @@ class FailingJobsSimulationTest {
         private final int partitions;
         private final int keys;
         private final int maxRunning;
+        private final int seed;
         private final JobOrderChecker checker = new JobOrderChecker();
         private final List<StreamClient> publishers = new ArrayList<>();
         private final List<StreamClient> workers = new ArrayList<>();
@@ -120,6 +121,7 @@ class FailingJobsSimulationTest {
         Run(SubscriptionType type, boolean cluster, Planted planted, int seed) {
             this.type = type;
             this.planted = planted;
+            this.seed = seed;
             random = new Random(seed * 0x9E3779B97F4A7C15L);
             world =
                     cluster
@@ -159,7 +161,7 @@ class FailingJobsSimulationTest {
 
         private void declare() {
             GroupOptions options =
-                    StreamWorld.policy(0, ATTEMPTS)
+                    StreamWorld.withAffinity(StreamWorld.policy(0, ATTEMPTS), type, seed)
                             .with(
                                     GroupOption.RETRY_FOR,
                                     planted == Planted.LITTLE_PATIENCE ? RETRY_FOR / 2 : RETRY_FOR)

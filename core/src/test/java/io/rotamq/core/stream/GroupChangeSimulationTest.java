@@ -90,6 +90,7 @@ class GroupChangeSimulationTest {
         private final List<StreamClient> workers = new ArrayList<>();
         private final Map<String, StreamClient> connections = new HashMap<>();
         private final Set<StreamClient> subscribed = new HashSet<>();
+        private final GroupOptions policy;
         private final List<Event> events = new ArrayList<>();
 
         /** The node whose first shard, which applies the catalog, does not run. */
@@ -97,6 +98,9 @@ class GroupChangeSimulationTest {
 
         Run(boolean cluster, boolean faults, int seed) {
             this.faults = faults;
+            policy =
+                    StreamWorld.withAffinity(
+                            StreamWorld.policy(0, 0), SubscriptionType.KEY_SHARED, seed);
             shared = seed % 2 == 1;
             resending = seed % 4 >= 2;
             operated = faults && seed % 3 > 0;
@@ -107,8 +111,7 @@ class GroupChangeSimulationTest {
         }
 
         void play() {
-            GroupOptions options =
-                    StreamWorld.policy(0, 0).with(GroupOption.KEEP, operated ? 3_600_000L : 0L);
+            GroupOptions options = policy.with(GroupOption.KEEP, operated ? 3_600_000L : 0L);
             StreamDefinition first =
                     ChangingGroup.ownStream(1 + random.nextInt(3), options)
                             .with(resending ? DEDUPLICATE : GateOptions.NONE);

@@ -81,6 +81,9 @@ class StreamSimulationTest {
                     StreamWorld.policy(timeouts ? TIMEOUT : 0, random.nextBoolean() ? 3 : 0));
             for (int i = 0; i < 2_000; i++) {
                 act(random.nextInt(1_000));
+                if (type == SubscriptionType.KEY_SHARED && random.nextInt(300) == 0) {
+                    world.switchAffinity();
+                }
             }
             world.settle();
             join("last", 0);

@@ -11,6 +11,7 @@ import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings.OnReject;
+import io.rotamq.core.port.KeyAffinity;
 import io.rotamq.core.port.MemoryLog;
 import io.rotamq.core.port.MemoryStore;
 import io.rotamq.core.port.Ports;
@@ -204,6 +205,29 @@ class StreamWorld {
         return GroupOptions.DEFAULTS
                 .with(new RetryPolicy(ackTimeout, attempts, 2_000, TopicName.of("dead/orders")))
                 .with(GroupOption.ON_REJECT, OnReject.REDELIVER);
+    }
+
+    /** Gives a {@code key_shared} group the affinity {@code none} on every second seed. */
+    static GroupOptions withAffinity(GroupOptions policy, SubscriptionType type, int seed) {
+        boolean none = type == SubscriptionType.KEY_SHARED && Integer.bitCount(seed) % 2 == 1;
+        return policy.with(GroupOption.AFFINITY, none ? KeyAffinity.NONE : KeyAffinity.HASH);
+    }
+
+    /** Asks for the other affinity without waiting; a cluster may refuse that. */
+    void switchAffinity() {
+        try {
+            node.streams().change(StreamWorld::withOtherAffinity, Callback.of(_ -> {}, _ -> {}));
+        } catch (StreamException _) {
+            // The next switch may succeed.
+        }
+    }
+
+    private static Catalog withOtherAffinity(Catalog catalog) throws StreamException {
+        StreamDefinition stream = catalog.get(STREAM);
+        SubscriptionDefinition old = stream.subscriptions().getFirst();
+        KeyAffinity other = old.usesAnyFreeWorker() ? KeyAffinity.HASH : KeyAffinity.NONE;
+        return catalog.with(
+                stream.with(old.withOptions(old.options().with(GroupOption.AFFINITY, other))));
     }
 
     static SubscriptionDefinition subscription(

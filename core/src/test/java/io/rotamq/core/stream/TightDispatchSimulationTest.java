@@ -74,6 +74,9 @@ class TightDispatchSimulationTest {
     }
 
     private void disturb(Random random, StreamClient[] workers) {
+        if (random.nextInt(6) == 0) {
+            world.switchAffinity();
+        }
         int i = random.nextInt(workers.length);
         if (workers[i] == null || workers[i].closed) {
             workers[i] = world.consumer("w" + i, 1 + random.nextInt(8));

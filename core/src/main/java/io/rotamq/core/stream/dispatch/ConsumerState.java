@@ -1,11 +1,15 @@
 package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.strategy.Rendezvous;
+import io.rotamq.core.stream.keys.RetryRule;
 
 /** What a subscription remembers about one consumer. */
 final class ConsumerState {
     final StreamConsumer consumer;
     final long hash;
+
+    /** Tells it from the other connections of its client. */
+    final long connection;
 
     /** A delivery timed out, and it has answered nothing since that was sent. */
     boolean silent;
@@ -16,13 +20,27 @@ final class ConsumerState {
     /** A message has been charged with the loss of its connection. */
     boolean charged;
 
-    ConsumerState(StreamConsumer consumer) {
+    /** The last of its jobs to end has failed. */
+    boolean failing;
+
+    /** Its deliveries from this node that have not ended. */
+    int running;
+
+    /** The number of its latest delivery, among those of all consumers. */
+    long lastDelivery;
+
+    ConsumerState(StreamConsumer consumer, long connection) {
         this.consumer = consumer;
+        this.connection = connection;
         this.hash = Rendezvous.hash(consumer.clientId());
     }
 
     boolean hasCredit() {
         return !lost && consumer.hasCredit();
+    }
+
+    boolean isAllowedBy(RetryRule rule) {
+        return rule.allows(consumer.clientId(), connection);
     }
 
     boolean claim() {

@@ -1,6 +1,5 @@
 package io.rotamq.core.stream.dispatch;
 
-import io.rotamq.core.strategy.Rendezvous;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,6 +25,8 @@ final class Consumers {
     private List<StreamConsumer> known = List.of();
     private List<ConsumerState> all = List.of();
     private int turn;
+    private long connections;
+    private KeyOwners owners = new KeyOwners(all, false);
 
     Consumers(int partitions) {
         active = new ConsumerState[partitions];
@@ -50,7 +51,7 @@ final class Consumers {
                 next.add(state);
             }
         }
-        joined.forEach(consumer -> next.add(new ConsumerState(consumer)));
+        joined.forEach(consumer -> next.add(new ConsumerState(consumer, ++connections)));
         next.sort(Comparator.comparingLong(each -> each.consumer.rank()));
         all = next;
         adoptAssignment(group);
@@ -110,20 +111,12 @@ final class Consumers {
                 .orElse(null);
     }
 
-    /** Index in {@link #all} of the key's owner; -1 if no key filter matches. */
-    int ownerOf(String key) {
-        long hash = Rendezvous.hash(key);
-        int owner = -1;
-        long greatest = Long.MIN_VALUE;
-        for (int i = 0; i < all.size(); i++) {
-            ConsumerState each = all.get(i);
-            long weight = Rendezvous.weight(hash, each.hash);
-            if (weight >= greatest && each.consumer.keys().matches(key)) {
-                owner = i;
-                greatest = weight;
-            }
+    /** The same object until the consumers or the affinity change. */
+    KeyOwners owners(boolean anyFreeWorker) {
+        if (!owners.isOf(all, anyFreeWorker)) {
+            owners = new KeyOwners(all, anyFreeWorker);
         }
-        return owner;
+        return owners;
     }
 
     /** Evens out the partitions while moving as few as possible. */

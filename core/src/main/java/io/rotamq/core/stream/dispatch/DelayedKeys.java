@@ -79,7 +79,7 @@ final class DelayedKeys implements EvictedKeys.Owner {
     boolean restoreDue() {
         for (int i = 0; i < PartitionDispatcher.QUANTUM; i++) {
             StreamRecord head = due.isEmpty() || dispatcher.isFull() ? null : nextDue();
-            if (head == null || !restore(head)) {
+            if (head == null || !restore(head.key(), head.offset())) {
                 return false;
             }
         }
@@ -99,13 +99,13 @@ final class DelayedKeys implements EvictedKeys.Owner {
     }
 
     /** Gives the dispatcher the evicted key that waits for this record; false if none does. */
-    boolean restore(StreamRecord head) {
-        if (!evicted.isHead(head.offset())) {
+    boolean restore(String key, long head) {
+        if (!evicted.isHead(head)) {
             return false;
         }
-        due.remove(head.offset());
-        evicted.restore(head.key(), head.offset());
-        dispatcher.restored(new KeyQueue(head.key(), head.offset()));
+        due.remove(head);
+        evicted.restore(key, head);
+        dispatcher.restored(new KeyQueue(key, head));
         return true;
     }
 

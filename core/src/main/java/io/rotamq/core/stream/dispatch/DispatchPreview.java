@@ -36,10 +36,7 @@ public record DispatchPreview(
                 switch (definition.type()) {
                     case SHARED -> consumers.peekNext();
                     case EXCLUSIVE, FAILOVER -> dispatcher.activeConsumer();
-                    case KEY_SHARED -> {
-                        int owner = consumers.ownerOf(key);
-                        yield owner < 0 ? null : consumers.all().get(owner);
-                    }
+                    case KEY_SHARED -> ((KeyDispatcher) dispatcher).workerFor(key);
                 };
         Function<ConsumerState, Entry> entry =
                 each ->

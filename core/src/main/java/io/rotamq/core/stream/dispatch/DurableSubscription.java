@@ -348,7 +348,7 @@ public final class DurableSubscription {
             each.reader.parkIfDue(room);
             each.tick();
         }
-        if (awaitsBacklog) {
+        if (context.turnBudget.refill(context.now) || awaitsBacklog) {
             wake();
         }
     }

@@ -14,6 +14,7 @@ import io.rotamq.core.retry.FailureReason;
 import io.rotamq.core.retry.Suspicion;
 import io.rotamq.core.stream.failure.FailureRun;
 import io.rotamq.core.stream.keys.KeyQueue;
+import io.rotamq.core.stream.keys.RetryRule;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.Objects;
@@ -117,6 +118,7 @@ final class InFlight {
 
     private void acknowledged(RecordDelivery delivery) {
         context.count(SubscriptionCounter.ACKNOWLEDGED);
+        delivery.consumer.failing = false;
         delivery.dispatcher.reader.progress.done(
                 delivery.offset,
                 delivery.key == null ? "" : delivery.key.key,
@@ -131,11 +133,15 @@ final class InFlight {
         boolean ends = kind == JobResult.Kind.ACKNOWLEDGED || kind == JobResult.Kind.DEAD;
         if (kind.isTimeout()) {
             delivery.consumer.consumer.supersede(delivery); // by a seek or a change of type
-        } else if (!(dispatcher.retries.answered(delivery)
-                && ends
-                && dispatcher.reclaim(delivery))) {
+            return;
+        }
+        boolean awaited = dispatcher.retries.answered(delivery);
+        if (!(awaited && ends && dispatcher.reclaim(delivery))) {
             if (kind.isAnswer()) {
                 context.count(SubscriptionCounter.LATE_ACKS);
+            }
+            if (awaited) {
+                routeRetry(delivery);
             }
         } else if (kind == JobResult.Kind.DEAD) {
             Cursor.Attempts attempts = dispatcher.reader.cursor.attempts(delivery.offset);
@@ -263,9 +269,21 @@ final class InFlight {
                             context,
                             describe(delivery) + ", failure " + failures + ": " + reason.label());
         }
+        delivery.consumer.failing = true;
+        routeRetry(delivery);
         dispatcher.retries.releaseAfter(
                 delivery,
                 result.delay() == JobResult.BACK_OFF ? backOff(failures, run) : result.delay());
+    }
+
+    /** A retry avoids the worker that has failed the job, unless it may still be running there. */
+    private static void routeRetry(RecordDelivery delivery) {
+        RetryRule overdue = delivery.dispatcher.retries.ruleOfOverdue(delivery.offset);
+        delivery.dispatcher.failed(
+                delivery,
+                overdue == null
+                        ? new RetryRule.Avoid(delivery.consumer.consumer.clientId())
+                        : overdue);
     }
 
     private FailedAttempt attempt(

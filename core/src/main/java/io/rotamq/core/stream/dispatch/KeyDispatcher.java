@@ -5,6 +5,7 @@ import io.rotamq.core.stream.keys.AvailableKeys;
 import io.rotamq.core.stream.keys.DeferredRecords;
 import io.rotamq.core.stream.keys.KeyInvariants;
 import io.rotamq.core.stream.keys.KeyQueue;
+import io.rotamq.core.stream.keys.RetryRule;
 import io.rotamq.core.stream.memory.ReadAhead;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionCounter;
@@ -15,28 +16,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Dispatches {@code key_shared}: only the head of a key's queue is ever in flight, and its owner is
- * chosen each time it becomes available. So a key moves only between two deliveries, and a blocked
- * key delays no other. Once half of the read-ahead is used, the records of keys and consumers that
- * have enough queued are deferred.
+ * Dispatches {@code key_shared}: only the head of a key's queue is ever in flight, and its worker
+ * is chosen each time it becomes available. So a key moves only between two deliveries, and a
+ * blocked key delays no other. {@link KeyReader} fills the queues.
  */
 final class KeyDispatcher extends PartitionDispatcher {
     private final Map<String, KeyQueue> keys = new HashMap<>();
     private final DelayedKeys delayed = new DelayedKeys(this);
+    private final DeferredRecords deferred = new DeferredRecords();
+    private final KeyReader keyReader = new KeyReader(this, keys, delayed, deferred);
+    private final JobStatistics.UnreadKeys unread = new JobStatistics.UnreadKeys();
+    private KeyOwners owners = new KeyOwners(List.of(), false);
 
-    /** By the index of their consumer. */
+    /** By the index of their owner, for those that this partition has met. */
     private final List<AvailableKeys> available = new ArrayList<>();
 
     private Set<String> held = Set.of();
-    private final DeferredRecords deferred = new DeferredRecords();
-    private List<ConsumerState> owners = List.of();
-    private final JobStatistics.UnreadKeys unread = new JobStatistics.UnreadKeys();
     private long deferredBytes;
 
-    /** The consumer that is served first, so that scarce deliveries rotate. */
+    /** The owner that is served first, so that scarce deliveries rotate. */
     private int firstServed;
 
     private long lastTurn;
@@ -51,35 +53,40 @@ final class KeyDispatcher extends PartitionDispatcher {
 
     @Override
     boolean dispatch() {
-        List<ConsumerState> consumers = context.consumers.all();
         boolean more = delayed.restoreDue();
-        boolean idle = false;
-        DeferredRecords.Gap wanted =
-                context.skipsUnowned() ? deferred.ofOwner(DeferredRecords.NO_OWNER) : null;
-        for (int n = 0, first = firstServed; n < consumers.size(); n++) {
-            int i = (first + n) % consumers.size();
-            more |= serve(i, consumers.get(i));
-            if (wantsKeys(available.get(i), consumers.get(i))) {
-                idle |= deferred.ofOwner(i) == null;
-                wanted = wanted == null ? deferred.ofOwner(i) : wanted;
-            }
+        int first = firstServed;
+        for (int n = 0, count = available.size(); n < count; n++) {
+            more |= serve((first + n) % count);
         }
-        more |= !deferred.isEmpty() && deferred.scan(isFull() ? null : wanted) && readDeferred();
-        return (idle && readOn()) || more;
+        return keyReader.read(first, available.size()) || more;
     }
 
-    /** Retries must not keep new keys unread, nor may a few keys use up a limited pace. */
-    private boolean wantsKeys(AvailableKeys keysOf, ConsumerState consumer) {
-        return (seeksTurns() && keysOf.size() < context.readAhead.ownerQuota(true))
-                || (keysOf.size() == 0 && (consumer.hasCredit() || keysOf.retries() > 0));
+    /** Whether an owner needs new keys now. Retries must not keep those unread. */
+    boolean isStarved(int owner) {
+        AvailableKeys queues = available.get(owner);
+        return queues.size() == 0 && (queues.retries() > 0 || owners.get(owner).hasCredit());
     }
 
-    private boolean serve(int index, ConsumerState consumer) {
+    /** Whether the keys take turns. Otherwise the oldest job goes first. */
+    boolean takesTurns() {
+        return owners.anyFreeWorker() || context.pace.isLimited();
+    }
+
+    private boolean serve(int index) {
         AvailableKeys queues = available.get(index);
+        KeyOwner owner = owners.get(index);
         boolean paced = context.pace.isLimited();
         for (int i = 0; i < (paced ? 1 : QUANTUM); i++) {
-            KeyQueue queue = queues.peek();
-            if (queue == null || !consumer.hasCredit() || !context.pace.admits()) {
+            KeyQueue queue = queues.peek(owner.isFree);
+            if (queue == null) {
+                return false;
+            }
+            ConsumerState worker = owner.choose(queue.retryRule);
+            if (worker == null && queue.retryRule != null && owner.hasCredit()) {
+                queues.setAside(queue);
+                continue;
+            }
+            if (worker == null || !context.pace.admits()) {
                 return false;
             }
             StreamRecord record = load(queue.head());
@@ -93,139 +100,49 @@ final class KeyDispatcher extends PartitionDispatcher {
                 reader.cursor.acknowledge(record.offset());
                 queues.take(queue);
                 next(queue);
-            } else if (consumer.claim()) {
+            } else if (worker.claim()) {
                 queues.take(queue);
                 firstServed = paced ? index + 1 : 0;
-                sendHead(queue, record, consumer);
+                sendHead(queue, record, worker);
             } else {
-                return false;
+                return owner.hasCredit();
             }
         }
         return true;
     }
 
-    private boolean readOn() {
-        int maxCursorBytes = context.maxCursorBytes();
-        for (int i = 0; i < QUANTUM; i++) {
-            // What a restart reads again is in the cursor already.
-            boolean room =
-                    reader.cursor.offsetBytes() < maxCursorBytes
-                            || reader.cursor.peek() < reader.cursor.next();
-            StreamRecord record = room ? peek() : null;
-            if (record == null || !admit(record)) {
-                return i > 0 && context.pace.isLimited(); // Then nothing was sent as it was read.
-            }
+    /** The index of a key's owner, or {@link DeferredRecords#NO_OWNER}. */
+    int ownerOf(String key) {
+        int owner = owners.indexOf(key);
+        while (available.size() <= owner) {
+            available.add(new AvailableKeys());
+            deferred.addOwner();
         }
-        return true;
+        return owner;
     }
 
-    /** Takes the next unread record; false if its key has to be looked up first. */
-    private boolean admit(StreamRecord record) {
-        String key = record.key();
-        KeyQueue queue = keys.get(key);
-        if (queue == null && !delayed.knows(key, record.offset())) {
-            return false;
-        }
-        reader.cursor.take();
-        if (queue == null && delayed.isEvicted(key)) {
-            return true;
-        }
-        boolean tight = !deferred.isEmpty() || context.readAhead.defers(context.pace.isLimited());
-        if (!tight || (gapOf(key) == null && !defer(key, queue, record.offset(), false))) {
-            enqueue(key, queue, record);
-        } else {
-            deferred.count(key, 1);
-        }
-        return true;
+    /** How many keys wait for an owner, without the retries. */
+    int availableTo(int owner) {
+        return available.get(owner).size();
     }
 
-    /** Continues the scan of deferred records. */
-    private boolean readDeferred() {
-        for (int i = 0; i < QUANTUM; i++) {
-            long end = reader.cursor.peek();
-            long offset = reader.cursor.nextUnacknowledged(deferred.scanPosition(), end);
-            if (offset >= end) {
-                deferred.endScan(true);
-                break;
-            }
-            StreamRecord record = load(offset);
-            if (record == null || !readmit(record)) {
-                return false;
-            }
-            if (!deferred.advance(offset)) {
-                break;
-            }
+    /** Who would get a new job of the key; under {@code hash} also if it has no credit. */
+    @Nullable ConsumerState workerFor(String key) {
+        int index = owners.indexOf(key);
+        if (index < 0) {
+            return null;
         }
-        chargeDeferredKeys();
-        return true;
+        KeyOwner owner = owners.get(index);
+        return owners.anyFreeWorker() ? owner.choose(null) : owner.workers().getFirst();
     }
 
-    /** False if the key has to be looked up first. */
-    private boolean readmit(StreamRecord record) {
-        String key = record.key();
-        KeyQueue queue = keys.get(key);
-        DeferredRecords.Gap gap = gapOf(key);
-        long offset = record.offset();
-        if (gap == null
-                || !deferred.admits(gap, offset)
-                || (queue != null && offset <= queue.tail())) {
-            return true;
-        }
-        if (queue == null && !delayed.knows(key, offset)) {
-            return false;
-        }
-        if (queue == null && delayed.isEvicted(key)) {
-            return true;
-        }
-        if (reader.dropIfExpired(record)) {
-            reader.cursor.acknowledge(offset);
-            deferred.count(key, -1);
-        } else if (!defer(key, queue, offset, true)) {
-            deferred.drained(key, false);
-            deferred.count(key, -1);
-            enqueue(key, queue, record);
-        }
-        return true;
-    }
-
-    private DeferredRecords.@Nullable Gap gapOf(String key) {
-        DeferredRecords.Gap own = deferred.ofKey(key);
-        return own != null ? own : deferred.ofOwner(context.consumers.ownerOf(key));
-    }
-
-    /** Defers the record if its key or its consumer has enough queued. */
-    private boolean defer(String key, @Nullable KeyQueue queue, long offset, boolean inScan) {
-        boolean paced = context.pace.isLimited();
-        if (!context.readAhead.defers(paced)) {
-            return false;
-        }
-        boolean ownGap = deferred.ofKey(key) != null;
-        if (queue != null
-                && (queue.state() == KeyQueue.State.DELAYED
-                        || queue.queued() >= context.readAhead.keyQuota(paced)
-                        || (ownGap && isFull()))) {
-            deferred.deferKey(queue, offset, inScan);
-            chargeDeferredKeys();
-            return true;
-        }
-        int owner = context.consumers.ownerOf(key);
-        boolean saturated =
-                owner < 0
-                        ? !context.skipsUnowned()
-                        : available.get(owner).size() >= context.readAhead.ownerQuota(paced);
-        if (ownGap || !(saturated || isFull())) {
-            return false;
-        }
-        deferred.deferOwner(owner, offset, inScan);
-        return true;
-    }
-
-    private void chargeDeferredKeys() {
+    void chargeDeferredKeys() {
         charge(deferred.bytes() - deferredBytes);
         deferredBytes = deferred.bytes();
     }
 
-    private void enqueue(String key, @Nullable KeyQueue queue, StreamRecord record) {
+    /** Appends a record to its key's queue, or begins that. */
+    void enqueue(String key, @Nullable KeyQueue queue, StreamRecord record) {
         if (queue == null) {
             begin(new KeyQueue(key, record.offset()), record);
         } else {
@@ -243,14 +160,16 @@ final class KeyDispatcher extends PartitionDispatcher {
 
     private void begin(KeyQueue queue, StreamRecord record) {
         add(queue);
-        int owner = context.consumers.ownerOf(queue.key);
-        if (owner >= 0
-                && !isHeld(queue.key)
-                && !reader.cursor.isDelayed(queue.head())
-                && available.get(owner).size() == 0
-                && !context.pace.isLimited()
-                && context.consumers.all().get(owner).claim()) {
-            sendHead(queue, record, context.consumers.all().get(owner));
+        int owner = ownerOf(queue.key);
+        boolean isNext =
+                owner >= 0
+                        && !isHeld(queue.key)
+                        && !reader.cursor.isDelayed(queue.head())
+                        && availableTo(owner) == 0
+                        && !context.pace.isLimited();
+        ConsumerState worker = isNext ? owners.get(owner).choose(null) : null;
+        if (worker != null && worker.claim()) {
+            sendHead(queue, record, worker);
         } else {
             assign(queue, owner);
         }
@@ -260,7 +179,6 @@ final class KeyDispatcher extends PartitionDispatcher {
         assert record.offset() == queue.head() && reader.cursor.isUnacknowledged(queue.head());
         assert !isHeld(queue.key) && !reader.cursor.isDelayed(queue.head());
         queue.become(KeyQueue.State.IN_FLIGHT);
-        queue.turn = ++lastTurn;
         send(record, consumer, queue);
     }
 
@@ -278,10 +196,7 @@ final class KeyDispatcher extends PartitionDispatcher {
             if (failsRepeatedly(queue.head())) {
                 available.get(owner).addRetry(queue);
             } else {
-                // At a limited pace the keys take turns, or one with a backlog would have it all.
-                available
-                        .get(owner)
-                        .add(queue, context.pace.isLimited() ? queue.turn : queue.head());
+                available.get(owner).add(queue, takesTurns() ? queue.turn : queue.head());
             }
         } else if (!context.skipsUnowned()) {
             queue.become(KeyQueue.State.UNOWNED);
@@ -301,11 +216,12 @@ final class KeyDispatcher extends PartitionDispatcher {
                 return;
             }
         }
-        assign(queue, context.consumers.ownerOf(queue.key));
+        assign(queue, ownerOf(queue.key));
     }
 
     private void next(KeyQueue queue) {
         if (advance(queue)) {
+            queue.turn = ++lastTurn;
             offer(queue);
         }
     }
@@ -321,19 +237,21 @@ final class KeyDispatcher extends PartitionDispatcher {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // the same list means no change
     void rebalance() {
-        if (owners != context.consumers.all()) {
-            owners = context.consumers.all();
-            deferred.consumersChanged(owners.size());
+        KeyOwners current = context.consumers.owners(context.definition().usesAnyFreeWorker());
+        boolean changed = current != owners;
+        int count = changed ? current.size() : available.size();
+        if (changed) {
+            owners = current;
+            deferred.ownersChanged(count);
         }
         long orphaned = delayed.followTrim();
         if (orphaned >= 0) {
-            deferred.deferAll(owners.size(), orphaned);
+            deferred.deferAll(count, orphaned);
         }
         held = context.heldKeys(reader.partition.index());
         available.clear();
-        owners.forEach(_ -> available.add(new AvailableKeys()));
+        IntStream.range(0, count).forEach(_ -> available.add(new AvailableKeys()));
         for (KeyQueue queue : List.copyOf(keys.values())) {
             if (queue.state() == KeyQueue.State.DELAYED) {
                 if (!isRetained(queue.head())) {
@@ -349,6 +267,24 @@ final class KeyDispatcher extends PartitionDispatcher {
     void attemptEnded(RecordDelivery delivery) {
         super.attemptEnded(delivery);
         Objects.requireNonNull(delivery.key).become(KeyQueue.State.SUSPENDED);
+    }
+
+    /** A job that was only returned keeps its turn, and one that has failed does not. */
+    @Override
+    void failed(RecordDelivery delivery, RetryRule rule) {
+        KeyQueue queue = keys.get(Objects.requireNonNull(delivery.key).key);
+        if (queue == null || queue.head() != delivery.offset) {
+            return;
+        }
+        boolean wasAvailable = queue.state() == KeyQueue.State.AVAILABLE;
+        if (wasAvailable) {
+            available.forEach(each -> each.remove(queue));
+        }
+        queue.turn = ++lastTurn;
+        queue.retryRule = rule;
+        if (wasAvailable) {
+            offer(queue);
+        }
     }
 
     @Override
@@ -397,7 +333,7 @@ final class KeyDispatcher extends PartitionDispatcher {
 
     @Override
     void removed(StreamRecord record) {
-        if (!delayed.restore(record)) {
+        if (!delayed.restore(record.key(), record.offset())) {
             delayEnded(record.offset());
         }
     }
@@ -405,7 +341,8 @@ final class KeyDispatcher extends PartitionDispatcher {
     @Override
     boolean takesDueJobs() {
         int max = context.readAhead.dueJobs();
-        boolean few = available.stream().mapToInt(AvailableKeys::retries).sum() < max;
+        boolean few =
+                available.stream().mapToInt(each -> each.retries() + each.waiting()).sum() < max;
         boolean starved = available.stream().anyMatch(each -> each.retries() == 0);
         return delayed.due() < max
                 && (context.readAhead.isHalfFull() ? few && !available.isEmpty() : few || starved);
@@ -422,6 +359,7 @@ final class KeyDispatcher extends PartitionDispatcher {
     /** Takes back an evicted key; its later records count as deferred. */
     void restored(KeyQueue queue) {
         add(queue);
+        queue.retryRule = retries.ruleOfOverdue(queue.head());
         deferred.reopenKey(queue, queue.head() + 1);
         chargeDeferredKeys();
         offer(queue);
@@ -483,10 +421,15 @@ final class KeyDispatcher extends PartitionDispatcher {
 
     @Override
     boolean withdraw(RecordDelivery delivery) {
-        KeyQueue queue = Objects.requireNonNull(delivery.key);
         if (!reader.cursor.isUnacknowledged(delivery.offset)) {
             return false;
         }
+        // The key may have been evicted since, and then has another queue.
+        String key = Objects.requireNonNull(delivery.key).key;
+        delayed.restore(key, delivery.offset);
+        KeyQueue queue = Objects.requireNonNull(keys.get(key));
+        assert queue.head() == delivery.offset;
+        delivery.key = queue;
         available.forEach(each -> each.remove(queue));
         queue.become(KeyQueue.State.SUSPENDED);
         return true;
@@ -503,6 +446,6 @@ final class KeyDispatcher extends PartitionDispatcher {
         return keys.containsKey(key)
                 || isHeld(key)
                 || delayed.isEvicted(key)
-                || (!deferred.isEmpty() && gapOf(key) != null);
+                || (!deferred.isEmpty() && keyReader.gapOf(key) != null);
     }
 }

@@ -4,6 +4,7 @@ import io.rotamq.core.job.SuspectMark;
 import io.rotamq.core.retry.Suspicion;
 import io.rotamq.core.stream.failure.RedrivenJob;
 import io.rotamq.core.stream.keys.KeyQueue;
+import io.rotamq.core.stream.keys.RetryRule;
 import io.rotamq.core.stream.memory.ReadAhead;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionCounter;
@@ -98,6 +99,9 @@ abstract class PartitionDispatcher {
     /** How many workers this partition could keep busy now. */
     abstract long runnable();
 
+    /** An attempt has failed or timed out, or has been refused after its timeout. */
+    void failed(RecordDelivery delivery, RetryRule rule) {}
+
     /** The record of an ended attempt needs no further delivery. */
     void finished(RecordDelivery delivery) {}
 
@@ -116,13 +120,6 @@ abstract class PartitionDispatcher {
 
     final boolean isFull() {
         return context.readAhead.isFull(readAhead);
-    }
-
-    /** Whether keys take turns, and there is room to read on for further ones. */
-    final boolean seeksTurns() {
-        return context.pace.isLimited()
-                && context.readAhead.hasRoomForTurns(readAhead)
-                && reader.cursor.offsetBytes() < context.maxCursorBytes() / 2;
     }
 
     /** Lets an available record that cannot be read wait like a failed one, without an attempt. */
@@ -159,6 +156,8 @@ abstract class PartitionDispatcher {
                                 suspicion(record.offset())));
 
         inFlight++;
+        to.running++;
+        to.lastDelivery = ++context.deliveries;
         context.pace.started();
         retries.supersede(record.offset());
         RecordDelivery delivery = deliveries.begin(this, record.offset(), to, key);
@@ -176,6 +175,7 @@ abstract class PartitionDispatcher {
     void attemptEnded(RecordDelivery delivery) {
         assert inFlight > 0;
         inFlight--;
+        delivery.consumer.running--;
         context.pace.ended();
         suspended++;
         charge(ReadAhead.ENTRY_BYTES);

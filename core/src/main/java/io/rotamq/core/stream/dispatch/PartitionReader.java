@@ -131,7 +131,7 @@ final class PartitionReader {
         return cold.stalled && isCold(offset);
     }
 
-    private boolean isCold(long offset) {
+    boolean isCold(long offset) {
         return offset < partition.log().offloadedBefore() && !cursor.isParked(offset);
     }
 

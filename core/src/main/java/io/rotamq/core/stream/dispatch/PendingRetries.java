@@ -1,6 +1,7 @@
 package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.retry.RetryDelays;
+import io.rotamq.core.stream.keys.RetryRule;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -86,6 +87,12 @@ final class PendingRetries {
 
     void awaitLateAnswer(RecordDelivery delivery) {
         overdue.put(delivery.offset, delivery);
+    }
+
+    /** Ties a record to the worker on which it has timed out; null if none may still run it. */
+    @Nullable RetryRule ruleOfOverdue(long offset) {
+        RecordDelivery late = overdue.get(offset);
+        return late == null ? null : new RetryRule.Only(late.consumer.connection);
     }
 
     /** Notes the last result of a delivery; false if it has been superseded. */

@@ -13,7 +13,7 @@ final class RecordDelivery implements JobListener {
     final ConsumerState consumer;
 
     /** The key that it holds, with {@code key_shared}. */
-    final @Nullable KeyQueue key;
+    @Nullable KeyQueue key;
 
     final long sentAt;
 

@@ -7,6 +7,7 @@ import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings.UnmatchedKeys;
 import io.rotamq.core.stream.failure.FailingJobs;
+import io.rotamq.core.stream.keys.TurnBudget;
 import io.rotamq.core.stream.memory.GroupMemory;
 import io.rotamq.core.stream.memory.ReadAhead;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -47,6 +48,10 @@ final class SubscriptionContext implements FailingJobs.Host {
 
     final GroupMemory memory;
     final ReadAhead readAhead;
+    final TurnBudget turnBudget;
+
+    /** Numbers the deliveries. */
+    long deliveries;
 
     /** The deliveries that were running when a replay began; their keys wait for them. */
     final List<RecordDelivery> beforeReplay = new ArrayList<>();
@@ -81,6 +86,7 @@ final class SubscriptionContext implements FailingJobs.Host {
         this.parking = parking;
         this.memory = new GroupMemory(parking.budget());
         this.readAhead = memory.readAhead();
+        this.turnBudget = new TurnBudget(loop.now());
         this.pace = Objects.requireNonNullElseGet(group.pace(), () -> new LocalPace(loop));
     }
 

@@ -1,15 +1,23 @@
 package io.rotamq.core.stream.keys;
 
 import io.rotamq.core.stream.pace.RetryRotation;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The keys of one partition whose head can go to one consumer, in the order of sending. */
+/** The keys of one partition whose head can go to one owner, in the order of sending. */
 public final class AvailableKeys {
     private final PriorityQueue<KeyQueue> ranked =
             new PriorityQueue<>((a, b) -> Long.compare(a.rank, b.rank));
 
     private final RetryRotation<KeyQueue> retries = new RetryRotation<>();
+
+    /** The retries whose turn came while no worker that they may go to was free. */
+    private final Map<RetryRule, LinkedHashSet<KeyQueue>> waiting = new LinkedHashMap<>();
 
     public void add(KeyQueue queue, long rank) {
         queue.rank = rank;
@@ -21,7 +29,14 @@ public final class AvailableKeys {
         retries.add(queue.head(), queue);
     }
 
-    /** Without the retries. */
+    /** Lets the retry that {@link #peek} gave wait for a worker, so that it holds up no other. */
+    public void setAside(KeyQueue next) {
+        take(next);
+        waiting.computeIfAbsent(Objects.requireNonNull(next.retryRule), _ -> new LinkedHashSet<>())
+                .add(next);
+    }
+
+    /** Without the repeated retries and those set aside. */
     public int size() {
         return ranked.size();
     }
@@ -30,11 +45,28 @@ public final class AvailableKeys {
         return retries.size();
     }
 
-    int total() {
-        return size() + retries();
+    /** Those that were set aside. */
+    public int waiting() {
+        return waiting.values().stream().mapToInt(LinkedHashSet::size).sum();
     }
 
-    public @Nullable KeyQueue peek() {
+    public int total() {
+        return size() + retries() + waiting();
+    }
+
+    /**
+     * The next key to serve. One that was set aside goes first, since it has had its turn.
+     *
+     * @param isFree whether a rule allows a worker that has a free slot
+     */
+    public @Nullable KeyQueue peek(Predicate<RetryRule> isFree) {
+        if (!waiting.isEmpty()) {
+            for (Map.Entry<RetryRule, LinkedHashSet<KeyQueue>> each : waiting.entrySet()) {
+                if (isFree.test(each.getKey())) {
+                    return each.getValue().getFirst();
+                }
+            }
+        }
         return retries.isEmpty() || (!retries.hasTurn() && !ranked.isEmpty())
                 ? ranked.peek()
                 : retries.peek();
@@ -45,14 +77,28 @@ public final class AvailableKeys {
         if (ranked.peek() == next) {
             ranked.remove();
             retries.otherTaken();
-        } else {
+        } else if (!removeWaiting(next)) {
             retries.take(next.head());
         }
     }
 
     public void remove(KeyQueue queue) {
-        if (!retries.remove(queue.head())) {
+        if (!retries.remove(queue.head()) && !removeWaiting(queue)) {
             ranked.remove(queue);
         }
+    }
+
+    /** What is left under its rule goes behind the other rules, so that they share the workers. */
+    private boolean removeWaiting(KeyQueue queue) {
+        RetryRule rule = queue.retryRule;
+        LinkedHashSet<KeyQueue> keys = rule == null ? null : waiting.remove(rule);
+        if (rule == null || keys == null) {
+            return false;
+        }
+        boolean found = keys.remove(queue);
+        if (!keys.isEmpty()) {
+            waiting.put(rule, keys);
+        }
+        return found;
     }
 }

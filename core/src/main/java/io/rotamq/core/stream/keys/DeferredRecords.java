@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The records of a {@code key_shared} partition that were passed over because their key or their
- * consumer had enough queued. They cost one bit each in the cursor, and are read again by a scan
- * when they are needed. So a hot key or a slow consumer cannot fill the read-ahead.
+ * owner had enough queued. They cost one bit each in the cursor, and are read again by a scan when
+ * they are needed. So a hot key or a slow consumer cannot fill the read-ahead.
  *
  * <p>The queued offsets of a key are always its oldest unacknowledged ones. A key's own gap says
- * where its others begin; without one, the gap of its consumer does.
+ * where its others begin; without one, the gap of its owner does.
  */
 public final class DeferredRecords {
 
@@ -27,7 +27,7 @@ public final class DeferredRecords {
 
     private final Map<String, Gap> byKey = new HashMap<>();
 
-    /** By the consumer's index plus one. */
+    /** By the owner's index plus one. */
     private @Nullable Gap[] byOwner = new Gap[1];
 
     private int ownerGaps;
@@ -46,7 +46,7 @@ public final class DeferredRecords {
     private long scanNumber;
     private int scanned;
 
-    /** The deferred records of one key or consumer: all unacknowledged ones from an offset on. */
+    /** The deferred records of one key or owner: all unacknowledged ones from an offset on. */
     public static final class Gap {
         private long from;
 
@@ -64,6 +64,10 @@ public final class DeferredRecords {
 
         private Gap(long from) {
             this.from = from;
+        }
+
+        public long from() {
+            return from;
         }
     }
 
@@ -125,7 +129,7 @@ public final class DeferredRecords {
         byKey.remove(key);
     }
 
-    /** Defers a consumer's records, as {@link #deferKey} does a key's. */
+    /** Defers an owner's records, as {@link #deferKey} does a key's. */
     public void deferOwner(int owner, long offset, boolean inScan) {
         Gap gap = byOwner[owner + 1];
         if (gap == null) {
@@ -159,34 +163,49 @@ public final class DeferredRecords {
         }
     }
 
-    /** Keys may have moved, so every consumer gets the earliest gap that any had. */
-    public void consumersChanged(int consumers) {
-        deferAll(consumers, Long.MAX_VALUE);
+    /** Keys may have moved, so every owner gets the earliest gap that any had. */
+    public void ownersChanged(int owners) {
+        deferAll(owners, Long.MAX_VALUE);
     }
 
-    /** Gives every consumer a gap from the earliest that any had, or from an earlier offset. */
-    public void deferAll(int consumers, long offset) {
+    /** Gives every owner a gap from the earliest that any had, or from an earlier offset. */
+    public void deferAll(int owners, long offset) {
         if (requester != null) {
             endScan(false);
         }
-        long from =
-                Arrays.stream(byOwner)
-                        .filter(Objects::nonNull)
-                        .mapToLong(gap -> gap.from)
-                        .reduce(offset, Math::min);
-        byOwner = new Gap[consumers + 1];
+        long from = Math.min(offset, earliestOfOwners());
+        byOwner = new Gap[owners + 1];
         ownerGaps = 0;
-        for (int owner = NO_OWNER; from < Long.MAX_VALUE && owner < consumers; owner++) {
+        for (int owner = NO_OWNER; from < Long.MAX_VALUE && owner < owners; owner++) {
             deferOwner(owner, from, false);
         }
     }
 
+    /** Adds an owner whose keys have not been met yet, and may be in any owner's gap. */
+    public void addOwner() {
+        long from = earliestOfOwners();
+        byOwner = Arrays.copyOf(byOwner, byOwner.length + 1);
+        if (from < Long.MAX_VALUE) {
+            deferOwner(byOwner.length - 2, from, false);
+        }
+    }
+
+    private long earliestOfOwners() {
+        return Arrays.stream(byOwner)
+                .filter(Objects::nonNull)
+                .mapToLong(gap -> gap.from)
+                .reduce(Long.MAX_VALUE, Math::min);
+    }
+
     /**
      * Whether a scan is running, after beginning one for a drained key or else for {@code wanted}.
+     *
+     * @param inTurn for the key that was drained first. Otherwise it is for the oldest record,
+     *     which draws the gaps together so that one scan serves many keys.
      */
-    public boolean scan(@Nullable Gap wanted) {
+    public boolean scan(@Nullable Gap wanted, boolean inTurn) {
         while (requester == null && !drained.isEmpty()) {
-            Gap gap = drained.remove();
+            Gap gap = inTurn ? drained.remove() : removeOldestDrained();
             gap.listed = false;
             if (gap.drained) {
                 begin(gap);
@@ -196,6 +215,20 @@ public final class DeferredRecords {
             begin(wanted);
         }
         return requester != null;
+    }
+
+    /** Also drops the gaps that have been served meanwhile; if all were, one is the result. */
+    private Gap removeOldestDrained() {
+        Gap oldest = drained.element();
+        for (Gap gap : drained) {
+            gap.listed = gap.drained;
+            if (gap.drained && (!oldest.drained || gap.from < oldest.from)) {
+                oldest = gap;
+            }
+        }
+        oldest.listed = false;
+        drained.removeIf(gap -> !gap.listed);
+        return oldest;
     }
 
     private void begin(Gap gap) {

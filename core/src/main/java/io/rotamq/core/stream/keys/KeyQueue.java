@@ -2,6 +2,7 @@ package io.rotamq.core.stream.keys;
 
 import java.util.Arrays;
 import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
 
 /** The unacknowledged offsets of one routing key that have been read, in order. Never empty. */
 public final class KeyQueue {
@@ -12,16 +13,17 @@ public final class KeyQueue {
     public final String key;
     private State state = State.NEW;
 
-    /** Orders the available keys of a consumer. */
+    /** Orders the available keys of an owner. */
     long rank;
 
-    /**
-     * Its place among the keys that take turns: behind all that were there at its last delivery.
-     */
+    /** Its place among the keys that take turns: behind all that waited when its last job ended. */
     public long turn;
 
     /** It waits for a delay, and does not count as read-ahead. */
     public boolean exempt;
+
+    /** Set once its head has failed. */
+    public @Nullable RetryRule retryRule;
 
     private long head;
 
@@ -101,6 +103,7 @@ public final class KeyQueue {
             return false;
         }
         head = rest[from++];
+        retryRule = null;
         if (rest.length > 16 + 4 * queued()) {
             resize();
         }

@@ -20,7 +20,7 @@ public final class ReadAhead {
     private static final int MIN_BYTES = 24_000;
 
     private static final int KEY_QUOTA = 256;
-    private static final int PACED_KEY_QUOTA = 16;
+    private static final int TURN_KEY_QUOTA = 16;
     private static final int LOW_KEY_QUOTA = 8;
     private static final int OWNER_QUOTA = 1_024;
     private static final int LOW_OWNER_QUOTA = 32;
@@ -55,32 +55,32 @@ public final class ReadAhead {
     }
 
     /**
-     * Whether the records of keys and consumers that have their quota are deferred. At a limited
-     * pace the room is for as many keys as possible, since they take turns.
+     * Whether the records of keys and owners that have their quota are deferred. Where keys take
+     * turns, the room is for as many of them as possible.
      */
-    public boolean defers(boolean paced) {
-        return hasUsedEighths(paced ? 1 : 4);
+    public boolean defers(boolean forTurns) {
+        return hasUsedEighths(forTurns ? 1 : 4);
     }
 
-    /** Whether a paced partition that has so many bytes has room for more keys to take turns. */
+    /** Whether a partition that has so many bytes has room for more keys to take turns. */
     public boolean hasRoomForTurns(long partitionBytes) {
         return partitionBytes < MIN_BYTES / 2 || !hasUsedEighths(6);
     }
 
     /** How many offsets a key may have queued, once records are deferred. */
-    public int keyQuota(boolean paced) {
+    public int keyQuota(boolean forTurns) {
         if (hasUsedEighths(6)) {
             return LOW_KEY_QUOTA;
         }
-        return paced ? PACED_KEY_QUOTA : KEY_QUOTA;
+        return forTurns ? TURN_KEY_QUOTA : KEY_QUOTA;
     }
 
-    /** The same for the available keys of a consumer in a partition. */
-    public int ownerQuota(boolean paced) {
-        if (hasUsedEighths(paced ? 7 : 6)) {
+    /** The same for the available keys of an owner in a partition. */
+    public int ownerQuota(boolean forTurns) {
+        if (hasUsedEighths(forTurns ? 7 : 6)) {
             return LOW_OWNER_QUOTA;
         }
-        return paced ? Integer.MAX_VALUE : OWNER_QUOTA;
+        return forTurns ? Integer.MAX_VALUE : OWNER_QUOTA;
     }
 
     /** How many jobs whose delay has ended a partition takes at once. */

@@ -1,0 +1,68 @@
+package io.rotamq.core.stream.dispatch;
+
+import io.rotamq.core.stream.keys.RetryRule;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The consumers that may get a key's next job, and the choice among them. */
+final class KeyOwner {
+    /** Whether a retry under that rule could be sent now. */
+    final Predicate<RetryRule> isFree = rule -> choose(rule) != null;
+
+    private final ConsumerState[] workers;
+
+    KeyOwner(List<ConsumerState> workers) {
+        this.workers = workers.toArray(ConsumerState[]::new);
+    }
+
+    List<ConsumerState> workers() {
+        return List.of(workers);
+    }
+
+    boolean hasCredit() {
+        for (ConsumerState each : workers) {
+            if (each.hasCredit()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Of those with a free slot, the one with the fewest running jobs; null if none is free.
+     *
+     * @param rule for a retry; it does not count if it allows none of these workers
+     */
+    @Nullable ConsumerState choose(@Nullable RetryRule rule) {
+        RetryRule binding = rule != null && allowsAny(rule) ? rule : null;
+        ConsumerState best = null;
+        for (ConsumerState each : workers) {
+            if ((best == null || precedes(each, best, rule != null))
+                    && (binding == null || each.isAllowedBy(binding))
+                    && each.hasCredit()) {
+                best = each;
+            }
+        }
+        return best;
+    }
+
+    private boolean allowsAny(RetryRule rule) {
+        for (ConsumerState each : workers) {
+            if (each.isAllowedBy(rule)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Broken workers are always free, so two of them would pass a retry back and forth. */
+    private static boolean precedes(ConsumerState one, ConsumerState other, boolean retry) {
+        if (retry && one.failing != other.failing) {
+            return other.failing;
+        }
+        return one.running == other.running
+                ? one.lastDelivery < other.lastDelivery
+                : one.running < other.running;
+    }
+}

@@ -1,0 +1,25 @@
+package io.rotamq.core.stream.keys;
+
+/** Which workers may get the next attempt of a job that has failed. */
+public sealed interface RetryRule {
+    /**
+     * @param connection numbers the worker's connection within its subscription
+     */
+    boolean allows(String clientId, long connection);
+
+    /** Any but the worker that has failed it, also after that one has reconnected. */
+    record Avoid(String worker) implements RetryRule {
+        @Override
+        public boolean allows(String clientId, long connection) {
+            return !worker.equals(clientId);
+        }
+    }
+
+    /** Only the connection on which it has timed out, since it may still be running there. */
+    record Only(long worker) implements RetryRule {
+        @Override
+        public boolean allows(String clientId, long connection) {
+            return worker == connection;
+        }
+    }
+}

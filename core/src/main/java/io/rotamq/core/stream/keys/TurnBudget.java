@@ -1,0 +1,33 @@
+package io.rotamq.core.stream.keys;
+
+/**
+ * Limits how many records a subscription reads only so that its keys can take turns. Turns read the
+ * log twice and out of order, which would slow down a group whose jobs take no time.
+ */
+public final class TurnBudget {
+    private static final int RECORDS_PER_MILLI = 100;
+    private static final int MAX_RECORDS = 1_000 * RECORDS_PER_MILLI;
+
+    private long records = MAX_RECORDS;
+    private long filledAt;
+
+    public TurnBudget(long now) {
+        filledAt = now;
+    }
+
+    public boolean isSpent() {
+        return records == 0;
+    }
+
+    public void spend() {
+        records = Math.max(0, records - 1);
+    }
+
+    /** True if it was spent, so that some reading may have waited for this. */
+    public boolean refill(long now) {
+        boolean spent = isSpent();
+        records = Math.min(MAX_RECORDS, records + (now - filledAt) * RECORDS_PER_MILLI);
+        filledAt = now;
+        return spent;
+    }
+}
