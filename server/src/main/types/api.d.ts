@@ -135,6 +135,7 @@ declare namespace Api {
     partitions?: number | null;
     change?: object | null;
     problems: Problem[];
+    advice?: Problem[];
     strategy: string;
     stream?: string | null;
     connected: number;

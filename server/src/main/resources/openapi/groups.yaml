@@ -309,6 +309,16 @@ components:
             longest-running-seconds: {type: number, description: The longest time that a worker has had a job}
             job-seconds: {type: [number, "null"], description: The recent mean time of a job}
             useful-workers: {type: integer, description: "How many workers could be busy now, given the runnable keys"}
+        advice:
+          type: array
+          description: How the group could do better. Unlike a problem, it needs no attention.
+          items:
+            type: object
+            required: [kind, text, fix]
+            properties:
+              kind: {type: string, enum: [idle_workers]}
+              text: {type: string}
+              fix: {type: string}
         problems: {type: array, items: {$ref: "#/components/schemas/GroupProblem"}}
     GroupProblem:
       type: object

@@ -197,3 +197,30 @@ test("the charts show those failures, and keep their range in the address", asyn
   await api("POST", `/group/dead-letters/discard?${QUERY}`, { all: true });
   await api("DELETE", `/group?${QUERY}`);
 });
+
+test("advises to give up the affinity when a worker is idle beside waiting jobs", async (t) => {
+  const group = { share: "tiles", filter: "tiles/#" };
+  const path = `/group?${new URLSearchParams(group)}`;
+  await api("POST", "/groups", { ...group, key: "topic" });
+  const join = async (id) => {
+    const properties = { userProperties: { "rotamq-concurrency": "1" } };
+    const worker = await connect(t, id, { properties });
+    const explicit = { userProperties: { settle: "explicit" } };
+    await worker.subscribeAsync("$share/tiles/tiles/#", { qos: 1, properties: explicit });
+  };
+  await join("busy");
+  for (const key of ["a", "b"]) await api("POST", "/publish", { topic: `tiles/${key}`, payload: key });
+  await eventually(async () => (await api("GET", path))["in-flight"], 2);
+  await join("idle");
+
+  await open("group", group);
+  await see("--affinity none", page.locator(".notice.info"));
+  await checkLayout("idle-workers");
+  await confirm("Edit options", { Affinity: "none" }, { submit: "Save" });
+  await eventually(() => page.locator(".notice.info").count(), 0);
+
+  await open("explain", { topic: "tiles/c" });
+  await see("any free worker would get it");
+  await checkLayout("explain-any-worker");
+  await api("DELETE", `${path}&discard=true`);
+});

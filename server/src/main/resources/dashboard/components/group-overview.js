@@ -7,7 +7,7 @@ import { Charts } from "./charts.js";
 import { dropsTable } from "./drops.js";
 import { partitionsCard, workersTable } from "./group-workers.js";
 import { PagedList } from "./paged-list.js";
-import { bar, card, diskNotice, empty, limitNote, name, stat } from "./widgets.js";
+import { bar, card, diskNotice, empty, limitNote, name, notice, stat, withCode } from "./widgets.js";
 
 const TOTAL = "All workers";
 
@@ -54,6 +54,7 @@ export class GroupOverview {
     patch(
       this.#top,
       diskNotice(group.disk),
+      (group.advice ?? []).map(({ text, fix }) => notice("info", text, h("small", withCode(fix)))),
       figures(group, total),
       limitNote(group.limit),
       group.retries && h("p.muted", group.retries),

@@ -12,8 +12,10 @@ import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Props;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
+import io.rotamq.testkit.SubscribePacket;
 import io.rotamq.testkit.TestBroker;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -71,6 +73,48 @@ class DurableExplainIT {
         }
         assertThat(row(operator.group(type + "/0", ""), "reason"))
                 .isEqualTo(type.equals("key_shared") ? "key_in_flight" : "");
+    }
+
+    @Test
+    void withoutAffinityAJobGoesToAnyFreeWorkerOrWaitsForOne() {
+        operator.durable("any", "--type key_shared --affinity none --max-inflight 1");
+        Map<String, RawClient> free =
+                new HashMap<>(Map.of("x", consumer("x", "any"), "y", consumer("y", "any")));
+        eventually(() -> assertThat(row(operator.group("any/0", ""), "members")).isEqualTo("2"));
+        String trace = operator.trace("'group':'any'");
+
+        JsonNode first = operator.group("any/0", "");
+        assertThat(row(first, "affinity", "outcome", "text"))
+                .startsWith("none chosen any free worker would get it");
+        publisher.publish("any/0", "", 1);
+        free.remove(row(first, "chosen")).delivery();
+        assertThat(row(operator.group("any/0", ""), "outcome", "chosen", "reason", "text"))
+                .startsWith("waits key_in_flight it would go to any free worker, but");
+
+        String second = row(operator.group("any/1", ""), "chosen");
+        publisher.publish("any/1", "", 1);
+        free.remove(second).delivery();
+        assertThat(row(operator.group("any/2", ""), "outcome", "chosen", "reason"))
+                .isEqualTo("waits workers_busy");
+        assertThat(operator.cli("explain --topic any/2 --client x").out())
+                .contains("0 copies, and up to 1 more", "any free worker", "all are busy")
+                .doesNotContain("dropped");
+        assertThat(rows(ofType(operator.finish(trace, "choose", 2), "choose"), "client"))
+                .containsExactly(row(first, "chosen"), second);
+    }
+
+    @Test
+    void withoutAffinityAKeyThatNoWorkerAcceptsIsStillDropped() {
+        operator.durable("some", "--type key_shared --affinity none");
+        RawClient worker = broker.client(ConnectPacket.v5("filtered"));
+        worker.subscribe(
+                SubscribePacket.id(1).filter("$share/some/some/#", 1).user("key-filter", "some/a"));
+
+        eventually(
+                () ->
+                        assertThat(row(operator.group("some/b", ""), "outcome", "reason"))
+                                .isEqualTo("dropped key_filtered"));
+        assertThat(row(operator.group("some/a", ""), "chosen")).isEqualTo("filtered");
     }
 
     @Test

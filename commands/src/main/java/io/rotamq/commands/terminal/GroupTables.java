@@ -129,6 +129,7 @@ public final class GroupTables {
             width.listing().print(jobs, out);
         }
         problems("", group, out);
+        notes("advice: ", group.path("advice"), out);
     }
 
     private static Table identity(JsonNode group) {
@@ -218,10 +219,14 @@ public final class GroupTables {
     }
 
     static void problems(String prefix, JsonNode subject, PrintWriter out) {
-        for (JsonNode problem : subject.path("problems").values()) {
+        notes("warning: " + prefix, subject.path("problems"), out);
+    }
+
+    private static void notes(String prefix, JsonNode notes, PrintWriter out) {
+        for (JsonNode note : notes.values()) {
             out.println();
-            out.println(Table.escapeControls("warning: " + prefix + text(problem, "text")));
-            out.println(Table.escapeControls("  " + text(problem, "fix")));
+            out.println(Table.escapeControls(prefix + text(note, "text")));
+            out.println(Table.escapeControls("  " + text(note, "fix")));
         }
     }
 

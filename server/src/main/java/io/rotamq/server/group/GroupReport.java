@@ -186,6 +186,7 @@ final class GroupReport {
         failing(view, group.status());
         int connected = view.path("connected").asInt(0);
         change(view, group, connected);
+        view.set("advice", ApiJson.MAPPER.valueToTree(GroupAdvice.of(group, groups)));
         long waiting = deadLetters(view.putObject("dead-letters"), group);
         GroupDirectory.Durable durable = groups.durable().get(group.name());
         List<Problem> problems =

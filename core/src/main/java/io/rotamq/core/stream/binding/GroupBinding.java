@@ -9,6 +9,7 @@ import io.rotamq.core.source.GroupSource;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.dispatch.ConsumerGroup;
 import io.rotamq.core.stream.dispatch.StreamConsumer;
+import io.rotamq.core.stream.idle.WorkerActivity;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -226,6 +227,11 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
                 .filter(MemberConsumer::isExplicit)
                 .map(MemberConsumer::clientId)
                 .collect(Collectors.toSet());
+    }
+
+    @Override
+    public List<WorkerActivity> sampleMembers() {
+        return consumers.stream().map(each -> ((MemberConsumer) each).sample()).toList();
     }
 
     /** Whether the group may have messages from this node that no member has taken. */

@@ -18,6 +18,7 @@ import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.dispatch.StreamConsumer;
+import io.rotamq.core.stream.idle.WorkerActivity;
 import io.rotamq.core.trace.hook.SessionTrace;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * their results back. The methods of {@link JobHost} run on the session's shard.
  */
 public final class MemberConsumer implements StreamConsumer, JobHost {
+    /** Waiting behind shorter jobs costs too little to advise on. */
+    private static final long SLOW_JOB_MICROS = 20_000;
+
     private final Member member;
     private final Session session;
     private final SourceDeliveries deliveries;
@@ -51,6 +55,8 @@ public final class MemberConsumer implements StreamConsumer, JobHost {
 
     /** Written by the stream's shard. */
     private final AtomicLong claimed = new AtomicLong();
+
+    private long claimedAtSample;
 
     MemberConsumer(
             Member member, Supplier<JobRules> rules, EventLoop streamLoop, EventLoop sessionLoop) {
@@ -104,6 +110,18 @@ public final class MemberConsumer implements StreamConsumer, JobHost {
 
     long jobTimeMicros() {
         return tracker.jobTimeMicros();
+    }
+
+    /** To be called once a second. */
+    WorkerActivity sample() {
+        long released = tracker.released();
+        boolean slow = released < claimedAtSample || jobTimeMicros() >= SLOW_JOB_MICROS;
+        claimedAtSample = claimed.getPlain();
+        long held = claimedAtSample - released;
+        int concurrency = connection == null ? 0 : connection.capacity().concurrency();
+        boolean free = hasCredit() && held < Math.max(1, concurrency);
+        boolean prefetched = concurrency > 0 && held > concurrency;
+        return WorkerActivity.sample(clientId(), keys.globs(), free, !free && slow, prefetched);
     }
 
     private int freePlaces() {

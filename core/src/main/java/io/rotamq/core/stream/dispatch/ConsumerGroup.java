@@ -1,6 +1,7 @@
 package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.job.JobRules;
+import io.rotamq.core.stream.idle.WorkerActivity;
 import io.rotamq.core.stream.pace.Pace;
 import io.rotamq.mqtt.Internal;
 import java.util.List;
@@ -27,6 +28,11 @@ public interface ConsumerGroup {
 
     /** The client identifiers of this node's members that settle explicitly. */
     Set<String> explicitConsumers();
+
+    /** What this node's members hold now; to be called once a second. */
+    default List<WorkerActivity> sampleMembers() {
+        return List.of();
+    }
 
     /** The pace that this node shares with other leaders; null if there can be none. */
     default @Nullable Pace pace() {

@@ -336,6 +336,7 @@ public final class DurableSubscription {
     /** Saves changed cursors, ends the delays that are due, and parks jobs. */
     public void tick() {
         context.readClocks();
+        JobStatistics.sampleWorkers(context, dispatchers);
         dispatchers.forEach(each -> each.retries.sweep());
         if (context.beforeReplay.removeIf(each -> each.ended)) {
             dispatchers.forEach(PartitionDispatcher::rebalance);

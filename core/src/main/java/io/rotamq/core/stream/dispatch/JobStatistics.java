@@ -1,11 +1,13 @@
 package io.rotamq.core.stream.dispatch;
 
+import io.rotamq.core.stream.idle.WorkerActivity;
 import io.rotamq.core.stream.keys.KeyQueue;
 import io.rotamq.core.stream.model.JobStatus;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.model.SubscriptionType;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -60,7 +62,43 @@ final class JobStatistics {
                                             hasStandby && !active.contains(each),
                                             explicit.contains(clientId));
                                 })
-                        .toList());
+                        .toList(),
+                isSampled(context)
+                        ? context.sampler.activity(context.loop.clock().wallMillis())
+                        : List.of());
+    }
+
+    /** For the advice on idle workers; it does nothing between the seconds. */
+    static void sampleWorkers(SubscriptionContext context, List<PartitionDispatcher> dispatchers) {
+        long now = context.loop.clock().wallMillis();
+        if (!isSampled(context)) {
+            context.sampler.clear();
+        } else if (context.sampler.isDue(now)) {
+            List<WorkerActivity> samples = new ArrayList<>(context.group.sampleMembers());
+            List<ConsumerState> owners = context.consumers.all();
+            for (int i = 0; i < owners.size(); i++) {
+                StreamConsumer owner = owners.get(i).consumer;
+                if (hasAvailableKey(dispatchers, i)) {
+                    samples.add(WorkerActivity.awaitedNow(owner.clientId(), owner.keys().globs()));
+                }
+            }
+            context.sampler.add(now, samples);
+        }
+    }
+
+    /** Whether only the affinity can keep a job from a free worker. */
+    private static boolean isSampled(SubscriptionContext context) {
+        SubscriptionDefinition definition = context.definition();
+        return definition.type() == SubscriptionType.KEY_SHARED
+                && !definition.usesAnyFreeWorker()
+                && !definition.paused()
+                && !context.pace.isLimited();
+    }
+
+    private static boolean hasAvailableKey(List<PartitionDispatcher> dispatchers, int owner) {
+        return dispatchers.stream()
+                .anyMatch(
+                        each -> each instanceof KeyDispatcher keys && keys.availableTo(owner) > 0);
     }
 
     /**

@@ -7,6 +7,7 @@ import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings.UnmatchedKeys;
 import io.rotamq.core.stream.failure.FailingJobs;
+import io.rotamq.core.stream.idle.ActivitySampler;
 import io.rotamq.core.stream.keys.TurnBudget;
 import io.rotamq.core.stream.memory.GroupMemory;
 import io.rotamq.core.stream.memory.ReadAhead;
@@ -52,6 +53,8 @@ final class SubscriptionContext implements FailingJobs.Host {
 
     /** Numbers the deliveries. */
     long deliveries;
+
+    final ActivitySampler sampler = new ActivitySampler();
 
     /** The deliveries that were running when a replay began; their keys wait for them. */
     final List<RecordDelivery> beforeReplay = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.model;
 
+import io.rotamq.core.stream.idle.WorkerActivity;
 import io.rotamq.mqtt.Internal;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -14,13 +15,22 @@ import org.jspecify.annotations.Nullable;
  * @param jobTimeMicros the recent mean time that a job takes its consumer; 0 if unknown
  * @param runnable how many workers could be busy now; with {@code key_shared} a lower bound
  * @param running the oldest jobs, at most {@link #LISTED}
+ * @param activity each node's samples of the workers; only under the affinity {@code hash}
  */
 @Internal
 public record JobStatus(
-        long jobTimeMicros, long runnable, List<RunningJob> running, List<ConsumerJobs> consumers) {
+        long jobTimeMicros,
+        long runnable,
+        List<RunningJob> running,
+        List<ConsumerJobs> consumers,
+        List<WorkerActivity> activity) {
 
-    public static final JobStatus NONE = new JobStatus(0, 0, List.of(), List.of());
+    public static final JobStatus NONE = new JobStatus(0, 0, List.of(), List.of(), List.of());
     public static final int LISTED = 50;
+
+    public JobStatus with(List<WorkerActivity> samples) {
+        return new JobStatus(jobTimeMicros, runnable, running, consumers, samples);
+    }
 
     /**
      * A delivery that has not been settled.
@@ -69,6 +79,7 @@ public record JobStatus(
                         .sorted(Comparator.comparingLong(RunningJob::age).reversed())
                         .limit(LISTED)
                         .toList(),
-                List.copyOf(byId.values()));
+                List.copyOf(byId.values()),
+                Stream.concat(activity.stream(), other.activity.stream()).toList());
     }
 }

@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.peer;
 
+import io.rotamq.core.stream.idle.WorkerActivity;
 import io.rotamq.core.stream.model.GateFigure;
 import io.rotamq.core.stream.model.JobStatus;
 import io.rotamq.core.stream.model.KeySample;
@@ -14,6 +15,7 @@ import io.rotamq.core.stream.model.SubscriptionStatus.BlockedKeys;
 import io.rotamq.core.stream.model.SubscriptionStatus.Failing;
 import io.rotamq.core.stream.model.SubscriptionStatus.Progress;
 import io.rotamq.mqtt.Internal;
+import java.math.BigInteger;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -53,6 +55,13 @@ public final class StatusCodec {
                                 each.partitions(),
                                 progress -> writeFailing(out, progress.failing())));
         out.number(status.keys().messages()).number(status.keys().withoutKey());
+        out.list(
+                status.subscriptions(),
+                each ->
+                        out.number(each.definition().id())
+                                .list(
+                                        each.jobs().activity(),
+                                        worker -> writeActivity(out, worker)));
     }
 
     /** Leaves out subscriptions that the definition does not have. */
@@ -78,6 +87,13 @@ public final class StatusCodec {
             subscriptions = in.list(() -> withFailing(each.next(), in.list(() -> readFailing(in))));
         }
         KeySample keys = in.hasMore() ? new KeySample(in.integer(), in.integer()) : KeySample.NONE;
+        if (in.hasMore()) {
+            in.list(() -> Map.entry(in.number(), in.list(() -> readActivity(in))))
+                    .forEach(
+                            each ->
+                                    jobs.computeIfPresent(
+                                            each.getKey(), (_, old) -> old.with(each.getValue())));
+        }
         return new StreamStatus(
                 stream,
                 appended,
@@ -159,7 +175,23 @@ public final class StatusCodec {
                                         in.integer(),
                                         in.number(),
                                         in.flag(),
-                                        in.flag())));
+                                        in.flag())),
+                List.of());
+    }
+
+    private static void writeActivity(Encoder out, WorkerActivity worker) {
+        out.text(worker.clientId()).list(worker.keyFilters(), out::text);
+        out.bytes(worker.free().toByteArray()).bytes(worker.busy().toByteArray());
+        out.bytes(worker.awaited().toByteArray());
+    }
+
+    private static WorkerActivity readActivity(Decoder in) {
+        return new WorkerActivity(
+                in.text(),
+                in.list(in::text),
+                new BigInteger(1, in.bytes()),
+                new BigInteger(1, in.bytes()),
+                new BigInteger(1, in.bytes()));
     }
 
     private static Encoder writeOptional(Encoder out, @Nullable String text) {

@@ -4,6 +4,7 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.strategy.Rendezvous;
 import io.rotamq.core.stream.dispatch.ConsumerGroup;
 import io.rotamq.core.stream.dispatch.StreamConsumer;
+import io.rotamq.core.stream.idle.WorkerActivity;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.pace.Pace;
@@ -89,6 +90,11 @@ final class RemoteGroup implements ConsumerGroup {
     @Override
     public Set<String> explicitConsumers() {
         return local.explicitConsumers();
+    }
+
+    @Override
+    public List<WorkerActivity> sampleMembers() {
+        return local.sampleMembers();
     }
 
     @Override

@@ -1,0 +1,34 @@
+package io.rotamq.server.group;
+
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.stream.idle.IdleWorkers;
+import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.SubscriptionStatus;
+import java.util.List;
+
+/** How a group could do better. Unlike {@link GroupProblems}, it affects no status. */
+record GroupAdvice(String kind, String text, String fix) {
+
+    static List<GroupAdvice> of(GroupState group, GroupDirectory groups) {
+        SubscriptionStatus status = group.status();
+        StreamDefinition stream = group.stream();
+        int seconds = status == null ? 0 : IdleWorkers.seconds(status.jobs().activity());
+        if (seconds == 0
+                || stream == null
+                || !groups.node().streams().allNodesHave(GroupOption.AFFINITY.featureLevel())) {
+            return List.of();
+        }
+        return List.of(
+                new GroupAdvice(
+                        "idle_workers",
+                        "In the last 5 minutes, workers were idle for %d s while jobs waited for the worker of their key"
+                                .formatted(seconds),
+                        "Unless the workers keep state per key, let any free one take a job: "
+                                + (groups.streams()
+                                                .isInFile(
+                                                        stream.name(), group.name().subscription())
+                                        ? "give the group affinity: none in the configuration file"
+                                        : "rotamq groups set %s --affinity none"
+                                                .formatted(group.name().argument()))));
+    }
+}
