@@ -12,10 +12,6 @@ import io.rotamq.tools.client.Packets;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -49,15 +45,7 @@ class BenchCommandIT {
         String stream =
                 "{\"name\": \"s\", \"topics\": [\"s/#\"], \"key\": \"topic\","
                         + " \"client-subscriptions\": true}";
-        try (HttpClient http = HttpClient.newHttpClient()) {
-            HttpRequest create =
-                    HttpRequest.newBuilder(URI.create(broker.admin().url() + "/api/v1/streams"))
-                            .header("Content-Type", "application/json")
-                            .POST(HttpRequest.BodyPublishers.ofString(stream))
-                            .build();
-            assertThat(http.send(create, HttpResponse.BodyHandlers.discarding()).statusCode())
-                    .isBetween(200, 201);
-        }
+        BenchRun.createStream(broker, stream);
     }
 
     @ParameterizedTest

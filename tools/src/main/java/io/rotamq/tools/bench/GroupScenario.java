@@ -6,6 +6,7 @@ import io.rotamq.tools.client.OptionValues;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** A scenario whose subscribers form share groups. */
@@ -27,15 +28,19 @@ abstract class GroupScenario extends MessageScenario {
         super(8, 8, defaultRate);
     }
 
+    final int groups() {
+        return OptionValues.count("--groups", groups);
+    }
+
     final List<Workload.Group> shareGroups(boolean ordered) {
-        String name = Names.checked("--share", share, "+#/");
-        String filter = prefix() + "/#";
-        return IntStream.rangeClosed(1, OptionValues.count("--groups", groups))
-                .mapToObj(i -> "$share/" + (i == 1 ? name : name + "-" + i) + "/" + filter)
-                .map(
-                        shared ->
-                                new Workload.Group(
-                                        Collections.nCopies(subscribers(), shared), ordered))
-                .toList();
+        return IntStream.range(0, groups()).mapToObj(i -> shareGroup(i, ordered, null)).toList();
+    }
+
+    final Workload.Group shareGroup(int index, boolean ordered, @Nullable String streamType) {
+        String name =
+                Names.checked("--share", share, "+#/") + (index == 0 ? "" : "-" + (index + 1));
+        String filter = "$share/" + name + "/" + prefix() + "/#";
+        return new Workload.Group(
+                Collections.nCopies(subscribers(), filter), ordered, name, streamType);
     }
 }

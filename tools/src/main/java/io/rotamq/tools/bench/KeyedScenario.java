@@ -32,7 +32,7 @@ final class KeyedScenario extends GroupScenario {
                 combine(
                         keyedTopics(keys),
                         shareGroups(true),
-                        behaviour(persistent, OptionValues.time("--max-delay", maxDelay), null));
+                        behaviour(persistent, OptionValues.time("--max-delay", maxDelay), false));
         OptionValues.require(workload.traffic().qos() > 0, "keyed needs --qos 1 or 2");
         return workload;
     }

@@ -14,12 +14,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** A scenario that publishes. Subclasses arrange the topics and the subscribers. */
 abstract class MessageScenario extends Scenario {
+    private static final int DEFAULT_RECEIVE_MAXIMUM = 100;
+
     @Mixin ClientOptions clients = new ClientOptions();
 
     @Mixin private TrafficOptions traffic;
@@ -61,7 +64,7 @@ abstract class MessageScenario extends Scenario {
             names = "--receive-maximum",
             paramLabel = "N",
             description = "Unacknowledged messages per MQTT 5 subscriber (default: 100).")
-    private int receiveMaximum = 100;
+    private @Nullable Integer receiveMaximum;
 
     @Option(
             names = "--backlog",
@@ -151,20 +154,25 @@ abstract class MessageScenario extends Scenario {
     }
 
     final Workload.Subscribers immediate(boolean persistent) {
-        return behaviour(persistent, Duration.ZERO, null);
+        return behaviour(persistent, Duration.ZERO, false);
     }
 
-    final Workload.Subscribers behaviour(
-            boolean persistent, Duration maxDelay, @Nullable String streamType) {
+    /** Returns --receive-maximum, which from now on is this value if it was not given. */
+    final int receiveMaximumOr(int otherwise) {
+        receiveMaximum = Objects.requireNonNullElse(receiveMaximum, otherwise);
+        return OptionValues.within("--receive-maximum", receiveMaximum, 1, 65_535);
+    }
+
+    final Workload.Subscribers behaviour(boolean persistent, Duration maxDelay, boolean stream) {
         // Without a stream, only a persistent session collects a backlog.
         return new Workload.Subscribers(
                 nodes(subscriberNodes),
-                OptionValues.within("--receive-maximum", receiveMaximum, 1, 65_535),
-                persistent || backlog && streamType == null,
+                receiveMaximumOr(DEFAULT_RECEIVE_MAXIMUM),
+                persistent || backlog && !stream,
                 backlog,
                 maxDelay,
-                streamType,
-                false);
+                false,
+                null);
     }
 
     private List<Endpoint> nodes(List<String> addresses) {

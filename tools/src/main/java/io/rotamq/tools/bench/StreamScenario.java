@@ -1,11 +1,18 @@
 package io.rotamq.tools.bench;
 
 import io.rotamq.tools.bench.load.Arrivals;
+import io.rotamq.tools.bench.load.Jobs;
+import io.rotamq.tools.bench.load.Seed;
 import io.rotamq.tools.bench.load.Workload;
 import io.rotamq.tools.client.OptionValues;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code rotamq bench stream}. */
@@ -22,7 +29,7 @@ final class StreamScenario extends GroupScenario {
             paramLabel = "TYPE",
             description =
                     "shared (default), or key_shared, failover or exclusive, which must keep"
-                            + " order.")
+                            + " order. A list with commas gives each of the --groups its own type.")
     private String type = "shared";
 
     @Option(
@@ -42,9 +49,18 @@ final class StreamScenario extends GroupScenario {
             names = "--arrivals",
             paramLabel = "HOW",
             description =
-                    "interleaved (default): a publisher uses its keys in turn; or sequential: it"
-                            + " sends all --messages of one key before the next.")
+                    "interleaved (default): a publisher uses its keys in turn; sequential: it sends"
+                        + " all --messages of one key before the next; or random: random keys, at"
+                        + " random times under --rate.")
     private String arrivals = "interleaved";
+
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            description = "Of random arrivals and job times (default: 1).")
+    private long seed = 1;
+
+    @Mixin private JobOptions jobOptions = new JobOptions();
 
     StreamScenario() {
         super(0);
@@ -52,22 +68,64 @@ final class StreamScenario extends GroupScenario {
 
     @Override
     Workload workload() {
-        String name = type.strip().toLowerCase(Locale.ROOT).replace('-', '_');
-        OptionValues.require(
-                name.matches("shared|key_shared|failover|exclusive"),
-                "--type must be shared, key_shared, failover or exclusive, not '" + type + "'");
-        OptionValues.require(
-                !name.equals("exclusive") || subscribers() == 1,
-                "--type exclusive needs --subscribers 1");
+        List<String> types = types();
         String how = settle.strip().toLowerCase(Locale.ROOT);
         OptionValues.require(
                 how.matches("puback|explicit"),
                 "--settle must be puback or explicit, not '" + settle + "'");
+        Jobs jobs = jobOptions.jobs(subscribers(), new Seed(seed));
+        if (jobs != null) {
+            requireRunnable(jobs, types);
+        }
         return combine(
                         keyedTopics(keys).arriving(arrivals()),
-                        shareGroups(!name.equals("shared")),
-                        behaviour(persistent, Duration.ZERO, name).settling(how.equals("explicit")))
+                        IntStream.range(0, types.size())
+                                .mapToObj(
+                                        i ->
+                                                shareGroup(
+                                                        i,
+                                                        !types.get(i).equals("shared"),
+                                                        types.get(i)))
+                                .toList(),
+                        behaviour(persistent, Duration.ZERO, true)
+                                .settling(how.equals("explicit"))
+                                .running(jobs))
                 .numbered(numbered);
+    }
+
+    /** One for each group. */
+    private List<String> types() {
+        List<String> types =
+                Stream.of(type.split(",", -1))
+                        .map(each -> each.strip().toLowerCase(Locale.ROOT).replace('-', '_'))
+                        .toList();
+        OptionValues.require(
+                types.stream()
+                        .allMatch(each -> each.matches("shared|key_shared|failover|exclusive")),
+                "--type must be shared, key_shared, failover or exclusive, not '" + type + "'");
+        OptionValues.require(
+                !types.contains("exclusive") || subscribers() == 1,
+                "--type exclusive needs --subscribers 1");
+        if (types.size() == 1) {
+            return Collections.nCopies(groups(), types.getFirst());
+        }
+        OptionValues.require(
+                types.size() == groups(),
+                "--type names %1$d types, which needs --groups %1$d".formatted(types.size()));
+        return types;
+    }
+
+    private void requireRunnable(Jobs jobs, List<String> types) {
+        OptionValues.require(traffic().qos() > 0, "--job-time needs --qos 1 or 2");
+        OptionValues.require(
+                receiveMaximumOr(jobs.concurrency()) >= jobs.concurrency(),
+                "--receive-maximum must be at least --worker-concurrency");
+        // Their one active worker gets several jobs of a key at once, and would reorder them
+        // itself.
+        OptionValues.require(
+                jobs.concurrency() == 1
+                        || !types.contains("failover") && !types.contains("exclusive"),
+                "--worker-concurrency above 1 needs --type shared or key_shared");
     }
 
     private Arrivals arrivals() {
@@ -78,9 +136,15 @@ final class StreamScenario extends GroupScenario {
                 OptionValues.require(messages > 0, "--arrivals sequential needs --messages");
                 yield new Arrivals.Sequential(Math.ceilDiv(messages, publishers()));
             }
+            case "random" -> {
+                OptionValues.require(!numbered, "--numbered does not work with --arrivals random");
+                yield new Arrivals.Random(new Seed(seed));
+            }
             default ->
                     throw new IllegalArgumentException(
-                            "--arrivals must be interleaved or sequential, not '" + arrivals + "'");
+                            "--arrivals must be interleaved, sequential or random, not '"
+                                    + arrivals
+                                    + "'");
         };
     }
 }

@@ -8,6 +8,7 @@ final class Counters {
     long unacknowledged;
     long refused;
     long finishedPublishers;
+    long runningJobs;
 
     /** First deliveries only. */
     long delivered;
@@ -25,6 +26,7 @@ final class Counters {
         unacknowledged += other.unacknowledged;
         refused += other.refused;
         finishedPublishers += other.finishedPublishers;
+        runningJobs += other.runningJobs;
         delivered += other.delivered;
         duplicates += other.duplicates;
         outOfOrder += other.outOfOrder;

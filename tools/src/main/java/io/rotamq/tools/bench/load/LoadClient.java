@@ -135,6 +135,9 @@ class LoadClient implements FrameDecoder.Receiver {
         return "refused with " + Packets.describeReason(packet);
     }
 
+    /** Adds to the properties of an MQTT 5 CONNECT. */
+    void onConnect(MqttProperties properties) {}
+
     /** A read has ended or the socket's writability has changed. */
     void onReady() {}
 
@@ -152,12 +155,15 @@ class LoadClient implements FrameDecoder.Receiver {
 
     private MqttMessage connectPacket(boolean persistent) {
         if (settings.mqtt5()) {
-            return Packets.connect(
-                    endpoint,
-                    clientId,
-                    !persistent,
-                    persistent ? SESSION_EXPIRY_SECONDS : 0,
-                    receiveMaximum);
+            MqttMessage connect =
+                    Packets.connect(
+                            endpoint,
+                            clientId,
+                            !persistent,
+                            persistent ? SESSION_EXPIRY_SECONDS : 0,
+                            receiveMaximum);
+            onConnect(Packets.properties(connect));
+            return connect;
         }
         return MqttMessageBuilders.connect()
                 .protocolVersion(MqttVersion.MQTT_3_1_1)

@@ -2,6 +2,7 @@ package io.rotamq.tools.bench.load;
 
 import io.rotamq.tools.bench.report.Cost;
 import io.rotamq.tools.bench.report.Counts;
+import io.rotamq.tools.bench.report.GroupResult;
 import io.rotamq.tools.bench.report.Interval;
 import io.rotamq.tools.bench.report.Latency;
 import io.rotamq.tools.bench.report.MessageResult;
@@ -34,7 +35,8 @@ public final class MessageRun implements AutoCloseable {
     private long progress;
     private long progressAt;
 
-    private record Measurement(Throughput throughput, Cost cost) {}
+    /** The start is the end of the warm-up, or when subscribers began to connect to a backlog. */
+    private record Measurement(long start, Throughput throughput, Cost cost) {}
 
     public MessageRun(Workload workload, ClientSettings settings, RunListener listener) {
         this.workload = workload;
@@ -54,8 +56,8 @@ public final class MessageRun implements AutoCloseable {
     public MessageResult run(List<Long> pids, Duration drainLimit) throws IOException {
         createClients();
         Measurement measurement;
+        boolean backlog = workload.subscribers().backlog();
         try {
-            boolean backlog = workload.subscribers().backlog();
             timeline.connect(
                     subscribers,
                     each ->
@@ -71,17 +73,20 @@ public final class MessageRun implements AutoCloseable {
         }
         Counts counts = counts();
         warnings.addAll(loops.collect(loop -> loop.warnings));
-        if (measurement.throughput().publishedPerSecond() < 0.95 * workload.traffic().rate()) {
-            warnings.add("the requested rate was not reached");
-        }
+        warnIfRateWasNotReached(measurement.throughput());
         warnIfOrderWasNotTested(counts);
+        List<GroupResult> groups =
+                trackers.stream()
+                        .flatMap(tracker -> tracker.result(measurement.start(), backlog).stream())
+                        .toList();
         return new MessageResult(
                 measurement.throughput(),
                 timeline.latency(),
                 Latency.of(loops.take(loop -> loop.ackLatency)),
                 counts,
+                groups,
                 measurement.cost(),
-                errors(counts),
+                errors(counts, groups),
                 warnings,
                 timeline.intervals());
     }
@@ -91,16 +96,31 @@ public final class MessageRun implements AutoCloseable {
         loops.close();
     }
 
+    private void warnIfRateWasNotReached(Throughput throughput) {
+        double tolerance = 0.05;
+        if (workload.publishers().arrivals() instanceof Arrivals.Random) {
+            // Four standard deviations of one publisher's rate.
+            tolerance += 4 * Math.sqrt(publishers.size() / (throughput.published() + 1.0));
+        }
+        if (throughput.publishedPerSecond() < (1 - tolerance) * workload.traffic().rate()) {
+            warnings.add("the requested rate was not reached");
+        }
+    }
+
     /** A few overlaps, as in a stall at the start, are too few for an overtaking to be likely. */
     private void warnIfOrderWasNotTested(Counts counts) {
         long overlapping = trackers.stream().mapToLong(GroupTracker::overlapping).sum();
-        if (workload.groups().getFirst().ordered()
-                && counts.outOfOrder() == 0
-                && overlapping < Math.max(20, counts.delivered() / 100)) {
+        long ordered = workload.groups().stream().filter(Workload.Group::ordered).count();
+        long delivered = counts.delivered() * ordered / trackers.size();
+        if (ordered > 0 && orderViolations() == 0 && overlapping < Math.max(20, delivered / 100)) {
             warnings.add(
                     "this load could not show reordering: only %d of %d messages were sent while an earlier one of their key was unfinished; raise --rate or lower --keys"
-                            .formatted(overlapping, counts.delivered()));
+                            .formatted(overlapping, delivered));
         }
+    }
+
+    private long orderViolations() {
+        return trackers.stream().mapToLong(GroupTracker::orderViolations).sum();
     }
 
     private void createClients() {
@@ -108,15 +128,16 @@ public final class MessageRun implements AutoCloseable {
         List<Endpoint> nodes = workload.subscribers().nodes();
         for (Workload.Group group : workload.groups()) {
             LoadLoop loop = loops.next();
-            GroupTracker tracker =
-                    new GroupTracker(runId, workload.publishers(), group, loop.counters);
+            GroupTracker tracker = new GroupTracker(runId, workload, group, loop.counters);
             trackers.add(tracker);
             for (int member = 0; member < group.filters().size(); member++) {
                 int i = subscribers.size();
+                // Waits are comparable only if all groups have their workers on the same nodes.
+                int node = workload.subscribers().jobs() == null ? i : member;
                 subscribers.add(
                         new Subscriber(
                                 loop,
-                                nodes.get(i % nodes.size()),
+                                nodes.get(node % nodes.size()),
                                 i,
                                 workload,
                                 tracker,
@@ -168,6 +189,7 @@ public final class MessageRun implements AutoCloseable {
         Cost cost = meter.per(delivered);
         timeline.enter(Phase.MEASURED);
         return new Measurement(
+                start,
                 new Throughput(
                         published,
                         delivered,
@@ -204,7 +226,8 @@ public final class MessageRun implements AutoCloseable {
     private boolean isStalled(Counters totals) {
         long now = System.nanoTime();
         long count = totals.accepted() + totals.refused + totals.delivered;
-        if (count != progress) {
+        // The broker may have nothing to do until a long job ends.
+        if (count != progress || totals.runningJobs > 0 && totals.unacknowledged == 0) {
             progress = count;
             progressAt = now;
         }
@@ -250,14 +273,16 @@ public final class MessageRun implements AutoCloseable {
                 received.getMax());
     }
 
-    private List<String> errors(Counts counts) {
+    private List<String> errors(Counts counts, List<GroupResult> groups) {
         List<String> errors = new ArrayList<>(loops.collect(loop -> loop.errors));
         if (listener.stopRequested()) {
             errors.add("interrupted; messages still in transit count as missing");
         }
-        errors.addAll(
-                counts.violations(
-                        workload.traffic().qos(), workload.groups().getFirst().ordered()));
+        errors.addAll(counts.violations(workload.traffic().qos(), orderViolations()));
+        long early = groups.stream().mapToLong(GroupResult::startedEarly).sum();
+        if (early > 0) {
+            errors.add("started before their key's previous job had ended: " + early);
+        }
         return errors;
     }
 }

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.concurrent.TimeUnit;
 
-/** Publishes in batches, at a fixed rate or as fast as its window and the socket allow. */
+/** Publishes in batches, at a given rate or as fast as its window and the socket allow. */
 final class Publisher extends LoadClient {
     private static final int BATCH_MESSAGES = 64;
     private static final int BATCH_BYTES = 256 * 1024;
@@ -21,6 +21,7 @@ final class Publisher extends LoadClient {
     private final int index;
     private final int publishers;
     private final Traffic traffic;
+    private final Arrivals arrivals;
     private final PublishEncoder encoder;
     private final int batch;
     private final double intervalNanos;
@@ -36,6 +37,10 @@ final class Publisher extends LoadClient {
     private int published;
     private int limit;
     private long start;
+
+    /** When the next message is due, in intervals since the start. */
+    private double nextDue;
+
     private long readAt;
     private boolean running;
     private boolean batchQueued;
@@ -51,6 +56,7 @@ final class Publisher extends LoadClient {
         this.encoder = encoder;
         publishers = workload.publishers().count();
         traffic = workload.traffic();
+        arrivals = workload.publishers().arrivals();
         batch = Math.clamp(BATCH_BYTES / encoder.maxPacketBytes(), 1, BATCH_MESSAGES);
         intervalNanos = traffic.rate() == 0 ? 0 : 1e9 * publishers / traffic.rate();
         sequences = new int[Integer.highestOneBit(traffic.inflight()) * 2];
@@ -138,11 +144,7 @@ final class Publisher extends LoadClient {
                         Math.min(batch, limit - published),
                         traffic.qos() == 0 ? batch : window - outstanding);
         if (intervalNanos > 0) {
-            count =
-                    (int)
-                            Math.min(
-                                    count,
-                                    Math.floor((now - start) / intervalNanos) + 1 - published);
+            count = countDue(now, count);
         }
         if (count == batch) {
             // A timer, not a task: the loop runs a chain of tasks without reading its sockets.
@@ -172,7 +174,16 @@ final class Publisher extends LoadClient {
     }
 
     private long due() {
-        return start + (long) Math.ceil(published * intervalNanos);
+        return start + (long) Math.ceil(nextDue * intervalNanos);
+    }
+
+    private int countDue(long now, int most) {
+        double elapsed = (now - start) / intervalNanos;
+        int count = 0;
+        for (double at = nextDue; count < most && at <= elapsed; count++) {
+            at += arrivals.gap(index, published + count + 1);
+        }
+        return count;
     }
 
     private void send(int count, long now) {
@@ -185,6 +196,9 @@ final class Publisher extends LoadClient {
                 reservePacketId(sendTime);
             }
             encoder.write(out, packetId, index, published++, sendTime);
+            if (intervalNanos > 0) {
+                nextDue += arrivals.gap(index, published);
+            }
         }
         loop.counters.published += count;
         channel().writeAndFlush(out, channel().voidPromise());

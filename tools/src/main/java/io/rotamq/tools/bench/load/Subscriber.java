@@ -20,16 +20,20 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/** Receives and acknowledges messages. With a processing time, it works on one at a time. */
+/** Receives and acknowledges messages. With a random delay, it works on one at a time. */
 final class Subscriber extends LoadClient {
     private static final ByteBuf SETTLE_PROPERTY =
             Unpooled.wrappedBuffer("rotamq-settle".getBytes(UTF_8));
     private static final byte[] DONE = "done".getBytes(UTF_8);
+    private static final int MAX_SETTLEMENT_BYTES = 2 + 127;
 
     private final GroupTracker tracker;
     private final int member;
     private final String filter;
+    private final @Nullable String streamType;
+    private final @Nullable JobRunner runner;
     private final Workload.Subscribers behaviour;
     private final Traffic traffic;
     private final long maxDelayNanos;
@@ -54,6 +58,9 @@ final class Subscriber extends LoadClient {
         behaviour = workload.subscribers();
         traffic = workload.traffic();
         maxDelayNanos = behaviour.maxDelay().toNanos();
+        streamType = tracker.group().streamType();
+        Jobs jobs = behaviour.jobs();
+        runner = jobs == null ? null : new JobRunner(this, tracker, member, jobs);
     }
 
     /** Connects, and subscribes unless the broker resumed the session. */
@@ -76,6 +83,19 @@ final class Subscriber extends LoadClient {
     }
 
     @Override
+    void onConnect(MqttProperties properties) {
+        Jobs jobs = behaviour.jobs();
+        if (jobs != null) {
+            properties.add(
+                    new UserProperty("rotamq-concurrency", Integer.toString(jobs.concurrency())));
+            int prefetch = behaviour.receiveMaximum() - jobs.concurrency();
+            if (prefetch > 0) {
+                properties.add(new UserProperty("rotamq-prefetch", Integer.toString(prefetch)));
+            }
+        }
+    }
+
+    @Override
     void onAccepted(MqttMessage packet) {
         if (packet instanceof MqttConnAckMessage) {
             hasSession = behaviour.persistent();
@@ -90,11 +110,13 @@ final class Subscriber extends LoadClient {
         if (packet instanceof MqttConnAckMessage) {
             return refusal;
         }
-        String type = behaviour.streamType();
+
         return filter
                 + " "
                 + refusal
-                + (type == null ? "" : "; declare it as a durable group of type " + type);
+                + (streamType == null
+                        ? ""
+                        : "; declare it as a durable group of type " + streamType);
     }
 
     @Override
@@ -117,21 +139,27 @@ final class Subscriber extends LoadClient {
             }
             awaitingRelease.set(packetId);
         }
-        if (received == 0 && behaviour.streamType() != null && settings.mqtt5()) {
+        if (received == 0 && streamType != null && settings.mqtt5()) {
             warnUnlessFromStream(
                     in.toString(in.readerIndex() - propertyBytes, propertyBytes, UTF_8));
         }
-        if (behaviour.explicit()) {
-            settle(in, propertyBytes);
+        ByteBuf settlement = Unpooled.EMPTY_BUFFER;
+        if (behaviour.explicit() && runner == null) {
+            settle(in, propertyBytes, replies());
+        } else if (behaviour.explicit()) {
+            // Kept until the job ends, on the heap so that nothing has to release it.
+            settlement = Unpooled.wrappedBuffer(new byte[MAX_SETTLEMENT_BYTES]).clear();
+            settle(in, propertyBytes, settlement);
         }
-        if (payloadBytes != traffic.size() || !process(qos, packetId, in)) {
+        if (payloadBytes != traffic.size() || !process(qos, packetId, in, settlement)) {
             loop.counters.foreign++;
+            replies().writeBytes(settlement);
             acknowledge(qos, packetId);
         }
     }
 
     /** Returns false for a message that this run did not publish. */
-    private boolean process(int qos, int packetId, ByteBuf payload) {
+    private boolean process(int qos, int packetId, ByteBuf payload, ByteBuf settlement) {
         int runId = payload.readInt();
         int publisher = payload.readInt();
         int sequence = payload.readInt();
@@ -141,7 +169,16 @@ final class Subscriber extends LoadClient {
         received++;
         long sentAt = payload.readLong();
         Latency.record(loop.latency, readAt - sentAt);
-        if (maxDelayNanos == 0) {
+        if (runner != null) {
+            runner.add(
+                    publisher,
+                    sequence,
+                    sentAt,
+                    () -> {
+                        replies().writeBytes(settlement);
+                        acknowledge(qos, packetId);
+                    });
+        } else if (maxDelayNanos == 0) {
             tracker.completed(member, publisher, sequence, sentAt, readAt);
             acknowledge(qos, packetId);
         } else {
@@ -172,8 +209,8 @@ final class Subscriber extends LoadClient {
                 TimeUnit.NANOSECONDS);
     }
 
-    /** Publishes "done" at QoS 0 to the topic in the delivery's last user property. */
-    private void settle(ByteBuf in, int propertyBytes) {
+    /** Writes a publish of "done" at QoS 0 to the topic in the delivery's last user property. */
+    private void settle(ByteBuf in, int propertyBytes, ByteBuf out) {
         int name = SETTLE_PROPERTY.readableBytes();
         for (int at = in.readerIndex() - 1;
                 at - 2 - name >= in.readerIndex() - propertyBytes;
@@ -182,8 +219,7 @@ final class Subscriber extends LoadClient {
                     && ByteBufUtil.equals(in, at - 2 - name, SETTLE_PROPERTY, 0, name)) {
                 int topicField = 2 + in.getUnsignedShort(at - 2);
                 // The topic is short enough for a Remaining Length of one byte.
-                replies()
-                        .writeByte(FrameDecoder.PUBLISH)
+                out.writeByte(FrameDecoder.PUBLISH)
                         .writeByte(topicField + 1 + DONE.length)
                         .writeBytes(in, at - 2, topicField)
                         .writeByte(0)
@@ -210,8 +246,8 @@ final class Subscriber extends LoadClient {
 
     private void subscribe() {
         MqttProperties properties = new MqttProperties();
-        if (behaviour.streamType() != null) {
-            properties.add(new UserProperty("subscription-type", behaviour.streamType()));
+        if (streamType != null) {
+            properties.add(new UserProperty("subscription-type", streamType));
             properties.add(new UserProperty("start", "latest"));
         }
         if (behaviour.explicit()) {

@@ -82,16 +82,23 @@ public record Workload(
      *
      * @param filters one per member
      * @param ordered whether the group as a whole must keep the order per publisher and topic
+     * @param share the share name; empty for a plain subscriber
+     * @param streamType the type of the durable subscription that they expect, if any
      */
-    public record Group(List<String> filters, boolean ordered) {}
+    public record Group(
+            List<String> filters, boolean ordered, String share, @Nullable String streamType) {
+        public Group(List<String> filters, boolean ordered) {
+            this(filters, ordered, "", null);
+        }
+    }
 
     /**
      * How subscribers behave.
      *
      * @param backlog whether they are offline until publishing has ended
      * @param maxDelay the upper bound of the random processing time of a message
-     * @param streamType the type of the durable subscription that they expect, if any
      * @param explicit whether they settle each message by a publish
+     * @param jobs null unless messages are jobs whose waits are measured
      */
     public record Subscribers(
             List<Endpoint> nodes,
@@ -99,12 +106,18 @@ public record Workload(
             boolean persistent,
             boolean backlog,
             Duration maxDelay,
-            @Nullable String streamType,
-            boolean explicit) {
+            boolean explicit,
+            @Nullable Jobs jobs) {
         /** The same with or without explicit settlement. */
         public Subscribers settling(boolean explicitly) {
             return new Subscribers(
-                    nodes, receiveMaximum, persistent, backlog, maxDelay, streamType, explicitly);
+                    nodes, receiveMaximum, persistent, backlog, maxDelay, explicitly, jobs);
+        }
+
+        /** The same with other jobs. */
+        public Subscribers running(@Nullable Jobs next) {
+            return new Subscribers(
+                    nodes, receiveMaximum, persistent, backlog, maxDelay, explicit, next);
         }
     }
 }

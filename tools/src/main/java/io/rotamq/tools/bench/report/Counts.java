@@ -21,8 +21,12 @@ public record Counts(
         long foreign,
         long minPerSubscriber,
         long maxPerSubscriber) {
-    /** Describes the counts that break the guarantees of the QoS and of the subscription. */
-    public List<String> violations(int qos, boolean ordered) {
+    /**
+     * Describes the counts that break the guarantees of the QoS and of the subscriptions.
+     *
+     * @param orderViolations the part of {@link #outOfOrder} in groups that must keep order
+     */
+    public List<String> violations(int qos, long orderViolations) {
         List<String> violations = new ArrayList<>();
         if (unacknowledged > 0) {
             violations.add("unacknowledged publishes: " + unacknowledged);
@@ -35,8 +39,8 @@ public record Counts(
         if (duplicates > 0 && qos != 1) {
             violations.add("duplicates at QoS " + qos + ": " + duplicates);
         }
-        if (outOfOrder > 0 && ordered) {
-            violations.add("out of order: " + outOfOrder);
+        if (orderViolations > 0) {
+            violations.add("out of order: " + orderViolations);
         }
         return violations;
     }

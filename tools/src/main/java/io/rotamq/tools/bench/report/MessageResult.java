@@ -3,12 +3,17 @@ package io.rotamq.tools.bench.report;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The result of a scenario that publishes. */
+/**
+ * The result of a scenario that publishes.
+ *
+ * @param groups empty unless jobs take time
+ */
 public record MessageResult(
         Throughput throughput,
         Latency latencyMs,
         Latency ackLatencyMs,
         Counts counts,
+        List<GroupResult> groups,
         Cost cost,
         List<String> errors,
         List<String> warnings,
@@ -47,7 +52,12 @@ public record MessageResult(
                                 "%s to %s messages",
                                 counts.minPerSubscriber(),
                                 counts.maxPerSubscriber()));
-        return Stream.concat(figures, cost.figures("delivery").stream()).toList();
+        return Stream.of(
+                        figures,
+                        cost.figures("delivery").stream(),
+                        groups.stream().flatMap(group -> group.figures().stream()))
+                .flatMap(part -> part)
+                .toList();
     }
 
     @Override
