@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,6 +27,13 @@ public record Manual(Path root, String machine) {
     private static final String MACHINE_BLOCK = "machine";
     private static final String CHART_BLOCK = "chart";
     private static final String CHARTED_TABLE = "replicated-fleet";
+
+    /**
+     * Tables that compare only their own rows, and so can come from another machine than the page.
+     */
+    private static final Set<String> WITH_OWN_MACHINE =
+            Set.of("pool-wait", "pool-backlog", "pool-rate");
+
     private static final Pattern BLOCK =
             Pattern.compile("<!-- measure (\\S+) -->([^<]*+(?:<(?!!--)[^<]*+)*+)<!-- end -->");
     private static final Pattern QUOTE =
@@ -46,7 +54,8 @@ public record Manual(Path root, String machine) {
 
     /**
      * Replaces a table and all that is derived from it. Tables from another machine are removed,
-     * since their figures cannot be compared with the new ones.
+     * since their figures cannot be compared with the new ones. A table that names its own machine
+     * neither removes others nor is removed.
      *
      * @return what to tell the user
      */
@@ -55,12 +64,15 @@ public record Manual(Path root, String machine) {
         Path page = root.resolve(PAGE);
         String text = Files.readString(page);
         Map<String, String> blocks = blocks(text);
-        if (!machine.equals(blocks.get(MACHINE_BLOCK))) {
+        String source = "From `" + command + "`.";
+        if (WITH_OWN_MACHINE.contains(table)) {
+            source += " " + machine;
+        } else if (!machine.equals(blocks.get(MACHINE_BLOCK))) {
             messages.add("the page described another machine, so its other tables were removed");
-            blocks.replaceAll((_, _) -> NOT_MEASURED);
+            blocks.replaceAll((name, old) -> WITH_OWN_MACHINE.contains(name) ? old : NOT_MEASURED);
+            blocks.put(MACHINE_BLOCK, machine);
         }
-        blocks.put(MACHINE_BLOCK, machine);
-        blocks.put(table, markdown + "\n\nFrom `" + command + "`.");
+        blocks.put(table, markdown + "\n\n" + source);
         blocks.put(
                 CHART_BLOCK,
                 draw(

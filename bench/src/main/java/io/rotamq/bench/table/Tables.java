@@ -23,6 +23,8 @@ import io.rotamq.bench.table.stream.IdleClusterTable;
 import io.rotamq.bench.table.stream.KafkaOutputTable;
 import io.rotamq.bench.table.stream.MakeDurableTable;
 import io.rotamq.bench.table.stream.PartitionsTable;
+import io.rotamq.bench.table.stream.PoolRateTable;
+import io.rotamq.bench.table.stream.PoolTables;
 import io.rotamq.bench.table.stream.ReplicatedFleetTable;
 import io.rotamq.bench.table.stream.RetentionTables;
 import io.rotamq.bench.table.stream.RunnerCostTable;
@@ -57,6 +59,9 @@ final class Tables implements Iterable<String> {
         add("cluster", new ClusterTable(), Plan.of(36, 2).withRows("^(Remote|Local)$|800 keys"));
         add("paging", new PagingTable(), USUAL.withRows("small"));
         add("runner", new RunnerTable(), Plan.of(15, 2));
+        add("pool-wait", PoolTables::waits, new Plan(15, 1, 120, USUAL.rows()));
+        add("pool-backlog", PoolTables::backlogs, USUAL);
+        add("pool-rate", new PoolRateTable(), Plan.of(21, 3).withRows("^(?!Ten million)"));
         add("failover", new FailoverTable(), Plan.of(9, 2));
         add("reconnect", new ReconnectTable(), new Plan(0, 1, 240, USUAL.rows()));
         manual = List.copyOf(tables.keySet());

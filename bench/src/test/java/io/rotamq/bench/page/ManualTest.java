@@ -52,12 +52,26 @@ class ManualTest {
                 Prose in between.
                 <!-- measure unclosed -->
                 More prose.
+                <!-- measure pool-wait -->
+                <!-- end -->
                 <!-- measure clean -->
                 old table
                 <!-- end -->
                 """);
         readme = Files.writeString(root.resolve("README.md"), "");
         manual = new Manual(root, "Machine: first.");
+    }
+
+    @Test
+    void aTableThatNamesItsOwnMachineNeitherRemovesOthersNorIsRemoved() throws IOException {
+        new Manual(root, "Machine: second.").write("pool-wait", CLEAN, "one");
+        assertThat(page).content().contains("Machine: first.", "old table");
+
+        new Manual(root, "Machine: third.").write("replicated-fleet", FLEET, "two");
+        assertThat(page)
+                .content()
+                .contains("From `one`. Machine: second.")
+                .doesNotContain("old table");
     }
 
     @Test

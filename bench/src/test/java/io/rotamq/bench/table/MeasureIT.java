@@ -80,6 +80,26 @@ class MeasureIT {
     }
 
     @Test
+    @Tag("full") // runs a benchmark
+    void measuresAPoolUnderEachAffinity() {
+        assertThat(
+                        run(
+                                "pool-wait",
+                                "pool-backlog",
+                                "pool-rate",
+                                "--rows=Standalone|24 devices|One million, 64",
+                                "--quick",
+                                "--classes"))
+                .as("%s", output)
+                .isZero();
+
+        assertThat(output.toString())
+                .containsPattern("Standalone \\| `none`( \\| [\\d,.]+){6} \\|")
+                .containsPattern("30 jobs each \\| `none`( \\| [\\d,.]+){3} \\|")
+                .containsPattern("sequential \\| `none`( \\| [\\d,.]+){4} \\|");
+    }
+
+    @Test
     void refusesAnUnknownTableBeforeRunningAny() {
         assertThat(run("speed", "sped")).isEqualTo(2);
 

@@ -22,6 +22,9 @@ final class StreamSetup {
     /** The default number of publishers and of consumers in {@code rotamq bench}. */
     static final int CLIENTS = 8;
 
+    /** An option for {@link #subscribe}. */
+    static final String NO_AFFINITY = ", \"affinity\": \"none\"";
+
     private record Round(double rate, double cpu, double jitPercent, double clientCpu) {}
 
     private StreamSetup() {}
@@ -29,6 +32,13 @@ final class StreamSetup {
     /** Declares a stream of NAME/# with the subscription "bench", and returns the load for it. */
     static String declare(Target broker, String name, int partitions, String type)
             throws IOException {
+        create(broker, name, partitions);
+        subscribe(broker, name, "bench", type, "");
+        return "stream --topic-prefix " + name + " --type " + type;
+    }
+
+    /** Declares a stream of NAME/#. */
+    static void create(Target broker, String name, int partitions) throws IOException {
         Node node = broker.nodes().getFirst();
         node.request(
                 "POST",
@@ -37,20 +47,25 @@ final class StreamSetup {
                 {"name": "%1$s", "topics": ["%1$s/#"], "partitions": %2$s, "key": "topic-level:2"}
                 """
                         .formatted(name, partitions));
+    }
+
+    /** Declares a subscription; the options are JSON fields, each after a comma. */
+    static void subscribe(Target broker, String name, String share, String type, String options)
+            throws IOException {
+        Node node = broker.nodes().getFirst();
         String subscriptions = "/api/v1/streams/" + name + "/subscriptions";
         node.request(
                 "POST",
                 subscriptions,
                 """
-                {"share": "bench", "filter": "%s/#", "type": "%s"}
+                {"share": "%s", "filter": "%s/#", "type": "%s"%s}
                 """
-                        .formatted(name, type));
+                        .formatted(share, name, type, options));
         for (Node each : broker.nodes()) {
             Wait.until(
                     each.name() + " to know " + name,
-                    () -> each.request("GET", subscriptions + "/bench", null).isObject());
+                    () -> each.request("GET", subscriptions + "/" + share, null).isObject());
         }
-        return "stream --topic-prefix " + name + " --type " + type;
     }
 
     /** Spreads a stream over that many slots, and waits until its partitions have moved. */
