@@ -2,9 +2,9 @@ package io.rotamq.core.job;
 
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings.Settle;
+import io.rotamq.core.strategy.WorkerCapacity;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
-import io.rotamq.core.workload.WorkerCapacity;
 
 /**
  * The options of a durable group that its members' connections apply.

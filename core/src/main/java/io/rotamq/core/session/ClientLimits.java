@@ -1,7 +1,7 @@
 package io.rotamq.core.session;
 
 import io.rotamq.core.strategy.ConnectionDetails;
-import io.rotamq.core.workload.WorkerCapacity;
+import io.rotamq.core.strategy.WorkerCapacity;
 import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 

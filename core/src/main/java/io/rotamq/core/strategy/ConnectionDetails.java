@@ -1,6 +1,5 @@
 package io.rotamq.core.strategy;
 
-import io.rotamq.core.workload.WorkerCapacity;
 import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 

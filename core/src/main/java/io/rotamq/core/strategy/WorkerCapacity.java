@@ -1,4 +1,4 @@
-package io.rotamq.core.workload;
+package io.rotamq.core.strategy;
 
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.UserProperty;
