@@ -27,6 +27,7 @@ public final class MemoryLog implements Log {
     private final List<Runnable> hanging = new ArrayList<>();
     private ColdTier coldTier = ColdTier.ANSWERS;
     private long offloadedBefore;
+    private long recordsRead;
     private Space space = Space.AMPLE;
     private long owner;
     private long end;
@@ -279,11 +280,16 @@ public final class MemoryLog implements Log {
 
     @Override
     public void read(long from, int max, Reading reading) {
+        read(from, max, Integer.MAX_VALUE, reading);
+    }
+
+    @Override
+    public void read(long from, int max, int maxBytes, Reading reading) {
         queue.add(
                 () -> {
                     boolean cold = from < offloadedBefore;
                     if (cold && coldTier == ColdTier.HANGS) {
-                        hanging.add(() -> read(from, max, reading));
+                        hanging.add(() -> read(from, max, maxBytes, reading));
                         return;
                     }
                     Failure broken =
@@ -296,14 +302,22 @@ public final class MemoryLog implements Log {
                     }
                     // Not a stream, which would first count the whole tail.
                     List<Entry> found = new ArrayList<>();
+                    long bytes = 0;
                     for (var each : records.tailMap(from, true).entrySet()) {
-                        if (found.size() == max) {
+                        if (found.size() == max || bytes >= maxBytes) {
                             break;
                         }
+                        bytes += each.getValue().length;
                         found.add(new Entry(each.getKey(), each.getValue().clone()));
                     }
+                    recordsRead += found.size();
                     reading.read(found, end);
                 });
+    }
+
+    /** How many records its reads have returned. */
+    public long recordsRead() {
+        return recordsRead;
     }
 
     @Override

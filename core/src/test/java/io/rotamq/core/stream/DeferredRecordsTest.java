@@ -2,6 +2,9 @@ package io.rotamq.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.KeyAffinity;
+import io.rotamq.core.port.MemoryLog;
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.model.SubscriptionType;
@@ -11,6 +14,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Backlogs that are larger than the read-ahead of a {@code key_shared} subscription. */
 class DeferredRecordsTest {
@@ -33,6 +38,26 @@ class DeferredRecordsTest {
         assertThat(finished).isEqualTo(fast.seen.size()).isBetween(54_000, 56_000);
         assertThat(slow.seen).hasSize(110_000 - finished);
         assertThat(world.status().lag()).isZero();
+    }
+
+    /** Full fetches for all these keys would not fit in the cache. */
+    @ParameterizedTest
+    @EnumSource
+    void backlogsThatLieOneAfterAnotherAreNotReadAgainForEachJob(KeyAffinity affinity) {
+        int jobs = 60_000;
+        world = new StreamWorld(1, 1 << 20);
+        world.declare(
+                SubscriptionType.KEY_SHARED,
+                1,
+                StreamWorld.policy(0, 0).with(GroupOption.AFFINITY, affinity));
+        world.publish(
+                1, IntStream.range(0, jobs).mapToObj(i -> "k" + i / 600).toArray(String[]::new));
+
+        world.consumer("w", 100).work(seen -> finish(seen, "in order"));
+
+        assertThat(world.status().lag()).isZero();
+        assertThat(world.logs.values().stream().mapToLong(MemoryLog::recordsRead).sum())
+                .isLessThan(5L * jobs);
     }
 
     @Test

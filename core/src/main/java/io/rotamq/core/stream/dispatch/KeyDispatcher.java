@@ -6,6 +6,7 @@ import io.rotamq.core.stream.keys.DeferredRecords;
 import io.rotamq.core.stream.keys.KeyInvariants;
 import io.rotamq.core.stream.keys.KeyQueue;
 import io.rotamq.core.stream.keys.RetryRule;
+import io.rotamq.core.stream.log.FetchSize;
 import io.rotamq.core.stream.memory.ReadAhead;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionCounter;
@@ -30,6 +31,7 @@ final class KeyDispatcher extends PartitionDispatcher {
     private final DeferredRecords deferred = new DeferredRecords();
     private final KeyReader keyReader = new KeyReader(this, keys, delayed, deferred);
     private final JobStatistics.UnreadKeys unread = new JobStatistics.UnreadKeys();
+    private final FetchSize fetchSize = new FetchSize(this::places);
     private KeyOwners owners = new KeyOwners(List.of(), false);
 
     /** By the index of their owner, for those that this partition has met. */
@@ -54,6 +56,9 @@ final class KeyDispatcher extends PartitionDispatcher {
     @Override
     boolean dispatch() {
         boolean more = delayed.restoreDue();
+        if (owners.anyFreeWorker()) {
+            context.turnBudget.refetched(fetchSize.takeFetched());
+        }
         int first = firstServed;
         for (int n = 0, count = available.size(); n < count; n++) {
             more |= serve((first + n) % count);
@@ -65,6 +70,11 @@ final class KeyDispatcher extends PartitionDispatcher {
     boolean isStarved(int owner) {
         AvailableKeys queues = available.get(owner);
         return queues.size() == 0 && (queues.retries() > 0 || owners.get(owner).hasCredit());
+    }
+
+    /** In how many places the log may be read, counting the other partitions like this one. */
+    int places() {
+        return keys.size() * context.partitions();
     }
 
     /** Whether the keys take turns. Otherwise the oldest job goes first. */
@@ -89,7 +99,7 @@ final class KeyDispatcher extends PartitionDispatcher {
             if (worker == null || !context.pace.admits()) {
                 return false;
             }
-            StreamRecord record = load(queue.head());
+            StreamRecord record = reader.load(queue.head(), fetchSize, fetched);
             if (record == null && reader.isUnreadable(queue.head())) {
                 queues.take(queue);
                 postpone(queue.head());

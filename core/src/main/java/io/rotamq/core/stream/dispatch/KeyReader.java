@@ -2,6 +2,7 @@ package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.stream.keys.DeferredRecords;
 import io.rotamq.core.stream.keys.KeyQueue;
+import io.rotamq.core.stream.log.FetchSize;
 import io.rotamq.core.stream.memory.ReadAhead;
 import io.rotamq.core.stream.model.StreamRecord;
 import java.util.Map;
@@ -23,6 +24,7 @@ final class KeyReader {
     private final Map<String, KeyQueue> keys;
     private final DelayedKeys delayed;
     private final DeferredRecords deferred;
+    private final FetchSize scanSize;
 
     /** Whether this round reads with the quotas for turns. */
     private boolean forTurns;
@@ -42,6 +44,7 @@ final class KeyReader {
         this.keys = keys;
         this.delayed = delayed;
         this.deferred = deferred;
+        this.scanSize = new FetchSize(dispatcher::places);
     }
 
     /**
@@ -142,7 +145,7 @@ final class KeyReader {
                 deferred.endScan(true);
                 break;
             }
-            StreamRecord record = dispatcher.load(offset);
+            StreamRecord record = reader.load(offset, scanSize, dispatcher.fetched);
             if (record == null || !readmit(record)) {
                 return false;
             }

@@ -3,6 +3,7 @@ package io.rotamq.core.stream.dispatch;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.stream.failure.FailingJobs;
+import io.rotamq.core.stream.log.FetchSize;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Position;
@@ -46,6 +47,7 @@ final class PartitionReader {
     private final Fetcher local = new Fetcher();
 
     private final Fetcher cold = new Fetcher();
+    private final FetchSize full = new FetchSize(() -> 0);
 
     private boolean saving;
     private long savedRevision = -1;
@@ -117,9 +119,16 @@ final class PartitionReader {
 
     /** The record, or null while it is being fetched. */
     @Nullable StreamRecord load(long offset, Runnable fetched) {
+        return load(offset, full, fetched);
+    }
+
+    /** The same with fetches of that size, except from the cold tier. */
+    @Nullable StreamRecord load(long offset, FetchSize size, Runnable fetched) {
         StreamRecord record = partition.cached(offset);
-        if (record == null) {
-            (isCold(offset) ? cold : local).fetch(offset, fetched);
+        if (record == null && isCold(offset)) {
+            cold.fetch(offset, full, fetched);
+        } else if (record == null) {
+            local.fetch(offset, size, fetched);
         }
         return record;
     }
@@ -145,7 +154,7 @@ final class PartitionReader {
         /** From a read that fails or is overdue until one succeeds. */
         private boolean stalled;
 
-        void fetch(long offset, Runnable fetched) {
+        void fetch(long offset, FetchSize size, Runnable fetched) {
             if (busy) {
                 return;
             }
@@ -184,7 +193,7 @@ final class PartitionReader {
             if (wasParked) {
                 parked.fetch(offset, ended);
             } else {
-                partition.fetch(offset, ended);
+                partition.fetch(offset, size, ended);
             }
         }
 

@@ -25,6 +25,9 @@ public final class DeferredRecords {
     /** After so many records a scan gives other gaps a turn. */
     private static final int MAX_SCAN = 65_536;
 
+    /** Visiting so many gaps takes about as long as reading a record. */
+    private static final int GAPS_PER_RECORD = 16;
+
     private final Map<String, Gap> byKey = new HashMap<>();
 
     /** By the owner's index plus one. */
@@ -256,8 +259,8 @@ public final class DeferredRecords {
     public boolean advance(long offset) {
         assert offset >= scanPosition;
         scanPosition = offset + 1;
-        // Ending takes time in proportion to the gaps, so a scan reads at least as many records.
-        if (++scanned < byKey.size()
+        // Ending takes time in proportion to the gaps, so a scan reads a minimum of records.
+        if (++scanned < byKey.size() / GAPS_PER_RECORD
                 || (scanned < MAX_SCAN && isOpen(Objects.requireNonNull(requester)))) {
             return true;
         }

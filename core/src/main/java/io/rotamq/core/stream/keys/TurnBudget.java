@@ -16,11 +16,20 @@ public final class TurnBudget {
     }
 
     public boolean isSpent() {
-        return records == 0;
+        return records <= 0;
     }
 
+    /** A record has been searched or scanned. */
     public void spend() {
-        records = Math.max(0, records - 1);
+        records -= isSpent() ? 0 : 1;
+    }
+
+    /**
+     * Records were fetched again for jobs whose turn came after the cache had lost them. That
+     * follows from earlier reading, so it may overdraw the budget.
+     */
+    public void refetched(long count) {
+        records = Math.max(-MAX_RECORDS, records - count);
     }
 
     /** True if it was spent, so that some reading may have waited for this. */

@@ -32,7 +32,6 @@ public final class Partition implements PartitionWriter {
     static final long MAX_SKEW_MILLIS = 60_000;
 
     private static final int FETCH_RECORDS = 512;
-    private static final int FETCH_BYTES = 256 << 10;
 
     private final int index;
     private final OwnedLog log;
@@ -368,11 +367,11 @@ public final class Partition implements PartitionWriter {
      * Loads records into the cache, where they stay at least while the callback runs; the result is
      * their number.
      */
-    public void fetch(long from, Callback<Integer> then) {
+    public void fetch(long from, FetchSize size, Callback<Integer> then) {
         log.read(
                 from,
                 FETCH_RECORDS,
-                FETCH_BYTES,
+                size.begin(from, cache.capacity()),
                 then.after(
                         entries -> {
                             if (!entries.isEmpty()) {
@@ -380,6 +379,7 @@ public final class Partition implements PartitionWriter {
                                         entries.getFirst().offset(),
                                         entries.stream().map(Log.Entry::record).toList());
                             }
+                            size.ended(entries.size());
                             then.done(entries.size());
                         }));
     }
@@ -403,7 +403,7 @@ public final class Partition implements PartitionWriter {
         log.read(
                 Math.max(from, start),
                 max,
-                FETCH_BYTES,
+                FetchSize.MAX_BYTES,
                 then.after(
                         entries ->
                                 then.done(

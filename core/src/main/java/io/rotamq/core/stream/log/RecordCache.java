@@ -40,6 +40,10 @@ public final class RecordCache {
         this.capacity = capacity;
     }
 
+    long capacity() {
+        return capacity;
+    }
+
     byte @Nullable [] get(Partition partition, long offset) {
         Block block = find(partition, offset / BLOCK);
         return block == null ? null : block.records[(int) (offset % BLOCK)];
