@@ -269,6 +269,8 @@ public final class DeferredRecords {
     }
 
     /**
+     * Ends the running scan.
+     *
      * @param complete it has reached the unread records, so its open gaps are gone
      */
     public void endScan(boolean complete) {

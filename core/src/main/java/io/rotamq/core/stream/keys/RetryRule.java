@@ -3,6 +3,8 @@ package io.rotamq.core.stream.keys;
 /** Which workers may get the next attempt of a job that has failed. */
 public sealed interface RetryRule {
     /**
+     * Whether that worker may.
+     *
      * @param connection numbers the worker's connection within its subscription
      */
     boolean allows(String clientId, long connection);
