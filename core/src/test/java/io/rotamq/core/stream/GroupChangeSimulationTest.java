@@ -119,7 +119,8 @@ class GroupChangeSimulationTest {
                     shared
                             ? first.with(
                                     StreamWorld.subscription(
-                                            "audit", SubscriptionType.SHARED, options))
+                                                    "audit", SubscriptionType.SHARED, options)
+                                            .withoutUnusedAffinity())
                             : first);
             for (int round = 0; round < 4; round++) {
                 act(500 + random.nextInt(1_500));
