@@ -156,6 +156,23 @@ class AnyFreeWorkerTest {
     }
 
     @Test
+    void aWorkerThatReturnsAJobAndReconnectsLeavesItToAnIdleOne() {
+        declare(PATIENT);
+        StreamClient healthy = world.consumer("healthy", 1).work();
+        world.publish(1, "a");
+        StreamClient paused = world.consumer("paused", 1);
+        world.publish(3, "a");
+
+        paused.reject(paused.unanswered.getFirst(), "return 1s");
+        paused.kill();
+        StreamClient resumed = world.consumer("paused", 1);
+        world.pass(2_000);
+
+        assertThat(resumed.payloads()).doesNotContain(paused.payloads().getFirst());
+        assertThat(healthy.payloads()).contains(paused.payloads().getFirst());
+    }
+
+    @Test
     void noJobFailsTwiceBesideABrokenWorker() {
         declare(PATIENT);
         connect(4, 1);

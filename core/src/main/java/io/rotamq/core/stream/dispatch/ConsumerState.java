@@ -26,12 +26,13 @@ final class ConsumerState {
     /** Its deliveries from this node that have not ended. */
     int running;
 
-    /** The number of its latest delivery, among those of all consumers. */
+    /** The number of its latest delivery, among those of all consumers. Joining counts as one. */
     long lastDelivery;
 
-    ConsumerState(StreamConsumer consumer, long connection) {
+    ConsumerState(StreamConsumer consumer, long connection, long lastDelivery) {
         this.consumer = consumer;
         this.connection = connection;
+        this.lastDelivery = lastDelivery;
         this.hash = Rendezvous.hash(consumer.clientId());
     }
 

@@ -51,7 +51,10 @@ final class Consumers {
                 next.add(state);
             }
         }
-        joined.forEach(consumer -> next.add(new ConsumerState(consumer, ++connections)));
+        // Were a newcomer first among idle workers, one that gives a job back and reconnects, as a
+        // paused runner does, would get that job again each time.
+        long last = next.stream().mapToLong(each -> each.lastDelivery + 1).max().orElse(0);
+        joined.forEach(consumer -> next.add(new ConsumerState(consumer, ++connections, last)));
         next.sort(Comparator.comparingLong(each -> each.consumer.rank()));
         all = next;
         adoptAssignment(group);
