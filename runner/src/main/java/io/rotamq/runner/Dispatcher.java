@@ -3,6 +3,7 @@ package io.rotamq.runner;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.netty.channel.EventLoop;
+import io.rotamq.runner.database.OtherDatabaseCheck;
 import io.rotamq.runner.handler.Job;
 import io.rotamq.runner.handler.JobHandler;
 import io.rotamq.runner.handler.Outcome;
@@ -52,6 +53,7 @@ final class Dispatcher {
     private final KeyQueues held = new KeyQueues();
     private final Set<Run> running = new HashSet<>();
     private final Consumer<String> onMisconfigured;
+    private final OtherDatabaseCheck otherDatabases;
     private int runningJobs;
     private boolean startScheduled;
     private boolean stopped;
@@ -72,6 +74,7 @@ final class Dispatcher {
         this.handler = handler;
         this.settings = settings;
         this.status = status;
+        otherDatabases = new OtherDatabaseCheck(status::log);
         pause = new Pause(loop, handler, status, this::pauseEnded, onMisconfigured);
     }
 
@@ -81,6 +84,9 @@ final class Dispatcher {
     }
 
     void submit(ReceivedJob delivery) {
+        if (delivery.terms.anyFreeWorker() && checkpointName() != null) {
+            otherDatabases.check(delivery.job());
+        }
         held.add(delivery);
         if (!settings.batches()) {
             startJobs();

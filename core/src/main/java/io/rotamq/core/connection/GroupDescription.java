@@ -7,6 +7,7 @@ import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.Subscribe;
 import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -68,6 +69,9 @@ final class GroupDescription {
                 new UserProperty(
                         "group-max-inflight",
                         Integer.toString(window == 0 ? sessionWindow : window)));
+        if (group.type() == SubscriptionType.KEY_SHARED) {
+            all.add(new UserProperty("group-affinity", label(group.get(GroupOption.AFFINITY))));
+        }
         return all;
     }
 
