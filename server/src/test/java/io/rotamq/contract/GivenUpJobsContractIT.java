@@ -162,6 +162,13 @@ class GivenUpJobsContractIT extends GroupContract {
                                     "group-kind", group.type.isDurable() ? "durable" : "plain")
                             .containsEntry("group-type", group.type.strategy())
                             .containsEntry("group-max-attempts", "7");
+                    assertThat(described.get("group-affinity"))
+                            .isEqualTo(
+                                    switch (group.type) {
+                                        case DURABLE_KEY_SHARED -> "hash";
+                                        case DURABLE_NO_AFFINITY -> "none";
+                                        default -> null;
+                                    });
                     assertThat(described.get("group-order"))
                             .matches(
                                     group.type.isKeyShared()

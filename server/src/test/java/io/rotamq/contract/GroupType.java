@@ -11,6 +11,8 @@ enum GroupType {
     PLAIN_EXCLUSIVE,
     DURABLE_SHARED,
     DURABLE_KEY_SHARED,
+    /** {@code key_shared} with {@code affinity: none}. */
+    DURABLE_NO_AFFINITY,
     DURABLE_FAILOVER,
     DURABLE_EXCLUSIVE,
     // The rest differ from the first only in the choice of a member, and run in the full check.
@@ -52,7 +54,9 @@ enum GroupType {
 
     /** The value of {@code strategy} or {@code type}. */
     String strategy() {
-        return name().substring(name().indexOf('_') + 1).toLowerCase(Locale.ROOT);
+        return this == DURABLE_NO_AFFINITY
+                ? "key_shared"
+                : name().substring(name().indexOf('_') + 1).toLowerCase(Locale.ROOT);
     }
 
     boolean isKeyShared() {

@@ -32,7 +32,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A group of one type with a name of its own. Only its creation depends on its kind. Jobs are
- * published on the first node and worked on at the others; a job's payload is its key.
+ * published on the first node and worked on at the others; a job's payload is its key, and may go
+ * on after a space.
  */
 final class TestGroup implements AutoCloseable {
     private static final AtomicInteger NAMES = new AtomicInteger();
@@ -44,6 +45,7 @@ final class TestGroup implements AutoCloseable {
 
     private final Queue<Runnable> cleanUp = new ConcurrentLinkedQueue<>();
     private @Nullable RawClient deadLetters;
+    private Map<String, Object> streamOptions = Map.of();
 
     TestGroup(Deployment brokers, GroupType type) {
         this.brokers = brokers;
@@ -78,25 +80,25 @@ final class TestGroup implements AutoCloseable {
         create(map(options));
     }
 
+    /** Before a durable group is created: in a cluster, its partitions get several leaders. */
+    TestGroup withPartitions(int count) {
+        streamOptions = Map.of("partitions", count, "slots", brokers.size());
+        return this;
+    }
+
     private void create(Map<String, Object> group) {
         group.putAll(Map.of("share", name, "filter", name + "/#"));
         if (type.isDurable()) {
             group.put("type", type.strategy());
             // A stalled link must not make a filtered member's keys be skipped.
             group.put("unmatched-keys", "hold");
-            brokers.call(
-                    0,
-                    "POST",
-                    "/api/v1/streams",
-                    Map.of(
-                            "name",
-                            name,
-                            "topics",
-                            List.of(name + "/#"),
-                            "key",
-                            "topic",
-                            "subscriptions",
-                            List.of(group)));
+            if (type == GroupType.DURABLE_NO_AFFINITY) {
+                group.put("affinity", "none");
+            }
+            Map<String, Object> stream = new HashMap<>(streamOptions);
+            stream.putAll(Map.of("name", name, "topics", List.of(name + "/#"), "key", "topic"));
+            stream.put("subscriptions", List.of(group));
+            brokers.call(0, "POST", "/api/v1/streams", stream);
         } else {
             group.putAll(Map.of("strategy", type.strategy(), "key", "topic"));
             brokers.call(0, "PUT", "/sharing/rules", group);
@@ -209,7 +211,7 @@ final class TestGroup implements AutoCloseable {
     /** A member that does only what the test says, once every node knows it. */
     RawClient member(int node, ConnectPacket connect, String... keyFilters) {
         RawClient client = join(node, connect, keyFilters);
-        awaitMember(name, name + "/%23", connect.clientId());
+        awaitMember(connect.clientId());
         return client;
     }
 
@@ -259,8 +261,19 @@ final class TestGroup implements AutoCloseable {
             String... keyFilters) {
         Worker worker = new Worker(() -> join(node, connect, keyFilters), handler);
         cleanUp.add(worker::close);
-        awaitMember(name, name + "/%23", connect.clientId());
+        awaitMember(connect.clientId());
         return worker.start();
+    }
+
+    /** Starts a worker on a third-party client, and waits until every node knows it. */
+    void start(ClientWorker worker) {
+        cleanUp.add(worker::close);
+        worker.start();
+        awaitMember(worker.id);
+    }
+
+    void awaitMember(String clientId) {
+        awaitMember(name, name + "/%23", clientId);
     }
 
     /** Publishes the jobs in order from a new client, and waits until each is accepted. */
@@ -269,7 +282,8 @@ final class TestGroup implements AutoCloseable {
         for (int from = 0; from < jobs.size(); from += BATCH) {
             List<Outgoing> batch = new ArrayList<>();
             for (String job : jobs.subList(from, Math.min(from + BATCH, jobs.size()))) {
-                batch.add(PublishPacket.of(name + "/" + job, job).qos(1, batch.size() + 1));
+                String topic = name + "/" + job.split(" ", 2)[0];
+                batch.add(PublishPacket.of(topic, job).qos(1, batch.size() + 1));
             }
             publisher.send(batch.toArray(Outgoing[]::new));
             batch.forEach(_ -> assertThat(publisher.expect(Type.PUBACK).code()).isZero());

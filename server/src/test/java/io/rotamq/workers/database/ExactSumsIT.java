@@ -95,12 +95,17 @@ class ExactSumsIT {
     }
 
     @Test
+    void perKeyWithoutAffinityOnThreeReplicas() throws Exception {
+        count("key_shared", 3, "--affinity=none");
+    }
+
+    @Test
     void perPartitionOnOneBroker() throws Exception {
         count("failover", 1);
     }
 
     /** Through each fault, then a redrive, and then a restore with the same redrive. */
-    private void count(String type, int brokers) throws Exception {
+    private void count(String type, int brokers, String... options) throws Exception {
         ports = IntStream.range(0, brokers).mapToObj(_ -> FreePort.take()).toList();
         runners = new RunnerProcesses(directory);
         etcd = EtcdProcess.start(Files.createDirectories(directory.resolve("etcd")));
@@ -108,7 +113,8 @@ class ExactSumsIT {
         pool =
                 new DatabasePool(
                         ports.getFirst(), nodes.getFirst().admin(), Postgres.shared().newSchema());
-        pool.create(type, 4, "--ack-timeout=4s");
+        pool.create(
+                type, 4, Commands.of("--ack-timeout=4s", List.of(options)).toArray(String[]::new));
         pool.execute(
                 "CREATE TABLE total (key text PRIMARY KEY, sum int DEFAULT 0, numbers int DEFAULT"
                     + " 0, last int DEFAULT 0, overtaken int DEFAULT 0, bad bool CONSTRAINT good"

@@ -10,16 +10,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Runners in processes of their own, which a test can kill and freeze. */
-final class RunnerProcesses implements AutoCloseable {
+public final class RunnerProcesses implements AutoCloseable {
     private final List<Child> started = new ArrayList<>();
     private final Path directory;
 
-    RunnerProcesses(Path directory) {
+    public RunnerProcesses(Path directory) {
         this.directory = directory;
     }
 
     /** Returns once it has subscribed. */
-    Child start(List<String> arguments) throws IOException {
+    public Child start(List<String> arguments) throws IOException {
         Child runner =
                 new Child(
                         Commands.builder(

@@ -11,7 +11,9 @@ import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.TestBroker;
+import io.rotamq.testkit.process.Child;
 import io.rotamq.testkit.process.Commands;
+import io.rotamq.workers.database.RunnerProcesses;
 import io.rotamq.workers.runner.Pool;
 import io.rotamq.workers.runner.RunningWork;
 import java.io.IOException;
@@ -62,6 +64,30 @@ class KafkaOutputIT {
         pool.drain(to(kafka), "--concurrency=2");
 
         assertThat(kafka.read(topic)).hasSize(1_000);
+        assertInOrder(kafka, 1_000);
+    }
+
+    @Test
+    void runnersThatShareEveryKeyKeepItsOrderWhileOneIsKilled() throws Exception {
+        create("key_shared", Map.of());
+        pool.set("--affinity=none", "--max-attempts=0");
+        List<String> options = Commands.of("--batch=2", "--status-interval=50ms", to(kafka));
+        try (var first = pool.work(options);
+                var second = pool.work(options);
+                var processes = new RunnerProcesses(directory)) {
+            Child victim =
+                    processes.start(
+                            Commands.of(
+                                    pool.filter, "--broker=localhost:" + broker.port(), options));
+            pool.rotamq("groups", "pause", pool.name);
+            pool.publishInTurn(10, Pool.jobs(0, 1_000));
+            pool.rotamq("groups", "resume", pool.name);
+            victim.awaitOutput("[1-9]\\d* done");
+            victim.kill();
+
+            pool.drain(options);
+            assertThat(List.of(first.log(), second.log())).noneMatch(log -> log.contains("paused"));
+        }
         assertInOrder(kafka, 1_000);
     }
 

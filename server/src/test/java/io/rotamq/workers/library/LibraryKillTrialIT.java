@@ -1,5 +1,6 @@
 package io.rotamq.workers.library;
 
+import io.rotamq.core.port.KeyAffinity;
 import io.rotamq.worker.testkit.Adapter;
 import io.rotamq.workers.trial.KillTrial;
 import io.rotamq.workers.trial.TrialBrokers;
@@ -17,6 +18,19 @@ class LibraryKillTrialIT {
     @Test
     void killedWorkersLoseAndReorderNothing() throws IOException {
         killsLoseAndReorderNothingWithEitherClientAndABacklog(Adapter.PAHO, KillTrial.Kind.STREAM);
+    }
+
+    @Test
+    void killedWorkersThatShareEveryKeyLoseAndReorderNothing() throws IOException {
+        try (TrialBrokers brokers = TrialBrokers.standalone(directory)) {
+            KillTrial.run(
+                            brokers,
+                            TrialWorker.with(Adapter.HIVEMQ),
+                            KillTrial.Kind.STREAM,
+                            KeyAffinity.NONE,
+                            directory)
+                    .assertNothingLostOrReordered();
+        }
     }
 
     @ParameterizedTest

@@ -109,6 +109,27 @@ class BatchIT {
         pool.awaitDeadLetter("HTTP 422");
     }
 
+    @Test
+    void runnersThatShareEveryKeyKeepItsOrderAndFindTheBadJob() throws IOException {
+        pool.create("--key=topic-level:2", "--affinity=none");
+        try (var endpoint = endpoint(jobs -> jobs.contains("37") ? 422 : 200);
+                var _ = pool.work("--batch=5", endpoint.option());
+                var _ = pool.work("--batch=5", endpoint.option());
+                var _ = pool.work("--batch=5", endpoint.option())) {
+            pool.rotamq("groups", "pause", pool.name);
+            pool.publishInTurn(20, Pool.jobs(0, 200));
+            pool.rotamq("groups", "resume", pool.name);
+
+            pool.awaitDeadLetter("HTTP 422");
+            RunningWork.eventually(() -> assertThat(payloads()).hasSize(199));
+        }
+        assertThat(payloads()).hasSize(199).doesNotHaveDuplicates().doesNotContain(37);
+        for (int key = 0; key < 20; key++) {
+            int wanted = key;
+            assertThat(payloads().stream().filter(job -> job % 20 == wanted).toList()).isSorted();
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"50, 2, 300", "50, 99, 299", "1, 2, 300"})
     void noJobOfAPartitionOvertakesOneThatIsRetried(int batch, int failures, int done)

@@ -15,15 +15,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /** An HTTP server that records requests, and answers each as a test says. */
-final class ScriptedEndpoint implements AutoCloseable {
-    record Request(String body, Headers headers, long nanoTime) {
+public final class ScriptedEndpoint implements AutoCloseable {
+    public record Request(String body, Headers headers, long nanoTime) {
         String header(String name) {
             return URLDecoder.decode(headers.getFirst(name), UTF_8);
         }
     }
 
     @FunctionalInterface
-    interface Script {
+    public interface Script {
         /** The status, or 0 to close the connection without an answer. */
         int answer(Request request, Headers response) throws InterruptedException;
     }
@@ -33,7 +33,7 @@ final class ScriptedEndpoint implements AutoCloseable {
     private final HttpServer server;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
-    ScriptedEndpoint(Script script) throws IOException {
+    public ScriptedEndpoint(Script script) throws IOException {
         this(0, script);
     }
 
@@ -64,7 +64,7 @@ final class ScriptedEndpoint implements AutoCloseable {
     }
 
     /** The option of the runner. */
-    String option() {
+    public String option() {
         return "--http=http://127.0.0.1:" + server.getAddress().getPort() + "/jobs";
     }
 

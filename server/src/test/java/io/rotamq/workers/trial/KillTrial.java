@@ -2,6 +2,7 @@ package io.rotamq.workers.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.port.KeyAffinity;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.PublishPacket;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
@@ -59,20 +61,37 @@ public final class KillTrial implements AutoCloseable {
     private final List<Child> workers = new ArrayList<>();
     private int rounds;
 
-    private KillTrial(TrialBrokers brokers, WorkerProgram program, Path directory)
+    private KillTrial(
+            TrialBrokers brokers, WorkerProgram program, KeyAffinity affinity, Path directory)
             throws IOException {
         this.brokers = brokers;
         this.program = program;
         this.directory = directory;
-        filter = brokers.declare(stream, "--ack-timeout", "30s");
+        filter =
+                brokers.declare(
+                        stream,
+                        "--ack-timeout",
+                        "30s",
+                        "--affinity",
+                        affinity.name().toLowerCase(Locale.ROOT));
         publisher = brokers.broker().client(ConnectPacket.v5(Fresh.id()).keepAlive(0));
     }
 
     /** Ends when the broker has no job left, whether the workers did them all or not. */
     public static Result run(TrialBrokers brokers, WorkerProgram program, Kind kind, Path directory)
             throws IOException {
+        return run(brokers, program, kind, KeyAffinity.HASH, directory);
+    }
+
+    public static Result run(
+            TrialBrokers brokers,
+            WorkerProgram program,
+            Kind kind,
+            KeyAffinity affinity,
+            Path directory)
+            throws IOException {
         brokers.restore();
-        try (KillTrial trial = new KillTrial(brokers, program, directory)) {
+        try (KillTrial trial = new KillTrial(brokers, program, affinity, directory)) {
             switch (kind) {
                 case STREAM -> trial.killWorkers();
                 case BACKLOG -> trial.killDuringBacklog();

@@ -1,5 +1,6 @@
 package io.rotamq.workers.trial;
 
+import io.rotamq.core.port.KeyAffinity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -48,6 +49,14 @@ class NodeKillsIT {
     @MethodSource("workers")
     void losesAndReordersNothingWhenANodeIsKilled(ShippedWorker worker) throws IOException {
         KillTrial.run(brokers, worker, KillTrial.Kind.NODE_LOSS, directory)
+                .assertNothingLostOrReordered();
+    }
+
+    @ParameterizedTest
+    @MethodSource("workers")
+    void losesAndReordersNothingWithoutAffinityWhenALeaderIsKilled(ShippedWorker worker)
+            throws IOException {
+        KillTrial.run(brokers, worker, KillTrial.Kind.NODE_LOSS, KeyAffinity.NONE, directory)
                 .assertNothingLostOrReordered();
     }
 }

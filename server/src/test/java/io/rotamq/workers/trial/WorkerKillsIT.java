@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.rotamq.core.port.KeyAffinity;
 import io.rotamq.testkit.process.Child;
 import io.rotamq.testkit.process.Wait;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The examples and the runner on a standalone broker. */
 class WorkerKillsIT {
@@ -43,6 +45,18 @@ class WorkerKillsIT {
     @EnumSource
     void losesAndReordersNothingWhenWorkersAreKilled(ShippedWorker worker) throws IOException {
         KillTrial.run(brokers, worker, KillTrial.Kind.STREAM, directory)
+                .assertNothingLostOrReordered();
+    }
+
+    static List<ShippedWorker> withoutAffinity() {
+        return FULL ? List.of(ShippedWorker.values()) : List.of(ShippedWorker.PYTHON);
+    }
+
+    @ParameterizedTest
+    @MethodSource("withoutAffinity")
+    void losesAndReordersNothingWhenWorkersThatShareEveryKeyAreKilled(ShippedWorker worker)
+            throws IOException {
+        KillTrial.run(brokers, worker, KillTrial.Kind.STREAM, KeyAffinity.NONE, directory)
                 .assertNothingLostOrReordered();
     }
 
