@@ -12,12 +12,13 @@ const client = mqtt.connect(url, {
   reconnectOnConnackError: true,
   queueQoSZero: false, // a result counts only on the connection that got the job
   properties: {
-    receiveMaximum: 8, // jobs at once
+    receiveMaximum: 8, // jobs at once; further ones stay in the group, for whichever worker is free
     // A job ends when this worker says so, and a plain group keeps its backlog until the next worker starts.
     userProperties: { "rotamq-settle": "explicit", "rotamq-keep-group": group },
   },
 });
 
+// With --affinity none, a key's next job may go to another worker: keep its state in a database.
 /** @type {(topic: string, payload: Buffer) => Promise<void>} */
 const handle = async (topic, payload) => {
   console.log(topic, payload.toString()); // Your job. Throw to have it retried. Do not block the event loop.

@@ -21,6 +21,7 @@ client = Client(CallbackAPIVersion.VERSION2, f"work-{secrets.token_hex(8)}", pro
 
 
 def handle(topic: str, payload: bytes) -> None:
+    """With --affinity none, a key's next job may go to another worker: keep its state in a database."""
     print(ascii(topic), payload, flush=True)  # Your job. Raise an exception to have it retried.
 
 
@@ -85,7 +86,7 @@ client.on_message = lambda _c, _d, message: Thread(target=run, args=[message]).s
 client.on_connect_fail = lambda _c, _d: logging.warning("cannot connect to %s:%s; trying again", host, port)
 client.reconnect_delay_set(max_delay=5)
 options = Properties(PacketTypes.CONNECT)
-options.ReceiveMaximum = CONCURRENCY
+options.ReceiveMaximum = CONCURRENCY  # further jobs stay in the group, for whichever worker is free
 # A job ends when this worker says so, and a plain group keeps its backlog until the next worker starts.
 options.UserProperty = [("rotamq-settle", "explicit"), ("rotamq-keep-group", group)]
 client.connect_async(host, int(port), clean_start=False, properties=options)
