@@ -92,7 +92,9 @@ final class ClientWorker implements AutoCloseable {
         private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
         void serve() throws IOException {
-            Connector connector = Adapter.values()[index % 2].to(group.brokers.node(index).port());
+            Connector connector =
+                    (index % 2 == 0 ? Adapter.HIVEMQ : Adapter.PAHO)
+                            .to(group.brokers.node(index).port());
             SessionOptions options = new SessionOptions(id, concurrency, Duration.ZERO);
             try (MqttConnection connection = connector.connect(options, this)) {
                 opened.complete(connection);

@@ -67,7 +67,8 @@ class NoAffinityDatabaseIT {
 
     private static void assertOneRowEachInOrder(DatabasePool pool, int each) throws SQLException {
         List<String> numbers = IntStream.range(0, each).mapToObj(String::valueOf).toList();
-        for (char key : KEYS.toCharArray()) {
+        for (int i = 0; i < KEYS.length(); i++) {
+            char key = KEYS.charAt(i);
             assertThat(pool.column("SELECT n FROM job WHERE key = '" + key + "' ORDER BY serial"))
                     .isEqualTo(numbers);
         }

@@ -84,6 +84,7 @@ class NoAffinityWorkersIT {
         String filter = brokers.declare(stream, "--affinity", "none");
         for (int i = 0; i < 3; i++) {
             String name = stream + "-" + i;
+            Adapter adapter = i == 0 ? Adapter.PAHO : Adapter.HIVEMQ;
             stores.add(JdbcStore.open(url));
             Gate<JdbcTransaction> gate =
                     gates.apply(stores.getLast())
@@ -96,7 +97,7 @@ class NoAffinityWorkersIT {
                                                     event.text(),
                                                     name));
             workers.add(
-                    Worker.builder(Adapter.values()[i % 2].to(brokers.broker().port()), name)
+                    Worker.builder(adapter.to(brokers.broker().port()), name)
                             .subscribe(filter)
                             .start(gate));
         }
