@@ -22,7 +22,9 @@ enum Release {
     /** It has no parked jobs, attempt history, contexts, backup archives or database output. */
     FOURTH("244088a5"),
     /** Version 1.0.0. */
-    FIFTH("3a60549f");
+    FIFTH("3a60549f"),
+    /** Version 1.1.0. */
+    SIXTH("5816c849");
 
     /** Requests that were refused and are now served, with what must hold instead. */
     private static final Map<String, String> NOW_ACCEPTED =
