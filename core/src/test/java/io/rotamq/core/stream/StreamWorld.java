@@ -61,6 +61,7 @@ import org.jspecify.annotations.Nullable;
 class StreamWorld {
     static final String STREAM = "orders";
     static final String GROUP = "$share/billing/orders/#";
+    private static final int PAGE_BYTES = 256 << 10;
 
     final List<StreamClient> clients = new ArrayList<>();
     final Map<String, MemoryLog> logs = new TreeMap<>();
@@ -328,16 +329,19 @@ class StreamWorld {
         return streamStatus().subscriptions().getFirst();
     }
 
+    /** All retained records. One read ends once it has a page's bytes. */
     List<StreamRecord> read(String stream, int partition) {
-        return call(
-                then ->
-                        node.streams()
-                                .read(
-                                        stream,
-                                        partition,
-                                        Position.EARLIEST,
-                                        Integer.MAX_VALUE,
-                                        then));
+        List<StreamRecord> page = read(stream, partition, Position.EARLIEST);
+        List<StreamRecord> all = new ArrayList<>(page);
+        while (page.stream().mapToLong(StreamRecord::size).sum() >= PAGE_BYTES) {
+            page = read(stream, partition, new Position.Offset(page.getLast().offset() + 1));
+            all.addAll(page);
+        }
+        return all;
+    }
+
+    private List<StreamRecord> read(String stream, int partition, Position from) {
+        return call(then -> node.streams().read(stream, partition, from, Integer.MAX_VALUE, then));
     }
 
     List<StreamRecord> deadLetters() {
