@@ -11,6 +11,9 @@ public final class FetchSize {
     static final int MAX_BYTES = 256 << 10;
     private static final int MIN_BYTES = 2 << 10;
 
+    /** However small, a fetch takes about as long as reading so many records. */
+    private static final int MIN_COST = 128;
+
     private final IntSupplier places;
     private long from;
     private int records;
@@ -38,10 +41,10 @@ public final class FetchSize {
     /** The fetch has yielded so many records. */
     void ended(int count) {
         records = count;
-        fetched += count;
+        fetched += Math.max(count, MIN_COST);
     }
 
-    /** How many records have been fetched since the last call. */
+    /** What the fetches since the last call have cost, in records. */
     public long takeFetched() {
         long count = fetched;
         fetched = 0;
