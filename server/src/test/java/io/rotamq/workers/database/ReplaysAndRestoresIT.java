@@ -11,6 +11,7 @@ import io.rotamq.worker.jdbc.JdbcStore;
 import io.rotamq.worker.testkit.Fixtures;
 import io.rotamq.worker.testkit.Postgres;
 import io.rotamq.workers.runner.RunningWork;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -286,11 +287,7 @@ class ReplaysAndRestoresIT {
                             .execute(TABLE)
                             .create(type);
         }
-        try (Stream<Path> files = Files.walk(original)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, copy.resolve(original.relativize(file)));
-            }
-        }
+        copy(original, copy);
         try (TestBroker first = ExactlyOnceIT.administered(original);
                 TestBroker second = ExactlyOnceIT.administered(copy)) {
             DatabasePool one = pool.at(first.port(), first.admin());
@@ -308,6 +305,46 @@ class ReplaysAndRestoresIT {
             assertThat(other.refusal(INSERT)).contains("one copy of a data directory");
             other.drain(INSERT, "--checkpoint=other");
             assertThat(pool.jobs()).containsExactlyInAnyOrder(jobs(0, 100));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"failover", "key_shared"})
+    void aRestartedCopyOfABrokerHasNoneOfItsOwnJobsSkipped(String type) throws Exception {
+        Path original = directory.resolve("original");
+        Path copy = directory.resolve("copy");
+        DatabasePool pool;
+        try (TestBroker image = ExactlyOnceIT.administered(original)) {
+            pool =
+                    new DatabasePool(image, Postgres.shared().newSchema())
+                            .execute(TABLE)
+                            .create(type);
+            pool.publish(jobs(0, 3));
+        }
+        copy(original, copy);
+        try (TestBroker second = ExactlyOnceIT.administered(copy)) {
+            pool.at(second.port(), second.admin()).publish(jobs(3, 103));
+        }
+        try (TestBroker first = ExactlyOnceIT.administered(original)) {
+            DatabasePool one = pool.at(first.port(), first.admin());
+            one.publish(jobs(103, 203));
+            one.drain(INSERT);
+        }
+        try (TestBroker second = ExactlyOnceIT.administered(copy)) {
+            DatabasePool other = pool.at(second.port(), second.admin());
+            assertThat(other.refusal(INSERT)).contains("one copy of a data directory");
+            assertThat(pool.jobs()).hasSize(103);
+
+            other.drain(INSERT, "--checkpoint=other");
+            assertThat(pool.jobs()).contains(jobs(0, 203));
+        }
+    }
+
+    private static void copy(Path original, Path copy) throws IOException {
+        try (Stream<Path> files = Files.walk(original)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, copy.resolve(original.relativize(file)));
+            }
         }
     }
 }

@@ -68,15 +68,21 @@ public final class AppliedJobs {
     private Match matchRedriven(Event job, JobOrigin origin, Event original) {
         DeviceKey key = JobCheckpoints.key(original);
         Checkpoint own = changes.getOrDefault(key, lease.checkpoint(key));
-        if (JobCheckpoints.isRefused(own)) {
-            // Each redrive is one more try, and a repeat of its delivery is none.
-            return passed(job).contains(job.sequence()) ? Match.COPY : Match.NEW;
+        // Each redrive of a refused job is one more try, and a repeat of its delivery is none.
+        boolean refused = JobCheckpoints.isRefused(own);
+        Event tried = refused ? job : original;
+        if (!JobCheckpoints.isApplied(own)) {
+            if (!passed(tried).contains(tried.sequence())) {
+                return Match.NEW;
+            }
+            if (passed(job).hasOtherJob(job, origin)) {
+                return Match.CONFLICT;
+            }
         }
-        if (JobCheckpoints.isApplied(own) || passed(original).contains(original.sequence())) {
+        if (!refused) {
             pass(job, origin);
-            return Match.COPY;
         }
-        return Match.NEW;
+        return Match.COPY;
     }
 
     private boolean hasOwnRow(Event job) {

@@ -25,6 +25,11 @@ public record JobOrigin(
     /** The user property that says where the group has left its former streams. */
     public static final String FORMER_STREAMS = "rotamq-former-streams";
 
+    /** As {@link Progress#writer}. */
+    int writer() {
+        return progress == null ? OffsetRanges.UNKNOWN_WRITER : progress.writer();
+    }
+
     /** For a job whose checkpoint is that of its key. */
     public static JobOrigin of(Event event) {
         Message message = event.message();

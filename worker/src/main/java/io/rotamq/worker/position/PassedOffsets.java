@@ -60,6 +60,7 @@ final class PassedOffsets {
         int digest = ranges.digest(offset);
         boolean differs =
                 (digest != OffsetRanges.UNKNOWN_DIGEST && digest != job.message().digest())
+                        || ranges.hasOtherWriter(offset, origin.writer())
                         || isStoredByTwoRuns(offset, progress);
         return differs ? Match.CONFLICT : Match.COPY;
     }
@@ -68,7 +69,7 @@ final class PassedOffsets {
         return Long.compare(origin.time(), history.time);
     }
 
-    /** In one log, each offset was stored by one run of the broker. */
+    /** In one log, each offset was stored by one run. For jobs whose writers are unknown. */
     private boolean isStoredByTwoRuns(long offset, @Nullable Progress progress) {
         return progress != null
                 && history.run != 0
@@ -78,6 +79,11 @@ final class PassedOffsets {
 
     boolean contains(long offset) {
         return rangesAt(offset).contains(offset);
+    }
+
+    /** Whether the job that was passed at this job's offset is known to be another. */
+    boolean hasOtherJob(Event job, JobOrigin origin) {
+        return rangesAt(job.sequence()).hasOtherWriter(job.sequence(), origin.writer());
     }
 
     boolean isArchived(long offset) {
@@ -100,7 +106,8 @@ final class PassedOffsets {
             history.runStart = progress == null ? 0 : progress.runStart();
             history.position = progress == null ? history.position : progress.position();
         }
-        history.ranges.add(job.sequence(), origin.previous(), job.message().digest());
+        history.ranges.add(
+                job.sequence(), origin.previous(), job.message().digest(), origin.writer());
         changed = true;
     }
 

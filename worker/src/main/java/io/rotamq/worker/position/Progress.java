@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param position every job before this offset is finished
  * @param firstDone the lowest offset that was done under the worker's checkpoint name
  * @param done jobs that were done under that name, so that the worker's database must have them
+ * @param writer differs for the jobs that two copies of a broker have stored at one offset; 0 if
+ *     unknown
  */
 public record Progress(
         long previousOfKey,
@@ -27,7 +29,8 @@ public record Progress(
         long cursorStart,
         long position,
         long firstDone,
-        List<Done> done) {
+        List<Done> done,
+        int writer) {
     /** The user property of the request and of the jobs. */
     public static final String PROPERTY = "rotamq-progress";
 
@@ -54,7 +57,8 @@ public record Progress(
                     in.number(),
                     in.number(),
                     in.number(),
-                    in.done());
+                    in.done(),
+                    in.hasMore() ? (int) in.number() : 0);
         } catch (NumberFormatException | IndexOutOfBoundsException e) {
             return null;
         }
@@ -66,6 +70,10 @@ public record Progress(
 
         Fields(String text) {
             this.text = text;
+        }
+
+        boolean hasMore() {
+            return at < text.length();
         }
 
         long number() {

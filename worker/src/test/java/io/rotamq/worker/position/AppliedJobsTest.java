@@ -145,6 +145,50 @@ class AppliedJobsTest {
         assertThat(offer(job(5), inRun(2, 5, 5))).isEqualTo(Match.CONFLICT);
     }
 
+    @Test
+    void skipsNoJobThatAnotherCopyOfTheBrokerHasStored() {
+        // Every second offset, so that the older ranges move into pages. The copy began at 100.
+        for (long offset = 0; offset < 400; offset += 2) {
+            offer(job(offset), storedBy(offset < 100 ? 7 : 8 + offset / 300, offset));
+        }
+        for (long offset = 0; offset < 400; offset += 2) {
+            assertThat(offer(job(offset), storedBy(offset < 100 ? 7 : 4_000_000_000L, offset)))
+                    .as("the copy's job %d", offset)
+                    .isEqualTo(offset < 100 ? Match.COPY : Match.CONFLICT);
+            assertThat(offer(job(offset), storedBy(offset < 100 ? 7 : 8 + offset / 300, offset)))
+                    .as("the original's job %d", offset)
+                    .isEqualTo(Match.COPY);
+        }
+    }
+
+    @Test
+    void tellsTheWritersOfConsecutiveJobsApart() {
+        LongStream.of(0, 1, 4, 5, 3, 2).forEach(i -> offer(job(i), storedBy(i < 3 ? 7 : 8, i)));
+        assertThat(new OffsetHistory(history()).ranges.size()).isEqualTo(2);
+        assertThat(LongStream.of(2, 3).mapToObj(i -> offer(job(i), storedBy(7, i))))
+                .containsExactly(Match.COPY, Match.CONFLICT);
+    }
+
+    @Test
+    void aWriterThatOneSideDoesNotKnowIsNoConflict() {
+        LongStream.range(0, 6).forEach(i -> offer(job(i), storedBy(i < 3 ? 0 : 7, i)));
+        assertThat(List.of(offer(job(1), storedBy(7, 1)), offer(job(4), storedBy(0, 4))))
+                .containsOnly(Match.COPY);
+    }
+
+    @Test
+    void skipsNoJobThatAnotherCopyOfTheBrokerHasRedriven() {
+        LongStream.range(0, 6).forEach(i -> offer(job(i), storedBy(7, i)));
+        assertThat(offer(job(4), new JobOrigin(job(1), 0, 3, storedBy(8, 4).progress())))
+                .isEqualTo(Match.CONFLICT);
+    }
+
+    /** A job that was stored before its broker's last start. */
+    private static JobOrigin storedBy(long writer, long offset) {
+        Progress progress = Progress.parse("0 0 1 1000 0 0 0 -1 1 5 0 3 a b " + writer);
+        return new JobOrigin(null, 0, offset - 1, progress);
+    }
+
     private static JobOrigin inRun(long run, long start, long offset) {
         Progress progress = Progress.parse("0 0 %d %d 0 0 0 -1 0".formatted(run, start));
         return new JobOrigin(null, 0, offset - 1, progress);

@@ -38,7 +38,7 @@ public final class Partition implements PartitionWriter {
     private final EventLoop loop;
     private final RecordCache cache;
     private final Listener listener;
-    private final StreamIds streamIds = new StreamIds();
+    private final RecordOrigins origins = new RecordOrigins();
     private final PurgedRecords purged;
     private final RepeatFilter repeats;
 
@@ -120,19 +120,12 @@ public final class Partition implements PartitionWriter {
                 opened.after(
                         logEnd -> {
                             end = logEnd;
-                            trim(
-                                    0,
-                                    opened.after(
-                                            _ ->
-                                                    streamIds.load(
-                                                            log,
-                                                            opened.after(
-                                                                    _ -> loadPurged(opened)))));
+                            trim(0, opened.after(_ -> loadRows(opened)));
                         }));
     }
 
-    private void loadPurged(Callback<Long> then) {
-        purged.load(then.after(_ -> readLast(then)));
+    private void loadRows(Callback<Long> then) {
+        origins.load(log, end, then.after(_ -> purged.load(then.after(_ -> readLast(then)))));
     }
 
     private void readLast(Callback<Long> then) {
@@ -172,7 +165,13 @@ public final class Partition implements PartitionWriter {
     /** A record's {@code stream-id}: the stream's own, or another after a restore. Any thread. */
     @Internal
     public long streamId(long offset, long declared) {
-        return streamIds.at(offset, declared);
+        return origins.streamId(offset, declared);
+    }
+
+    /** Differs for the records that two copies of this log have stored at one offset; or 0. */
+    @Internal
+    public long writer(long offset) {
+        return origins.writer(offset);
     }
 
     /** The first retained offset. */
@@ -275,15 +274,26 @@ public final class Partition implements PartitionWriter {
         if (state == State.CLOSED) {
             failed.accept(StreamException.unavailable("the stream is closed"));
         } else if (first == null) {
-            log.append(
-                    records,
-                    beginAppend(records, Callback.of(_ -> stored.accept(new BitSet(0)), failed)));
+            appendUnfiltered(records, Callback.of(_ -> stored.accept(new BitSet(0)), failed));
         } else {
             filtering++;
             first.append(
                     new Log.Append(records, Map.of(), List.of()),
                     Callback.of(stored.andThen(_ -> filtered()), failed.andThen(_ -> filtered())));
         }
+    }
+
+    private void appendUnfiltered(List<byte[]> records, Callback<Long> then) {
+        if (origins.lacksOwnWriter(end)) {
+            Log.Append append = new Log.Append(records, Map.of(), List.of());
+            log.append(withWriter(append), beginAppend(records, then));
+        } else {
+            log.append(records, beginAppend(records, then));
+        }
+    }
+
+    private Log.Append withWriter(Log.Append append) {
+        return origins.withWriter(append, trimmedBefore, end, loop.clock().wallMillis());
     }
 
     private void filtered() {
@@ -317,7 +327,7 @@ public final class Partition implements PartitionWriter {
             then.failed(StreamException.unavailable("the partition takes no appends now"));
             return;
         }
-        Log.Append whole = repeats.withReceipts(append);
+        Log.Append whole = withWriter(repeats.withReceipts(append));
         Log.Append ordered = pendingAppends > 0 ? whole.following() : whole;
         log.append(ordered, beginAppend(append.records(), then));
     }
@@ -404,36 +414,17 @@ public final class Partition implements PartitionWriter {
                 Math.max(from, start),
                 max,
                 FetchSize.MAX_BYTES,
-                then.after(
-                        entries ->
-                                then.done(
-                                        entries.stream()
-                                                .map(
-                                                        entry ->
-                                                                new StreamRecord(
-                                                                        entry.offset(),
-                                                                        entry.record()))
-                                                .toList())));
+                then.after(entries -> then.done(entries.stream().map(Partition::record).toList())));
+    }
+
+    private static StreamRecord record(Log.Entry entry) {
+        return new StreamRecord(entry.offset(), entry.record());
     }
 
     /** As {@link #read}, without the purged records; none only at the end. */
     @Internal
     public void readUnpurged(long from, int max, Callback<List<StreamRecord>> then) {
-        read(
-                purged.skip(Math.max(from, start)),
-                max,
-                then.after(
-                        records -> {
-                            List<StreamRecord> left =
-                                    records.stream()
-                                            .filter(each -> !purged.contains(each.offset()))
-                                            .toList();
-                            if (left.isEmpty() && !records.isEmpty()) {
-                                readUnpurged(records.getLast().offset() + 1, max, then);
-                            } else {
-                                then.done(left);
-                            }
-                        }));
+        purged.readOthers(this, Math.max(from, start), max, then);
     }
 
     /** The other reads return purged records too. */

@@ -2,6 +2,7 @@ package io.rotamq.core.stream.log;
 
 import io.rotamq.core.port.Log;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.mqtt.Internal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -160,5 +161,24 @@ public final class PurgedRecords {
 
     private static byte[] key(long first) {
         return RowTable.PURGED.key(Long.BYTES).putLong(first).array();
+    }
+
+    /** Reads up to {@code max} records that are not purged; none only at the partition's end. */
+    void readOthers(Partition partition, long from, int max, Callback<List<StreamRecord>> then) {
+        partition.read(
+                skip(from),
+                max,
+                then.after(
+                        records -> {
+                            List<StreamRecord> left =
+                                    records.stream()
+                                            .filter(each -> !contains(each.offset()))
+                                            .toList();
+                            if (left.isEmpty() && !records.isEmpty()) {
+                                partition.readUnpurged(records.getLast().offset() + 1, max, then);
+                            } else {
+                                then.done(left);
+                            }
+                        }));
     }
 }

@@ -13,6 +13,8 @@ public enum RowTable {
     DELAYED_TOTALS('t'),
     /** From which offsets on the records were stored after a restore. */
     RESTORE(Log.Restore.TABLE),
+    /** From which offsets on the records were stored after an opening of the partition. */
+    WRITER('o'),
     /** The records of parked jobs, by subscription and offset. */
     PARKED_RECORD('p'),
     /** The offsets of parked jobs, by subscription. */

@@ -127,7 +127,8 @@ public final class PartitionProgress {
             tail = tail(name.equals(done.name()) ? done : DoneJobs.NONE);
             tailName = name;
         }
-        return (ofKey + " " + ofGroup + tail).getBytes(UTF_8);
+        return (ofKey + " " + ofGroup + tail + " " + partition.writer(record.offset()))
+                .getBytes(UTF_8);
     }
 
     private String tail(DoneJobs known) {
