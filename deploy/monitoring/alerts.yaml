@@ -39,8 +39,9 @@ groups:
           summary: The p99 of delivery latency is {{ $value | humanizeDuration }}.
       - alert: RotaMQSubscriptionLagging
         expr: >-
-          max by (job, share, filter) (rotamq_stream_subscription_oldest_unacknowledged_seconds) > 300
-          unless max by (job, share, filter) (rotamq_stream_subscription_paused) == 1
+          max by (job, share, filter) (rotamq_share_group_oldest_waiting_job_seconds) > 300
+          and on (job, share, filter) rotamq_share_group_info{stream!=""}
+          unless max by (job, share, filter) (rotamq_share_group_paused) == 1
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -63,7 +64,7 @@ groups:
           summary: Stream {{ $labels.stream }} has stopped {{ $value }} keys at a gap. See rotamq streams gaps.
       - alert: RotaMQGroupLagging
         expr: >-
-          max by (job, share, filter) (rotamq_share_group_oldest_job_seconds) > 300
+          max by (job, share, filter) (rotamq_share_group_oldest_waiting_job_seconds) > 300
           and on (job, share, filter) rotamq_share_group_info{stream=""}
           unless max by (job, share, filter) (rotamq_share_group_paused) == 1
         for: 5m
@@ -71,10 +72,13 @@ groups:
         annotations:
           summary: Plain group $share/{{ $labels.share }}/{{ $labels.filter }} is {{ $value | humanizeDuration }} behind.
       - alert: RotaMQJobStuck
-        expr: max by (job, share, filter) (rotamq_share_group_longest_running_job_seconds) > 600
+        expr: >-
+          max by (job, share, filter) (rotamq_share_group_longest_silent_job_seconds) > 600
+          unless max by (job, share, filter) (rotamq_share_group_longest_silent_job_seconds)
+          < 10 * max by (job, share, filter) (rotamq_share_group_job_time_seconds)
         labels: {severity: warning}
         annotations:
-          summary: A worker of $share/{{ $labels.share }}/{{ $labels.filter }} has had a job for {{ $value | humanizeDuration }}.
+          summary: A worker of $share/{{ $labels.share }}/{{ $labels.filter }} has had a job for {{ $value | humanizeDuration }} without a sign of progress.
       - alert: RotaMQDeadLettersWaiting
         expr: sum by (job, share, filter) (rotamq_share_group_dead_letters) > 0
         for: 15m

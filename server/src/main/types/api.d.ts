@@ -170,6 +170,7 @@ declare namespace Api {
   }
   interface Member extends DeliveryCounts {
     state: string;
+    "silent-seconds": number;
     stuck: boolean;
     "in-flight": number;
     "longest-running-seconds": number;

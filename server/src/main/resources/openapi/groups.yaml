@@ -461,15 +461,15 @@ components:
     GroupMember:
       allOf: [{$ref: "#/components/schemas/DeliveryCounts"}]
       type: object
-      required: [client-id, node, shard, connected, qos, keeps-turn, key-filters, queued, backlog, state, in-flight, longest-running-seconds, stuck]
+      required: [client-id, node, shard, connected, qos, keeps-turn, key-filters, queued, backlog, state, in-flight, longest-running-seconds, silent-seconds, stuck]
       properties:
         client-id: {type: string}
         node: {type: string}
         shard: {type: [integer, "null"]}
         connected: {type: boolean}
         remote-address: {type: string}
-        window: {type: integer}
-        window-used: {type: integer}
+        window: {type: integer, description: How many jobs it may have in this group}
+        window-used: {type: integer, description: "Its unsettled jobs, and the places that its other subscriptions take"}
         socket-full: {type: boolean}
         qos: {type: integer}
         keeps-turn: {type: boolean}
@@ -479,4 +479,5 @@ components:
         state: {type: string, enum: [active, standby, offline]}
         in-flight: {type: integer, description: Its jobs of this group}
         longest-running-seconds: {type: number, description: How long it has had its oldest job}
+        silent-seconds: {type: number, description: How long it has had a job without a report; 0 until a report is due}
         stuck: {type: boolean}

@@ -55,8 +55,8 @@ tests:
     input_series:
       - {series: 'rotamq_share_group_info{job="mqtt", share="p", filter="t"}', values: 1x10}
       - {series: 'rotamq_share_group_info{job="mqtt", share="d", filter="t", stream="s"}', values: 1x10}
-      - {series: 'rotamq_share_group_oldest_job_seconds{job="mqtt", share="p", filter="t"}', values: 360x10}
-      - {series: 'rotamq_share_group_oldest_job_seconds{job="mqtt", share="d", filter="t"}', values: 360x10}
+      - {series: 'rotamq_share_group_oldest_waiting_job_seconds{job="mqtt", share="p", filter="t"}', values: 360x10}
+      - {series: 'rotamq_share_group_oldest_waiting_job_seconds{job="mqtt", share="d", filter="t"}', values: 360x10}
       - {series: 'rotamq_share_group_backlog_bytes{job="mqtt", share="p", filter="t"}', values: 90x10}
       - {series: 'rotamq_share_group_disk_quota_bytes{job="mqtt", share="p", filter="t"}', values: 100x10}
       - {series: 'rotamq_share_group_backlog_bytes{job="mqtt", share="d", filter="t"}', values: 1x10}
@@ -68,10 +68,34 @@ tests:
           - exp_labels: {job: mqtt, share: p, filter: t, severity: warning}
             exp_annotations: {summary: Plain group $share/p/t is 6m 0s behind.}
       - eval_time: 8m
+        alertname: RotaMQSubscriptionLagging
+        exp_alerts:
+          - exp_labels: {job: mqtt, share: d, filter: t, severity: warning}
+            exp_annotations: {summary: Durable group $share/d/t is 6m 0s behind.}
+      - eval_time: 8m
         alertname: RotaMQGroupDiskHigh
         exp_alerts:
           - exp_labels: {job: mqtt, share: p, filter: t, severity: critical}
             exp_annotations: {summary: The backlog of $share/p/t uses 90% of its disk quota.}
+  - name: a long job is stuck only if its worker is silent far beyond the usual time, and makes no group lag
+    interval: 1m
+    input_series:
+      - {series: 'rotamq_share_group_info{job="mqtt", share="reports", filter="t", stream="s"}', values: 1x10}
+      - {series: 'rotamq_share_group_longest_running_job_seconds{job="mqtt", share="reports", filter="t"}', values: 3600x10}
+      - {series: 'rotamq_stream_subscription_oldest_unacknowledged_seconds{job="mqtt", share="reports", filter="t"}', values: 3600x10}
+      - {series: 'rotamq_share_group_oldest_waiting_job_seconds{job="mqtt", share="reports", filter="t"}', values: 0x10}
+      - {series: 'rotamq_share_group_longest_silent_job_seconds{job="mqtt", share="reports", filter="t"}', values: 0x10}
+      - {series: 'rotamq_share_group_longest_silent_job_seconds{job="mqtt", share="usual", filter="t"}', values: 900x10}
+      - {series: 'rotamq_share_group_job_time_seconds{job="mqtt", share="usual", filter="t"}', values: 1200x10}
+      - {series: 'rotamq_share_group_longest_silent_job_seconds{job="mqtt", share="hung", filter="t"}', values: 900x10}
+      - {series: 'rotamq_share_group_job_time_seconds{job="mqtt", share="hung", filter="t"}', values: NaN NaN NaN NaN NaN NaN NaN NaN NaN}
+    alert_rule_test:
+      - {eval_time: 8m, alertname: RotaMQSubscriptionLagging}
+      - eval_time: 8m
+        alertname: RotaMQJobStuck
+        exp_alerts:
+          - exp_labels: {job: mqtt, share: hung, filter: t, severity: warning}
+            exp_annotations: {summary: A worker of $share/hung/t has had a job for 15m 0s without a sign of progress.}
   - name: a loss before the first scrape fires with its cause and fix, summed over nodes, until it is dismissed
     interval: 1m
     input_series:

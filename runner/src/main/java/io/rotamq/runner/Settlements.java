@@ -41,6 +41,9 @@ final class Settlements {
     private static final Result EXTEND = new Result("extend", null);
     private static final long MIN_EXTENSION_MILLIS = 20;
 
+    /** Without a deadline, an extension still tells the broker that the job is not stuck. */
+    private static final long REPORT_MILLIS = 20_000;
+
     /** More than a settlement takes besides its error. */
     private static final int ENVELOPE_BYTES = 512;
 
@@ -62,6 +65,11 @@ final class Settlements {
 
     private final PartitionOrder order = new PartitionOrder();
     private final int maxErrorBytes;
+    private final Future<?> reports;
+
+    /** The explicit jobs without a deadline that were unsettled at the last report. */
+    private List<ReceivedJob> longJobs = List.of();
+
     private int credit;
 
     /**
@@ -91,6 +99,18 @@ final class Settlements {
         this.publishes = publishes;
         this.dispatcher = dispatcher;
         this.status = status;
+        reports =
+                loop.scheduleWithFixedDelay(
+                        this::report, REPORT_MILLIS, REPORT_MILLIS, MILLISECONDS);
+    }
+
+    /** One timer serves all such jobs, so that a short job costs nothing. */
+    private void report() {
+        longJobs.stream().filter(unsettled::contains).toList().forEach(job -> request(job, EXTEND));
+        longJobs =
+                unsettled.stream()
+                        .filter(job -> job.settleTopic != null && job.ackTimeoutMillis <= 0)
+                        .toList();
     }
 
     /**
@@ -210,6 +230,7 @@ final class Settlements {
 
     /** Ends with the connection, and returns the deliveries whose job has not ended. */
     List<ReceivedJob> close() {
+        reports.cancel(false);
         extensions.values().forEach(timer -> timer.cancel(false));
         return List.copyOf(unsettled);
     }

@@ -28,6 +28,9 @@ final class ExplicitJobs {
     private static final String TOPIC_PREFIX = "$SYS/settle/";
     private static final int EXTENSIONS_PER_TIMEOUT = 4;
 
+    /** Without a deadline, an extension still tells the broker that the job is not stuck. */
+    private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(20);
+
     private final Set<Job> held = ConcurrentHashMap.newKeySet();
     private final Counters counters;
 
@@ -109,11 +112,11 @@ final class ExplicitJobs {
         String millis = message.lastUserProperty("ack-timeout-ms").orElse("");
         try {
             return millis.isEmpty()
-                    ? Long.MAX_VALUE
+                    ? REPORT_NANOS
                     : TimeUnit.MILLISECONDS.toNanos(Long.parseLong(millis))
                             / EXTENSIONS_PER_TIMEOUT;
         } catch (NumberFormatException e) {
-            return Long.MAX_VALUE; // A publisher's property, in a group without a timeout.
+            return REPORT_NANOS; // A publisher's property, in a group without a timeout.
         }
     }
 

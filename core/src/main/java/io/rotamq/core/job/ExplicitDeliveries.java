@@ -6,6 +6,7 @@ import io.rotamq.core.port.Connection;
 import io.rotamq.core.retry.ErrorText;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Grant;
+import io.rotamq.core.workload.Silence;
 import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.Puback;
 import io.rotamq.mqtt.Publish;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +45,10 @@ public final class ExplicitDeliveries {
         final Member member;
         final TopicName topic;
         boolean received;
-        long extendedUntil = Long.MIN_VALUE;
+        long extendedAt = Job.NEVER;
+
+        /** The milliseconds granted at {@link #extendedAt}. */
+        long extension;
 
         /** Set if the settlement has overtaken the PUBACK. */
         @Nullable Runnable finish;
@@ -128,9 +133,10 @@ public final class ExplicitDeliveries {
             case Settlement.Malformed(String reason) -> {
                 return new ConnectionJobs.Refusal(ReasonCode.PAYLOAD_FORMAT_INVALID, reason);
             }
-            case Settlement.Extend(long millis) ->
-                    job.extendedUntil =
-                            clock.getAsLong() + (millis > 0 ? millis : ackTimeout(job.member));
+            case Settlement.Extend(long millis) -> {
+                job.extendedAt = clock.getAsLong();
+                job.extension = millis > 0 ? millis : ackTimeout(job.member);
+            }
             case Settlement.End(_, JobResult result) -> {
                 unsettled.remove(job.topic);
                 job.finish = () -> finish(job, result, publish.payload());
@@ -145,7 +151,20 @@ public final class ExplicitDeliveries {
     /** Whether the worker has asked for more time than has passed. */
     public boolean isExtended(int packetId) {
         PlainJob job = byPacketId.get(packetId);
-        return job != null && clock.getAsLong() < job.extendedUntil;
+        return job != null && clock.getAsLong() < job.extendedAt + job.extension;
+    }
+
+    /** Gives the {@link Silence} about a delivery from the time that the worker has spent on it. */
+    public LongUnaryOperator silence(int packetId) {
+        PlainJob job = byPacketId.get(packetId);
+        if (job == null) {
+            return LongUnaryOperator.identity();
+        }
+        return running ->
+                Silence.ofExplicitJob(
+                        job.extendedAt == Job.NEVER ? running : clock.getAsLong() - job.extendedAt,
+                        job.extension,
+                        ackTimeout(job.member));
     }
 
     private void finish(PlainJob job, JobResult result, byte[] payload) {

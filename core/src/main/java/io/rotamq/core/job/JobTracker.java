@@ -5,6 +5,7 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.retry.LikeliestCause;
 import io.rotamq.core.retry.Suspicion;
 import io.rotamq.core.trace.hook.SessionTrace;
+import io.rotamq.core.workload.Silence;
 import io.rotamq.mqtt.Publish;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,7 +25,7 @@ public final class JobTracker {
 
     private static final long POLL_MILLIS = 50;
 
-    /** Without a timeout, polling only notices that one has been set. */
+    /** Without a timeout, polling only measures silence and notices that one has been set. */
     private static final long SLOW_POLL_MILLIS = 1_000;
 
     /** The job time is a moving average over about this many jobs. */
@@ -34,6 +35,7 @@ public final class JobTracker {
     private final EventLoop loop;
     private final AtomicLong released = new AtomicLong();
     private final AtomicLong jobTimeNanos = new AtomicLong();
+    private volatile long silentMillis;
     private @Nullable ConnectionJobs connection;
     private @Nullable Job first;
     private @Nullable Job last;
@@ -68,6 +70,11 @@ public final class JobTracker {
     /** The recent mean time of a job; 0 before the first. Any thread. */
     public long jobTimeMicros() {
         return jobTimeNanos.getOpaque() / 1_000;
+    }
+
+    /** The longest {@link Silence} about a running job at the last poll. Any thread. */
+    public long silentMillis() {
+        return silentMillis;
     }
 
     /** Sends a job on the connection that its credit was claimed for, unless it must be held. */
@@ -307,7 +314,31 @@ public final class JobTracker {
         if (rules.ackTimeout() > 0 && first != null && !evicting && !expire(rules, now())) {
             host.disconnect("no acknowledgement within " + rules.ackTimeout() + " ms");
         }
+        silentMillis = longestSilence(rules, now());
         schedulePoll();
+    }
+
+    /** Leaves out the jobs that may be waiting in the worker behind an earlier one. */
+    private long longestSilence(JobRules rules, long now) {
+        long longest = 0;
+        long restartedAt = Job.NEVER;
+        boolean oldest = true;
+        for (Job job = first; job != null; job = job.next) {
+            restartedAt = Math.max(restartedAt, job.restartedAt);
+            boolean extended = job.extendedAt != Job.NEVER;
+            if (job.state == Job.State.RUNNING
+                    && (oldest || extended || job.sequence < highestAnswered)) {
+                long elapsed =
+                        now - (extended ? job.extendedAt : Math.max(job.sentAt, restartedAt));
+                long silence =
+                        job.settleTopic == null
+                                ? elapsed
+                                : Silence.ofExplicitJob(elapsed, job.extension, rules.ackTimeout());
+                longest = Math.max(longest, silence);
+                oldest = false;
+            }
+        }
+        return longest;
     }
 
     /** Reports the jobs whose deadline has passed; false if only a disconnection frees the rest. */

@@ -1,5 +1,7 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.job.ExplicitDeliveries;
+import java.util.function.LongUnaryOperator;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Group;
@@ -120,9 +122,14 @@ final class GroupNotifier {
 
     /** Publishes the members' job times; once a second while deliveries are in flight. */
     void measureJobs(long now, InflightTable inflight) {
+        ExplicitDeliveries explicit = session.outbox.sender.explicit;
         for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
             if (o.member != null && o.isOnWire()) {
-                o.member.jobTimes().observe(now, (int) now - o.sentAt, o.message.age(now));
+                LongUnaryOperator silence =
+                        explicit == null
+                                ? LongUnaryOperator.identity()
+                                : explicit.silence(o.packetId);
+                o.member.jobTimes().observe(now, (int) now - o.sentAt, o.message.age(now), silence);
             }
         }
         forEach(member -> member.jobTimes().publish(now));

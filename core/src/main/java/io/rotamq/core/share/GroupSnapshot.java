@@ -9,6 +9,7 @@ import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.Recipient;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.strategy.Strategy;
+import io.rotamq.core.workload.ConsumerLoad;
 import io.rotamq.core.workload.DropCounts;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
@@ -47,14 +48,26 @@ public record GroupSnapshot(
      * @param longestRunningMillis the longest time that a member has spent on its current job
      * @param jobMillis the recent mean time of a job; negative if none has ended
      * @param runnable how many workers could be busy now, given the order that the strategy keeps
+     * @param oldestQueuedMillis the age of the oldest message that no member has
      */
     public record Jobs(
             int inflight,
             long oldestMillis,
             long longestRunningMillis,
             double jobMillis,
-            int runnable) {
+            int runnable,
+            long oldestQueuedMillis) {
         public static final Jobs NONE = new Jobs(0, 0, 0, -1, 0);
+
+        /** With an oldest message that is queued. */
+        public Jobs(
+                int inflight,
+                long oldestMillis,
+                long longestRunningMillis,
+                double jobMillis,
+                int runnable) {
+            this(inflight, oldestMillis, longestRunningMillis, jobMillis, runnable, oldestMillis);
+        }
     }
 
     /**
@@ -63,9 +76,16 @@ public record GroupSnapshot(
      * @param runningMillis the time spent on its oldest unacknowledged job, without the time behind
      *     earlier ones
      * @param standby whether it is connected, and gets nothing until the active member leaves
+     * @param silentMillis how long it has had a job, also of a durable group, without a report; 0
+     *     until a report is due
      */
-    public record Work(int inflight, long runningMillis, boolean standby) {
+    public record Work(int inflight, long runningMillis, boolean standby, long silentMillis) {
         public static final Work NONE = new Work(0, 0, false);
+
+        /** Of a member that does not report. */
+        public Work(int inflight, long runningMillis, boolean standby) {
+            this(inflight, runningMillis, standby, runningMillis);
+        }
     }
 
     /**
@@ -126,7 +146,8 @@ public record GroupSnapshot(
     /**
      * A member's current connection.
      *
-     * @param window the number of QoS 1 and 2 deliveries that may be in flight
+     * @param window the number of QoS 1 and 2 deliveries that may be in flight; in a durable group,
+     *     of jobs that may be unsettled
      * @param used how many of them are in use, by this group or other subscriptions
      * @param socketFull whether the client does not read fast enough
      */
@@ -184,7 +205,8 @@ public record GroupSnapshot(
     private static Jobs jobs(Group group, Roster roster) {
         int inflight = 0;
         int busy = 0;
-        long oldest = group.pending.oldestMillis();
+        long oldestQueued = group.pending.oldestMillis();
+        long oldest = oldestQueued;
         long running = 0;
         DoubleSummaryStatistics times = new DoubleSummaryStatistics();
         for (int i = 0; i < roster.size(); i++) {
@@ -205,7 +227,8 @@ public record GroupSnapshot(
                 oldest,
                 running,
                 times.getCount() == 0 ? -1 : times.getAverage(),
-                runnable(group, inflight, busy));
+                runnable(group, inflight, busy),
+                oldestQueued);
     }
 
     /** A key is one job at a time; a topic or publisher with affinity needs one member. */
@@ -226,7 +249,14 @@ public record GroupSnapshot(
             return Work.NONE;
         }
         int inflight = member.limit().inflight();
-        return new Work(inflight, inflight == 0 ? 0 : member.jobTimes().runningMillis(), passive);
+        ConsumerLoad consumer = member.consumer();
+        return new Work(
+                inflight,
+                inflight == 0 ? 0 : member.jobTimes().runningMillis(),
+                passive,
+                Math.max(
+                        inflight == 0 ? 0 : member.jobTimes().silentMillis(),
+                        consumer == null ? 0 : consumer.silentMillis()));
     }
 
     private static Waiting waiting(Group group) {
@@ -244,8 +274,6 @@ public record GroupSnapshot(
     private static MemberSnapshot member(Member member, boolean passive) {
         Recipient recipient = member.recipient();
         ConnectionDetails details = recipient.connectionDetails();
-        Window window = recipient.window();
-        int size = details == null ? 0 : member.limit().within(details.window());
         return new MemberSnapshot(
                 recipient.clientId(),
                 recipient.node(),
@@ -253,14 +281,22 @@ public record GroupSnapshot(
                 member.grant().qos(),
                 member.queuesWhileOffline(),
                 member.keys().globs(),
-                details == null
-                        ? null
-                        : new ConnectionSnapshot(
-                                details.remoteAddress(),
-                                size,
-                                Math.max(0, size - Math.min(window.free(), member.limit().room())),
-                                window.peek() == Window.BLOCKED),
+                details == null ? null : connection(member, details),
                 member.tally().counts(),
                 work(member, passive));
+    }
+
+    /** A job that is settled explicitly outlasts its place in the session's window. */
+    private static ConnectionSnapshot connection(Member member, ConnectionDetails details) {
+        Window window = member.recipient().window();
+        ConsumerLoad consumer = member.consumer();
+        int size =
+                consumer == null ? member.limit().within(details.window()) : consumer.windowSize();
+        int occupied = size - Math.min(window.free(), member.limit().room());
+        return new ConnectionSnapshot(
+                details.remoteAddress(),
+                size,
+                Math.max(0, Math.max(occupied, consumer == null ? 0 : consumer.unsettled())),
+                window.peek() == Window.BLOCKED);
     }
 }

@@ -10,6 +10,7 @@ import io.rotamq.core.strategy.DispatchAttempt;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Recipient;
+import io.rotamq.core.workload.ConsumerLoad;
 import io.rotamq.core.workload.JobTimes;
 import io.rotamq.mqtt.Internal;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -26,6 +27,7 @@ public final class Member extends Candidate {
     private final boolean replaceableId;
     private final Tally tally = new Tally();
     private final JobTimes jobTimes = new JobTimes();
+    private volatile @Nullable ConsumerLoad consumer;
     private volatile boolean left;
     private volatile long joined;
 
@@ -61,6 +63,18 @@ public final class Member extends Candidate {
     /** How long its jobs take; written by the shard of the session. */
     public JobTimes jobTimes() {
         return jobTimes;
+    }
+
+    /** Null unless its current connection is on this node, and takes jobs from a stream. */
+    @Nullable ConsumerLoad consumer() {
+        ConsumerLoad latest = consumer;
+        return latest != null && latest.isCurrent() ? latest : null;
+    }
+
+    /** Set by the binding of a durable group. */
+    @Internal
+    public void consumer(@Nullable ConsumerLoad load) {
+        consumer = load;
     }
 
     /** The registry revision at which other nodes could first see it; 0 while that is unknown. */

@@ -1,6 +1,7 @@
 package io.rotamq.core.workload;
 
 import io.rotamq.mqtt.Internal;
+import java.util.function.LongUnaryOperator;
 
 /**
  * How long one member's jobs take. A job runs from its delivery, or from the end of the job before
@@ -20,6 +21,7 @@ public final class JobTimes {
 
     private volatile double meanMillis = -1;
     private volatile long runningMillis;
+    private volatile long silentMillis;
     private volatile long oldestMillis;
 
     /**
@@ -41,11 +43,13 @@ public final class JobTimes {
      *
      * @param elapsed milliseconds since it was sent
      * @param age milliseconds since its message arrived
+     * @param silence gives the {@link Silence} about the job from the time spent on it
      */
-    public void observe(long now, int elapsed, long age) {
+    public void observe(long now, int elapsed, long age, LongUnaryOperator silence) {
         if (observedAt != now) {
             observedAt = now;
             runningMillis = running(now, elapsed);
+            silentMillis = silence.applyAsLong(running(now, elapsed));
             oldestMillis = age;
         } else if (age > oldestMillis) {
             oldestMillis = age;
@@ -56,6 +60,7 @@ public final class JobTimes {
     public void publish(long now) {
         if (observedAt != now) {
             runningMillis = 0;
+            silentMillis = 0;
             oldestMillis = 0;
         }
         if (completed > 0) {
@@ -79,6 +84,11 @@ public final class JobTimes {
     /** How long the member has worked on its oldest job. */
     public long runningMillis() {
         return runningMillis;
+    }
+
+    /** The member's {@link Silence} about its oldest job. */
+    public long silentMillis() {
+        return silentMillis;
     }
 
     /** The age of the oldest message among its jobs. */

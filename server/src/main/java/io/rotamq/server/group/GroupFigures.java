@@ -4,6 +4,7 @@ import io.rotamq.core.share.GroupSnapshot;
 import io.rotamq.core.stream.model.JobStatus;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import java.util.Comparator;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param longestRunning how long {@code slowestMember} has had its oldest job
  * @param jobTime the recent mean; negative if unknown
  * @param runnable jobs that run or could start now
+ * @param delays missing in the answer of a node that runs an earlier release
  */
 record GroupFigures(
         long backlog,
@@ -24,11 +26,38 @@ record GroupFigures(
         long longestRunning,
         @Nullable String slowestMember,
         double jobTime,
-        long runnable) {
-    static final GroupFigures NONE = new GroupFigures(0, 0, 0, 0, null, -1, 0);
+        long runnable,
+        Delays delays) {
+    static final GroupFigures NONE =
+            new GroupFigures(0, 0, 0, 0, null, -1, 0, new Delays(0, 0, null));
 
     private static final long MIN_STUCK_MILLIS = 10_000;
     private static final int STUCK_JOB_TIMES = 10;
+
+    /** Until a job has ended, as after a restart, nothing tells what is usual. */
+    private static final long FIRST_JOB_STUCK_MILLIS = 600_000;
+
+    /**
+     * The times that warnings go by. A job that is merely long adds to neither.
+     *
+     * @param oldestWaiting the age of the oldest unfinished message that no worker has
+     * @param silence how long {@code silentMember} has had a job without a report
+     */
+    record Delays(long oldestWaiting, long silence, @Nullable String silentMember) {
+        Delays plus(Delays other) {
+            Delays longer = other.silence > silence ? other : this;
+            return new Delays(
+                    Math.max(oldestWaiting, other.oldestWaiting),
+                    longer.silence,
+                    longer.silentMember);
+        }
+    }
+
+    GroupFigures {
+        delays =
+                Objects.requireNonNullElse(
+                        delays, new Delays(oldest, longestRunning, slowestMember));
+    }
 
     static GroupFigures of(GroupSnapshot group) {
         GroupSnapshot.Jobs jobs = group.jobs();
@@ -38,6 +67,13 @@ record GroupFigures(
                         .max(Comparator.comparingLong(member -> member.work().runningMillis()))
                         .map(GroupSnapshot.MemberSnapshot::clientId)
                         .orElse(null);
+        Delays delays =
+                group.members().stream()
+                        .map(
+                                member ->
+                                        new Delays(
+                                                0, member.work().silentMillis(), member.clientId()))
+                        .reduce(new Delays(jobs.oldestQueuedMillis(), 0, null), Delays::plus);
         return new GroupFigures(
                 group.waiting().messages(),
                 jobs.inflight(),
@@ -45,11 +81,13 @@ record GroupFigures(
                 jobs.longestRunningMillis(),
                 slowest,
                 jobs.jobMillis(),
-                jobs.runnable());
+                jobs.runnable(),
+                delays);
     }
 
     /**
-     * @param before what is left from the time when the group was plain
+     * @param before what is left from the time when the group was plain, and the silence of its
+     *     workers, which only their own nodes know
      */
     static GroupFigures of(SubscriptionStatus status, GroupFigures before) {
         JobStatus jobs = status.jobs();
@@ -65,7 +103,8 @@ record GroupFigures(
                         slowest.map(JobStatus.ConsumerJobs::oldestAge).orElse(0L),
                         slowest.map(JobStatus.ConsumerJobs::clientId).orElse(null),
                         jobs.jobTimeMicros() == 0 ? -1 : jobs.jobTimeMicros() / 1e3,
-                        jobs.runnable());
+                        jobs.runnable(),
+                        before.delays.plus(new Delays(jobs.oldestWaiting(), 0, null)));
         return before.backlog + before.inFlight > 0 ? load.plus(before) : load;
     }
 
@@ -80,12 +119,29 @@ record GroupFigures(
                 Math.max(longestRunning, other.longestRunning),
                 slower.slowestMember,
                 Math.max(jobTime, other.jobTime),
-                runnable + other.runnable);
+                runnable + other.runnable,
+                delays.plus(other.delays));
     }
 
-    /** Whether a job that has run so long is far beyond the usual. */
-    boolean isStuck(long running) {
-        return running >= Math.max(MIN_STUCK_MILLIS, STUCK_JOB_TIMES * jobTime);
+    /** With more jobs in the backlog, of which none can start yet. */
+    GroupFigures plusBacklog(long jobs) {
+        return new GroupFigures(
+                backlog + jobs,
+                inFlight,
+                oldest,
+                longestRunning,
+                slowestMember,
+                jobTime,
+                runnable,
+                delays);
+    }
+
+    /** Whether so long without a report is far beyond the usual time of a job. */
+    boolean isStuck(long silence) {
+        return silence
+                >= (jobTime < 0
+                        ? FIRST_JOB_STUCK_MILLIS
+                        : Math.max(MIN_STUCK_MILLIS, STUCK_JOB_TIMES * jobTime));
     }
 
     static double seconds(double millis) {

@@ -168,6 +168,14 @@ public final class GroupMetrics implements MetricsSource {
                 "Longest time that a worker has had a job",
                 seconds((double) load.longestRunning()));
         series.gauge(
+                "oldest_waiting_job_seconds",
+                "Age of the oldest unfinished message that no worker has",
+                seconds((double) load.delays().oldestWaiting()));
+        series.gauge(
+                "longest_silent_job_seconds",
+                "Longest time that a worker has had a job without a report; 0 until one is due",
+                seconds((double) load.delays().silence()));
+        series.gauge(
                 "job_time_seconds",
                 "Recent mean time of a job; NaN until one has ended",
                 seconds(load.jobTime()));

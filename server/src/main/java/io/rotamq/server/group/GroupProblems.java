@@ -133,13 +133,14 @@ final class GroupProblems {
                             + group.name()
                             + "; if one runs, see rotamq clients refusals");
         }
-        if (load.isStuck(load.longestRunning())) {
+        GroupFigures.Delays delays = load.delays();
+        if (load.isStuck(delays.silence())) {
             add(
                     "stuck_job",
-                    "Worker %s has had a job for %s s"
+                    "Worker %s has had a job for %s without a sign of progress"
                             .formatted(
-                                    Objects.requireNonNullElse(load.slowestMember(), "?"),
-                                    load.longestRunning() / 1_000),
+                                    Objects.requireNonNullElse(delays.silentMember(), "?"),
+                                    Durations.rough(delays.silence())),
                     "If it hangs, disconnect it with rotamq clients disconnect"
                             + (group.retry().ackTimeout() > 0
                                     ? ""
@@ -148,11 +149,12 @@ final class GroupProblems {
         } else if (!group.paused()
                 && connected > 0
                 && load.backlog() > 0
-                && load.oldest() >= LAGGING_MILLIS
+                && delays.oldestWaiting() >= LAGGING_MILLIS
                 && !(isFailing() && group.usefulWorkers() <= connected)) {
             add(
                     "lagging",
-                    "The oldest job is %s s old, and %s".formatted(load.oldest() / 1_000, waiting),
+                    "The oldest job that has not started is %s old, and %s"
+                            .formatted(Durations.rough(delays.oldestWaiting()), waiting),
                     adviceOnScale(connected));
         }
         return this;

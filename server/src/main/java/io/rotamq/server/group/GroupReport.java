@@ -263,6 +263,8 @@ final class GroupReport {
                         : durable != null && durable.standby();
         long inFlight = view.path("in-flight").asLong(0);
         double running = view.path("longest-running-seconds").asDouble(0);
+        // A node that runs an earlier release knows it only for a plain group.
+        double silence = view.path("silent-seconds").asDouble(running);
         if (durable != null && durable.running() > 0) {
             inFlight = durable.running();
             running = GroupFigures.seconds((double) durable.oldestAge());
@@ -270,7 +272,8 @@ final class GroupReport {
         return view.put("state", !connected ? "offline" : standby ? "standby" : "active")
                 .put("in-flight", inFlight)
                 .put("longest-running-seconds", running)
-                .put("stuck", inFlight > 0 && group.load().isStuck(Math.round(running * 1e3)));
+                .put("silent-seconds", silence)
+                .put("stuck", inFlight > 0 && group.load().isStuck(Math.round(silence * 1e3)));
     }
 
     private static void job(ObjectNode view, JobStatus.RunningJob job) {

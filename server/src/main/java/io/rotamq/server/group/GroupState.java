@@ -57,11 +57,7 @@ record GroupState(
                 groups.settings(name),
                 durable.stream(),
                 status,
-                change == null
-                        ? load
-                        : load.plus(
-                                new GroupFigures(
-                                        change.laterJobs(), 0, 0, 0, load.slowestMember(), -1, 0)),
+                change == null ? load : load.plusBacklog(change.laterJobs()),
                 change);
     }
 

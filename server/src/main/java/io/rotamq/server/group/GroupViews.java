@@ -69,6 +69,7 @@ final class GroupViews {
         view.put(
                 "longest-running-seconds",
                 GroupFigures.seconds((double) member.work().runningMillis()));
+        view.put("silent-seconds", GroupFigures.seconds((double) member.work().silentMillis()));
         view.putAll(counts(member.counts()));
         return view;
     }

@@ -4,6 +4,7 @@ import static io.rotamq.server.api.ApiBroker.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.Received;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -131,14 +132,60 @@ class GroupViewsIT {
     }
 
     @Test
-    void warnsOfAWorkerThatNeverAcknowledges() {
-        List<TestGroup> groups =
-                List.of(
-                        new TestGroup(api, "plain", "key_shared"),
-                        new TestGroup(api, "durable", "key_shared"));
+    void showsTheUnsettledJobsOfAWorkerWithinTheLimitThatApplies() {
+        TestGroup group = TestGroup.pool(api, "--key topic --affinity none");
+        RawClient worker = group.explicitWorker("a", 8);
+        group.publish(3, 3);
+        for (int i = 0; i < 3; i++) {
+            worker.acknowledge(worker.delivery());
+        }
+        worker.ping();
+
+        assertThat(group.output("groups show NAME")).containsPattern("-a .* 3/8 ");
+        assertThat(group.metric("window_used")).isEqualTo("3.0");
+        assertThat(group.metric("window_size")).isEqualTo("8.0");
+    }
+
+    @Test
+    void warnsOfAWorkerThatStopsAcknowledgingButNotOfOneThatReports() {
+        List<TestGroup> reporting = bothKinds();
+        for (TestGroup group : reporting) {
+            RawClient worker = group.explicitWorker("slow", 1);
+            group.publish(2, 1);
+            settleNext(worker, "done");
+            settleNext(worker, "extend 1h");
+        }
+
+        assertWarnsOfHungWorkers(bothKinds());
+
+        for (TestGroup group : reporting) {
+            JsonNode member = group.view().at("/members/0");
+            assertThat(member.path("longest-running-seconds").asDouble()).isGreaterThan(9);
+            assertThat(member.path("stuck").asBoolean()).isFalse();
+            assertThat(group.output("groups show NAME")).doesNotContain("stuck", "warning");
+            assertThat(group.output("status")).doesNotContain(group.name);
+            assertThat(group.metric("longest_silent_job_seconds")).isEqualTo("0.0");
+            assertThat(group.metric("oldest_waiting_job_seconds")).isEqualTo("0.0");
+        }
+    }
+
+    private static void settleNext(RawClient worker, String result) {
+        Received job = worker.delivery();
+        worker.acknowledge(job);
+        worker.publish(job.properties().users().getLast().value(), result, 0);
+    }
+
+    private static List<TestGroup> bothKinds() {
+        return List.of(
+                new TestGroup(api, "plain", "key_shared"),
+                new TestGroup(api, "durable", "key_shared"));
+    }
+
+    private static void assertWarnsOfHungWorkers(List<TestGroup> groups) {
         for (TestGroup group : groups) {
             RawClient worker = group.worker("hung");
-            group.publish(1, 1);
+            group.publish(2, 1);
+            worker.acknowledge(worker.delivery());
             worker.delivery();
         }
 
@@ -149,6 +196,8 @@ class GroupViewsIT {
                             "warning: Worker " + group.name + "-hung has had a job for",
                             "ack-timeout");
             assertThat(group.view().at("/scale/oldest-job-seconds").asDouble())
+                    .isGreaterThanOrEqualTo(10);
+            assertThat(Double.parseDouble(group.metric("longest_silent_job_seconds")))
                     .isGreaterThanOrEqualTo(10);
         }
     }

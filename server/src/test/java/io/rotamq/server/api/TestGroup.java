@@ -3,6 +3,8 @@ package io.rotamq.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.server.cli.Cli;
+import io.rotamq.testkit.ConnectPacket;
+import io.rotamq.testkit.Property;
 import io.rotamq.testkit.RawClient;
 import java.nio.file.Path;
 import java.util.List;
@@ -57,6 +59,18 @@ final class TestGroup {
 
     RawClient worker(String id) {
         return api.worker(name + "-" + id, subscription);
+    }
+
+    /** One that settles explicitly, and may have 16 deliveries in flight. */
+    RawClient explicitWorker(String id, int concurrency) {
+        RawClient client =
+                api.client(
+                        ConnectPacket.v5(name + "-" + id)
+                                .with(Property.RECEIVE_MAXIMUM, 16)
+                                .user("rotamq-settle", "explicit")
+                                .user("rotamq-concurrency", Integer.toString(concurrency)));
+        client.subscribe(subscription, 1);
+        return client;
     }
 
     /** Leaves a persistent session, so that a plain group goes on existing. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.config.lint.Problem;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.stream.model.JobStatus;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
@@ -74,7 +75,9 @@ class FailingJobsWarningTest {
                         GroupSettings.DEFAULTS,
                         null,
                         status,
-                        GroupFigures.of(status, GroupFigures.NONE),
+                        GroupFigures.of(
+                                status.with(JobStatus.NONE.withOldestWaiting(oldestJob)),
+                                GroupFigures.NONE),
                         null);
         return new GroupProblems(state).failing().progress(1).list();
     }

@@ -129,6 +129,7 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
     /** A plain group would take the PUBACK of an explicit member for the end of its job. */
     @Override
     public void unbound() {
+        connectedMembers(host, filter).forEach(member -> member.consumer(null));
         expel(
                 host,
                 filter,

@@ -20,6 +20,7 @@ import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.dispatch.StreamConsumer;
 import io.rotamq.core.stream.idle.WorkerActivity;
 import io.rotamq.core.trace.hook.SessionTrace;
+import io.rotamq.core.workload.ConsumerLoad;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.concurrent.atomic.AtomicLong;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * One connection of a group member as a consumer: carries deliveries to the session's shard, and
  * their results back. The methods of {@link JobHost} run on the session's shard.
  */
-public final class MemberConsumer implements StreamConsumer, JobHost {
+public final class MemberConsumer implements StreamConsumer, JobHost, ConsumerLoad {
     /** Waiting behind shorter jobs costs too little to advise on. */
     private static final long SLOW_JOB_MICROS = 20_000;
 
@@ -74,7 +75,7 @@ public final class MemberConsumer implements StreamConsumer, JobHost {
         this.sessionLoop = sessionLoop;
     }
 
-    /** How many deliveries the client may have unanswered. */
+    @Override
     public int windowSize() {
         if (connection == null) {
             return 0;
@@ -99,6 +100,7 @@ public final class MemberConsumer implements StreamConsumer, JobHost {
 
     /** Takes up the member's key filter, and a {@code max-inflight} above its window's size. */
     void refresh() {
+        member.consumer(this);
         keys = member.keys();
         int wanted = windowSize();
         ConnectionDetails now = session.connectionDetails();
@@ -125,11 +127,21 @@ public final class MemberConsumer implements StreamConsumer, JobHost {
     }
 
     private int freePlaces() {
-        return windowSize() - (int) (claimed.getOpaque() - tracker.released());
+        return windowSize() - unsettled();
     }
 
-    /** False once the client is on another connection. */
-    boolean isCurrent() {
+    @Override
+    public int unsettled() {
+        return (int) (claimed.getOpaque() - tracker.released());
+    }
+
+    @Override
+    public long silentMillis() {
+        return tracker.silentMillis();
+    }
+
+    @Override
+    public boolean isCurrent() {
         return window.epoch() == epoch;
     }
 

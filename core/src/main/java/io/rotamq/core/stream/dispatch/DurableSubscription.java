@@ -371,7 +371,7 @@ public final class DurableSubscription {
      * status.
      */
     public void refreshAges() {
-        dispatchers.forEach(each -> each.reader.oldestAge());
+        JobStatistics.oldestWaiting(dispatchers, deliveries);
     }
 
     /** Retention has moved the start of a partition. */

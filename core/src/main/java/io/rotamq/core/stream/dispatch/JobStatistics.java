@@ -65,7 +65,24 @@ final class JobStatistics {
                         .toList(),
                 isSampled(context)
                         ? context.sampler.activity(context.loop.clock().wallMillis())
-                        : List.of());
+                        : List.of(),
+                oldestWaiting(dispatchers, deliveries));
+    }
+
+    /** The age of the oldest unfinished job that no worker has. */
+    static long oldestWaiting(List<PartitionDispatcher> dispatchers, InFlight deliveries) {
+        Map<PartitionDispatcher, Set<Long>> running =
+                deliveries.stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        each -> each.dispatcher,
+                                        Collectors.mapping(
+                                                each -> each.offset, Collectors.toSet())));
+        return dispatchers.stream()
+                .mapToLong(
+                        each -> each.reader.oldestAgeExcept(running.getOrDefault(each, Set.of())))
+                .max()
+                .orElse(0);
     }
 
     /** For the advice on idle workers; it does nothing between the seconds. */

@@ -17,6 +17,7 @@ import io.rotamq.core.stream.progress.PartitionProgress;
 import io.rotamq.core.stream.seek.DroppedJobs;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -56,9 +57,8 @@ final class PartitionReader {
     private long savedFirst;
     private long nextSave = Long.MIN_VALUE;
     private long firstUndelayed;
-    private boolean dating;
-    private long datedOffset = -1;
-    private long datedTime = Long.MAX_VALUE;
+    private final RecordAge oldest = new RecordAge();
+    private final RecordAge oldestWaiting = new RecordAge();
 
     PartitionReader(SubscriptionContext context, Partition partition, Cursor cursor) {
         this.context = context;
@@ -428,28 +428,49 @@ final class PartitionReader {
         return savedPosition;
     }
 
-    /**
-     * Age in milliseconds of the oldest unacknowledged record. Never waits: if that must be read, a
-     * later call has it.
-     */
+    /** Age in milliseconds of the oldest unacknowledged record. */
     long oldestAge() {
-        long position = cursor.position();
-        if (position >= end()) {
-            datedTime = Long.MAX_VALUE;
-            return 0;
+        return oldest.at(cursor.position());
+    }
+
+    /**
+     * Age in milliseconds of the oldest unacknowledged record that is not at one of these offsets.
+     */
+    long oldestAgeExcept(Set<Long> running) {
+        long offset = cursor.position();
+        while (running.contains(offset) && offset < cursor.next()) {
+            offset = cursor.nextUnacknowledged(offset + 1, cursor.next());
         }
-        if (position != datedOffset && !dating) {
-            dating = true;
-            recordAt(
-                    position,
-                    Callback.of(
-                            found -> {
-                                dating = false;
-                                datedOffset = position;
-                                found.ifPresent(record -> datedTime = record.time());
-                            },
-                            _ -> dating = false));
+        return offset == cursor.position()
+                ? oldestAge()
+                : Math.min(oldestAge(), oldestWaiting.at(offset));
+    }
+
+    /** The age of the record at an offset that moves. */
+    private final class RecordAge {
+        private boolean reading;
+        private long datedOffset = -1;
+        private long datedTime = Long.MAX_VALUE;
+
+        /** Never waits: if the record must be read, a later call has its age. */
+        long at(long offset) {
+            if (offset >= end()) {
+                datedTime = Long.MAX_VALUE;
+                return 0;
+            }
+            if (offset != datedOffset && !reading) {
+                reading = true;
+                recordAt(
+                        offset,
+                        Callback.of(
+                                found -> {
+                                    reading = false;
+                                    datedOffset = offset;
+                                    found.ifPresent(record -> datedTime = record.time());
+                                },
+                                _ -> reading = false));
+            }
+            return Math.max(0, context.loop.clock().wallMillis() - datedTime);
         }
-        return Math.max(0, context.loop.clock().wallMillis() - datedTime);
     }
 }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param runnable how many workers could be busy now; with {@code key_shared} a lower bound
  * @param running the oldest jobs, at most {@link #LISTED}
  * @param activity each node's samples of the workers; only under the affinity {@code hash}
+ * @param oldestWaiting the age in milliseconds of the oldest unfinished job that no worker has
  */
 @Internal
 public record JobStatus(
@@ -23,13 +24,18 @@ public record JobStatus(
         long runnable,
         List<RunningJob> running,
         List<ConsumerJobs> consumers,
-        List<WorkerActivity> activity) {
+        List<WorkerActivity> activity,
+        long oldestWaiting) {
 
-    public static final JobStatus NONE = new JobStatus(0, 0, List.of(), List.of(), List.of());
+    public static final JobStatus NONE = new JobStatus(0, 0, List.of(), List.of(), List.of(), 0);
     public static final int LISTED = 50;
 
     public JobStatus with(List<WorkerActivity> samples) {
-        return new JobStatus(jobTimeMicros, runnable, running, consumers, samples);
+        return new JobStatus(jobTimeMicros, runnable, running, consumers, samples, oldestWaiting);
+    }
+
+    public JobStatus withOldestWaiting(long age) {
+        return new JobStatus(jobTimeMicros, runnable, running, consumers, activity, age);
     }
 
     /**
@@ -80,6 +86,7 @@ public record JobStatus(
                         .limit(LISTED)
                         .toList(),
                 List.copyOf(byId.values()),
-                Stream.concat(activity.stream(), other.activity.stream()).toList());
+                Stream.concat(activity.stream(), other.activity.stream()).toList(),
+                Math.max(oldestWaiting, other.oldestWaiting));
     }
 }

@@ -62,6 +62,9 @@ public final class StatusCodec {
                                 .list(
                                         each.jobs().activity(),
                                         worker -> writeActivity(out, worker)));
+        out.list(
+                status.subscriptions(),
+                each -> out.number(each.definition().id()).number(each.jobs().oldestWaiting()));
     }
 
     /** Leaves out subscriptions that the definition does not have. */
@@ -94,21 +97,31 @@ public final class StatusCodec {
                                     jobs.computeIfPresent(
                                             each.getKey(), (_, old) -> old.with(each.getValue())));
         }
+        Map<Long, Long> waiting = new HashMap<>();
+        if (in.hasMore()) {
+            in.list(() -> Map.entry(in.number(), in.number()))
+                    .forEach(each -> waiting.put(each.getKey(), each.getValue()));
+        }
         return new StreamStatus(
                 stream,
                 appended,
                 partitions,
                 subscriptions.stream()
                         .flatMap(Optional::stream)
-                        .map(
-                                each ->
-                                        each.with(
-                                                jobs.getOrDefault(
-                                                        each.definition().id(), JobStatus.NONE)))
+                        .map(each -> withJobs(each, jobs, waiting))
                         .toList(),
                 List.of(),
                 gate,
                 keys);
+    }
+
+    /** An older node does not say whether its oldest job runs. */
+    private static SubscriptionStatus withJobs(
+            SubscriptionStatus status, Map<Long, JobStatus> jobs, Map<Long, Long> waiting) {
+        long id = status.definition().id();
+        return status.with(
+                jobs.getOrDefault(id, JobStatus.NONE)
+                        .withOldestWaiting(waiting.getOrDefault(id, status.oldestAge())));
     }
 
     private static Optional<SubscriptionStatus> withFailing(
@@ -176,7 +189,8 @@ public final class StatusCodec {
                                         in.number(),
                                         in.flag(),
                                         in.flag())),
-                List.of());
+                List.of(),
+                0);
     }
 
     private static void writeActivity(Encoder out, WorkerActivity worker) {
