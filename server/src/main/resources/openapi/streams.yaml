@@ -84,29 +84,6 @@ paths:
         - {name: max-scanned, in: query, schema: {type: integer, minimum: 1, maximum: 1000000, default: 100000}}
         - {$ref: "#/components/parameters/cursor"}
       x-answer: {$ref: "#/components/schemas/StreamSearch"}
-  /api/v1/streams/{stream}/purge:
-    post:
-      operationId: purgeKey
-      summary: Remove the messages of one key, finished or not, and their dead letters
-      description: >-
-        A request ends after about a second, and counts only what it has removed itself. Repeat it with the same key and `cursor` until
-        `next-cursor` is null.
-      x-body:
-        type: object
-        required: [key]
-        properties:
-          key: {type: string}
-          cursor: {type: string}
-      x-answer:
-        type: object
-        required: [messages, unfinished, dead-letters, remaining, next-cursor]
-        properties:
-          messages: {type: integer}
-          unfinished: {type: integer, description: "The unfinished jobs among them, over all groups"}
-          dead-letters: {type: integer, description: "Also those that were redriven, and the messages that a gate has rejected"}
-          remaining: {type: integer, description: The messages that are still to be scanned in the present partition}
-          warnings: {type: array, items: {type: string}}
-          next-cursor: {type: [string, "null"]}
   /api/v1/streams/{stream}/subscriptions:
     get:
       operationId: listSubscriptions

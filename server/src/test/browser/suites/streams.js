@@ -75,6 +75,14 @@ test("creates a durable group; shows its backlog, blocked keys and dead letters;
   await confirm("Purge a key", { Key: "invalid" }, { submit: "Purge" });
   await see("Purged 2 messages, with 0 unfinished jobs and 1 dead letter.");
   await eventually(() => column("Key"), ["stuck", "stuck"]);
+
+  await api("POST", "/publish", { topic: "orders/late", payload: "late order" });
+  await button("Purge a key").click();
+  await dialog.getByLabel("Key", { exact: true }).fill("late");
+  await button("Purge", dialog).click();
+  await see("This drops 1 unfinished job of $share/billing/orders/#.");
+  await button("Purge", dialog).click();
+  await see("Purged 1 message, with 1 unfinished job and 0 dead letters.");
 });
 
 test("lists the keys that wait for a number, and skips a gap", async () => {

@@ -1,5 +1,6 @@
 // Creating, editing and deleting streams.
 /** @import { Page } from "../lib/page.js" */
+import { request } from "../lib/api.js";
 import { patch } from "../lib/dom.js";
 import { number, plural } from "../lib/format.js";
 import { navigate } from "../lib/url.js";
@@ -82,31 +83,53 @@ export function spreadStreamButton(stream, page) {
 
 /** @param {Api.Stream} stream @param {() => void} done */
 export function purgeKeyButton(stream, done) {
+  /** @type {string | null} The key whose unfinished jobs the open dialog has counted. */
+  let counted = null;
   return actionButton({
     label: "Purge a key",
     confirm: "Purge",
     destructive: true,
     question: () => "Removes the messages of one key, finished or not, and their dead letters. This cannot be undone.",
-    fields: () => [field("Key", input("key", { required: true }))],
+    fields() {
+      counted = null;
+      return [field("Key", input("key", { required: true }))];
+    },
     async run({ key }, outcome) {
-      const total = { messages: 0, unfinished: 0, letters: 0 };
-      /** @type {string | undefined} */
-      let cursor;
-      // It goes on if the dialog is closed, since half a purge is of no use.
-      do {
-        /** @type {Api.Counts & { "next-cursor"?: string | null }} */
-        const step = await change("POST", `${streamPath(stream.name)}/purge`, { body: { key, cursor } });
-        total.messages += step.messages;
-        total.unfinished += step.unfinished;
-        total.letters += step["dead-letters"];
-        cursor = step["next-cursor"] ?? undefined;
-        patch(outcome, notice("info", `${number(total.messages)} so far, with ${number(step.remaining)} left to scan`));
-      } while (cursor);
+      if (counted !== key) {
+        counted = key;
+        const { groups } = await purgeKey(stream, key, true, outcome);
+        const jobs = [...groups].map(([group, count]) => `${plural(count, "unfinished job")} of ${group}`);
+        if (jobs.length) return notice("warn", `This drops ${jobs.join(", and ")}. Choose Purge again to go on.`);
+      }
+      const total = await purgeKey(stream, key, false, outcome);
       done();
       const others = `${plural(total.unfinished, "unfinished job")} and ${plural(total.letters, "dead letter")}`;
       return `Purged ${plural(total.messages, "message")}, with ${others}.`;
     },
   });
+}
+
+/**
+ * Repeats the request to its end, also if the dialog is closed, since half a purge is of no use.
+ * @param {Api.Stream} stream @param {string} key @param {boolean} dryRun @param {HTMLElement} progress
+ */
+async function purgeKey(stream, key, dryRun, progress) {
+  const total = { messages: 0, unfinished: 0, letters: 0, groups: /** @type {Map<string, number>} */ (new Map()) };
+  /** @type {string | undefined} */
+  let cursor;
+  do {
+    const body = { key, cursor, "dry-run": dryRun };
+    /** @type {Api.Counts & { "next-cursor"?: string | null, "unfinished-by-group": Api.Counts }} */
+    const step = await (dryRun ? request : change)("POST", `${streamPath(stream.name)}/purge`, { body });
+    total.messages += step.messages;
+    total.unfinished += step.unfinished;
+    total.letters += step["dead-letters"];
+    for (const [group, count] of Object.entries(step["unfinished-by-group"]))
+      total.groups.set(group, count + (total.groups.get(group) ?? 0));
+    cursor = step["next-cursor"] ?? undefined;
+    patch(progress, notice("info", `${number(total.messages)} so far, with ${number(step.remaining)} left to scan`));
+  } while (cursor);
+  return total;
 }
 
 /** @param {Api.Stream} stream */

@@ -1,5 +1,6 @@
 package io.rotamq.server;
 
+import io.rotamq.server.stream.PurgeRoutes;
 import io.rotamq.api.ApiModule;
 import io.rotamq.api.MetricsSource;
 import io.rotamq.api.Nodes;
@@ -208,7 +209,9 @@ final class AdminWiring {
         all.add(new HistoryRoutes(node, nodes));
         all.add(new GroupRoutes(groups, nodes, worker));
         all.add(new PoolRoutes(groups, nodes, worker));
-        all.add(new GapRoutes(node.streams(), Objects.requireNonNull(services.streams())));
+        StreamService streams = Objects.requireNonNull(services.streams());
+        all.add(new GapRoutes(node.streams(), streams));
+        all.add(new PurgeRoutes(node.streams(), streams, node.tracer(), nodes));
         all.add(new ClientRoutes(node.admin(), nodes));
         all.add(new SubscriptionRoutes(node, nodes));
         all.add(new TopicRoutes(node, nodes));

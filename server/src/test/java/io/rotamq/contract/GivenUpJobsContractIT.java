@@ -251,6 +251,44 @@ class GivenUpJobsContractIT extends GroupContract {
                 });
     }
 
+    @TestFactory
+    List<DynamicTest> aPurgeAtAnyNodeCountsFirstAndRemovesPayloadsFromEveryNodesTrace() {
+        return forEach(
+                type -> type.isDurable() && type.isKeyShared(),
+                group -> {
+                    group.withPartitions(3).createWithoutTopic();
+                    String trace =
+                            await().until(() -> traceOnAllNodes(group), path -> !path.isEmpty());
+                    group.publish("gone", "stays");
+                    String purge = "/api/v1/streams/" + group.name + "/purge";
+                    String key = group.name + "/gone";
+
+                    for (int node = 0; node < group.brokers.size(); node++) {
+                        JsonNode plan =
+                                group.brokers.call(
+                                        node, "POST", purge, Map.of("key", key, "dry-run", true));
+                        assertThat(
+                                        plan.path("unfinished-by-group")
+                                                .path(group.subscription())
+                                                .asInt(0))
+                                .isOne();
+                    }
+                    Map<String, String> body = new HashMap<>(Map.of("key", key));
+                    JsonNode step;
+                    do {
+                        step = group.brokers.call(2, "POST", purge, body);
+                        body.put("cursor", step.path("next-cursor").asString(""));
+                    } while (step.hasNonNull("next-cursor"));
+
+                    assertThat(
+                                    group.brokers
+                                            .call(1, "GET", trace, null)
+                                            .findValuesAsString("payload"))
+                            .containsExactly("stays");
+                    group.brokers.call(0, "DELETE", trace, null);
+                });
+    }
+
     /** A drop without a topic is in every trace, so those of the other cases are left out. */
     private static List<String> ownEvents(TestGroup group, String trace) {
         return group.brokers
@@ -269,7 +307,7 @@ class GivenUpJobsContractIT extends GroupContract {
                         0,
                         "POST",
                         "/api/v1/traces",
-                        Map.of("filter", group.name + "/#", "seconds", 600));
+                        Map.of("filter", group.name + "/#", "seconds", 600, "payloads", true));
         String trace = "/api/v1/traces/" + started.path("id").asString();
         if (started.path("unreachable").isEmpty()) {
             return trace;

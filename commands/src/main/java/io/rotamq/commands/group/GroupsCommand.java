@@ -1,5 +1,7 @@
 package io.rotamq.commands.group;
 
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 import io.rotamq.commands.remote.AdminClient;
 import io.rotamq.commands.remote.JsonApiCommand;
 import io.rotamq.commands.remote.ListOptions;
@@ -267,15 +269,43 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
     @Command(
             name = "purge",
             description = "Drops a group's backlog, on all nodes, and says how large it was.")
-    int purge(@Mixin JsonOptions api, @Mixin GroupArguments group) {
+    int purge(@Mixin JsonOptions api, @Mixin GroupArguments group, @Mixin PurgeOptions options) {
         return run(
                 api,
-                broker -> broker.delete(GROUP + "/backlog", group.query()),
+                broker -> {
+                    options.confirm(() -> losses(countBacklog(broker, group)));
+                    return options.isDryRun()
+                            ? countBacklog(broker, group)
+                            : broker.delete(GROUP + "/backlog", group.query());
+                },
                 answer ->
                         printLine(
-                                "Messages purged: "
-                                        + (answer.path("exact").asBoolean(true) ? "" : "up to ")
+                                (options.isDryRun()
+                                                ? "Messages that would be purged: "
+                                                : "Messages purged: ")
+                                        + upTo(answer)
                                         + answer.path("purged").asLong(0)));
+    }
+
+    /** What a purge would answer. A seek to the latest position drops the same jobs. */
+    private static JsonNode countBacklog(AdminClient broker, GroupArguments group)
+            throws AdminClient.Failed {
+        JsonNode plan = broker.post(group.path("/seek"), Map.of("to", "latest", "dry-run", true));
+        ObjectNode answer = JsonNodeFactory.instance.objectNode();
+        answer.put("purged", plan.at("/moved/dropped").asLong(0))
+                .put("exact", plan.at("/moved/exact").asBoolean(true));
+        return answer.set("warnings", plan.path("warnings"));
+    }
+
+    private static String losses(JsonNode answer) {
+        long jobs = answer.path("purged").asLong(0);
+        return jobs == 0
+                ? ""
+                : "This drops " + upTo(answer) + JobCounts.of(jobs, "unfinished job") + ".";
+    }
+
+    private static String upTo(JsonNode answer) {
+        return answer.path("exact").asBoolean(true) ? "" : "up to ";
     }
 
     @Command(

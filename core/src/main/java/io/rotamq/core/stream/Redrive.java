@@ -1,5 +1,6 @@
 package io.rotamq.core.stream;
 
+import io.rotamq.core.stream.purge.LetterOrigin;
 import io.rotamq.core.access.BridgeSessions;
 import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.strategy.Message;
@@ -171,7 +172,7 @@ public final class Redrive implements DeadLetterQueue.Groups {
             Callback<Boolean> then) {
         Publish original = letter.redriven(id);
         String key =
-                stream.name().equals(letter.added().get(DeadLetters.ORIGINAL_STREAM))
+                isFrom(stream, letter)
                         ? letter.added().getOrDefault(Catalog.ORIGINAL_KEY, "")
                         : new RoutingKeys(stream.key())
                                 .keyOf(
@@ -221,14 +222,18 @@ public final class Redrive implements DeadLetterQueue.Groups {
         return record;
     }
 
-    /**
-     * Earlier releases wrote only the job's place. A stream's id is the time of its creation, which
-     * tells whether that place is in this stream or in a deleted one of its name.
-     */
+    /** False for a letter from a deleted stream of that name, which may have had another key. */
+    private static boolean isFrom(StreamDefinition stream, StoredDeadLetter letter) {
+        return LetterOrigin.of(stream)
+                .covers(
+                        letter.added().getOrDefault(DeadLetters.ORIGINAL_STREAM, ""),
+                        letter.record().time());
+    }
+
+    /** Earlier releases wrote only the job's place. */
     private static String earlierId(StoredDeadLetter letter, StreamDefinition stream) {
         Map<String, String> added = letter.added();
-        return stream.name().equals(added.get(DeadLetters.ORIGINAL_STREAM))
-                        && stream.id() <= letter.record().time()
+        return isFrom(stream, letter)
                 ? stream.id()
                         + "-"
                         + added.get("original-partition")

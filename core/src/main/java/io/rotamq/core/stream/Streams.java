@@ -241,6 +241,11 @@ public final class Streams {
         if (!allNodesHave(PurgeRequest.FEATURE_LEVEL)) {
             throw StreamException.conflict("a purge needs a newer RotaMQ on every node");
         }
+        if (request.dryRun() && !allNodesHave(PurgeRequest.DRY_RUN_FEATURE_LEVEL)) {
+            throw StreamException.conflict(
+                    "counting before a purge needs a newer RotaMQ on every node; --yes purges"
+                            + " without it");
+        }
         backend().purge(stream, stream.select(partition).getFirst(), request, then);
     }
 

@@ -1,5 +1,6 @@
 package io.rotamq.core.trace;
 
+import io.rotamq.mqtt.Publish;
 import io.rotamq.core.trace.TraceEvent.Field;
 import io.rotamq.core.trace.TraceEvent.Step;
 import io.rotamq.mqtt.topic.TopicName;
@@ -18,7 +19,7 @@ public final class EventBuilder {
     private final List<String> clients = new ArrayList<>(2);
     private List<String> groups = List.of();
     private @Nullable TopicName topic;
-    private byte @Nullable [] payload;
+    private @Nullable Publish publish;
 
     EventBuilder(Tracer tracer, Step type) {
         this.tracer = tracer;
@@ -27,8 +28,8 @@ public final class EventBuilder {
 
     public EventBuilder message(TracedMessage message) {
         if (type == Step.PUBLISH || type == Step.SEND || type == Step.DROP) {
-            payload = message.publish().payload();
-            with(Field.BYTES, payload.length);
+            publish = message.publish();
+            with(Field.BYTES, publish.payload().length);
         }
         if (!message.publisherId().isEmpty()) {
             involving(message.publisherId()).with(Field.PUBLISHER, message.publisherId());
@@ -117,6 +118,11 @@ public final class EventBuilder {
     }
 
     byte @Nullable [] payload() {
-        return payload;
+        return publish == null ? null : publish.payload();
+    }
+
+    /** Null for a step that shows no payload. */
+    @Nullable Publish publish() {
+        return publish;
     }
 }

@@ -1,5 +1,8 @@
 package io.rotamq.core.trace;
 
+import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.Internal;
+import java.util.function.Predicate;
 import io.rotamq.core.trace.TraceEvent.Copy;
 import io.rotamq.core.trace.TraceEvent.Field;
 import io.rotamq.core.trace.TraceEvent.Step;
@@ -62,6 +65,15 @@ public final class Trace {
     /** Consecutive events, and the state of the trace when they were read. */
     public record Page(List<TraceEvent> events, int recorded, @Nullable End end) {}
 
+    /**
+     * A payload that an event shows, with what else its message's key may depend on.
+     *
+     * @param publisher empty if the broker sends the message, as it does from a stream
+     * @param whole false if the payload was cut
+     */
+    @Internal
+    public record Kept(Publish message, String publisher, boolean whole) {}
+
     private final Spec spec;
     private final TraceSelector selector;
     private final long deadline;
@@ -69,6 +81,10 @@ public final class Trace {
     private final CopyDetector copies = new CopyDetector();
     private final LinkedHashMap<GroupMessage, Return> returns = new LinkedHashMap<>();
     private final Map<String, TopicName> recordTopics = new HashMap<>();
+
+    /** By the position of the event. */
+    private final Map<Integer, Kept> payloads = new HashMap<>();
+
     private long bytes;
     private volatile @Nullable End end;
 
@@ -109,10 +125,9 @@ public final class Trace {
         if (copy != null) {
             fields.putIfAbsent(Field.COPY, TraceEvent.label(copy));
         }
-        byte[] payload = builder.payload();
-        if (spec.payloads() && payload != null) {
-            fields.put(
-                    Field.PAYLOAD, Arrays.copyOf(payload, Math.min(payload.length, MAX_PAYLOAD)));
+        Publish publish = builder.publish();
+        if (spec.payloads() && publish != null) {
+            fields.put(Field.PAYLOAD, keep(publish, builder.text(Field.PUBLISHER)));
         }
         TraceEvent event = new TraceEvent(wallClock.getAsLong(), builder.type(), fields);
         events.add(event);
@@ -126,6 +141,34 @@ public final class Trace {
         } else if (bytes >= MAX_BYTES) {
             end = End.BYTES;
         }
+    }
+
+    private byte[] keep(Publish publish, String publisher) {
+        int length = publish.payload().length;
+        byte[] shown = Arrays.copyOf(publish.payload(), Math.min(length, MAX_PAYLOAD));
+        Publish message =
+                new Publish(publish.topic(), shown, 0, false, false, 0, -1, publish.properties());
+        payloads.put(events.size(), new Kept(message, publisher, shown.length == length));
+        bytes += publish.properties().length;
+        return shown;
+    }
+
+    /** Their events stay, since readers go by position. Returns how many it has removed. */
+    @Internal
+    public synchronized int removePayloads(Predicate<Kept> which) {
+        List<Integer> positions =
+                payloads.entrySet().stream()
+                        .filter(each -> which.test(each.getValue()))
+                        .map(Map.Entry::getKey)
+                        .toList();
+        for (int position : positions) {
+            TraceEvent event = events.get(position);
+            Map<Field, Object> fields = new EnumMap<>(event.fields());
+            fields.remove(Field.PAYLOAD);
+            events.set(position, new TraceEvent(event.time(), event.type(), fields));
+            payloads.remove(position);
+        }
+        return positions.size();
     }
 
     /** A durable subscription knows only the offset of a record in flight. */

@@ -1,5 +1,10 @@
 package io.rotamq.core.stream;
 
+import io.rotamq.core.stream.purge.LetterOrigin;
+import io.rotamq.core.stream.purge.PurgeRequest;
+import java.util.Map;
+import io.rotamq.core.stream.peer.Encoder;
+import io.rotamq.core.stream.peer.Decoder;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
@@ -183,8 +188,14 @@ class KeyPurgeTest {
     void takesTheDeadLettersOfThatKeyAndStreamOnly() {
         giveUp();
 
-        assertThat(world.purge(LETTERS, 0, "gone", "another").records()).isZero();
-        assertThat(world.purge(LETTERS, 0, "gone", StreamWorld.STREAM).records()).isEqualTo(2);
+        LetterOrigin[] others = {
+            LetterOrigin.named("another"),
+            new LetterOrigin(StreamWorld.STREAM, 0, 1),
+            new LetterOrigin(StreamWorld.STREAM, Long.MAX_VALUE - 1, Long.MAX_VALUE)
+        };
+        assertThat(world.purge(LETTERS, 0, "gone", others).records()).isZero();
+        LetterOrigin own = LetterOrigin.named(StreamWorld.STREAM);
+        assertThat(world.purge(LETTERS, 0, "gone", own).records()).isEqualTo(2);
         restart();
 
         assertThat(letters(DeadLetterRequest.Action.LIST, 9).listed())
@@ -193,6 +204,31 @@ class KeyPurgeTest {
         assertThat(world.deadLetters())
                 .map(StreamWorld::payload)
                 .containsExactly("stays:0", "stays:1");
+    }
+
+    @Test
+    void aDryRunCountsTheJobsOfEachGroupAndDropsNone() {
+        declare(SubscriptionType.SHARED, Retention.FOREVER, PATIENT);
+        publish(3, "gone", "stays");
+        PurgeRequest request = new PurgeRequest("gone", List.of(), 0, Long.MAX_VALUE, null, true);
+
+        PurgeReply reply =
+                world.call(
+                        then -> world.node.streams().purge(StreamWorld.STREAM, 0, request, then));
+
+        assertThat(reply.jobsByGroup())
+                .containsExactly(Map.entry(StreamWorld.group().toString(), 3L));
+        assertThat(world.status().lag()).isEqualTo(6);
+        assertThat(purge("gone")).isEqualTo(reply);
+    }
+
+    @Test
+    void readsThePurgeRequestOfAnEarlierRelease() {
+        Encoder out = new Encoder().text("m17");
+        out.list(List.of("line"), out::text).number(3).number(9).text("");
+
+        assertThat(PurgeRequest.read(new Decoder(out.toBytes())))
+                .isEqualTo(new PurgeRequest("m17", List.of(LetterOrigin.named("line")), 3, 9));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.rotamq.core.stream;
 
+import io.rotamq.core.stream.purge.LetterOrigin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -277,7 +278,7 @@ class StreamWorld {
     }
 
     /** Purges a key from one partition in one step. */
-    PurgeReply purge(String stream, int partition, String key, String... origins) {
+    PurgeReply purge(String stream, int partition, String key, LetterOrigin... origins) {
         PurgeRequest request = new PurgeRequest(key, List.of(origins), 0, Long.MAX_VALUE);
         PurgeReply reply = call(then -> node.streams().purge(stream, partition, request, then));
         assertThat(reply.next()).isGreaterThanOrEqualTo(reply.end());

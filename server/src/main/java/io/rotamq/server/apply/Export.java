@@ -55,7 +55,7 @@ record Export(BrokerState state, List<AclRule> acl) {
         }
         boolean untouched =
                 stream.retention().equals(Retention.FOREVER)
-                        || stream.name().equals(DefaultDeadLetters.NAME)
+                        || DefaultDeadLetters.isIt(stream)
                         || RetiredStreams.isRetired(stream);
         return !StreamFields.isTheBrokers(stream)
                 || !untouched

@@ -1,5 +1,11 @@
 package io.rotamq.server.stream;
 
+import java.util.TreeMap;
+import java.util.Optional;
+import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.strategy.RoutingKeys;
+import io.rotamq.core.stream.model.Position;
+import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.api.BlockingCall;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.DropReason;
@@ -30,11 +36,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyPurge {
     private static final long WORK_NANOS = 1_000_000_000L;
+    private static final int SAMPLED_PARTITIONS = 16;
+    private static final int SAMPLED_RECORDS = 64;
 
     private final Streams streams;
     private final PurgeScope scope;
     private final String key;
     private final List<Place> places = new ArrayList<>();
+    private final boolean dryRun;
+    private final Map<String, Long> jobsByGroup = new TreeMap<>();
+    private boolean found;
     private int current;
     private long from;
     private long end = Long.MAX_VALUE;
@@ -48,32 +59,36 @@ final class KeyPurge {
     record Step(
             long messages,
             long unfinished,
+            Map<String, Long> unfinishedByGroup,
             long deadLetters,
             long remaining,
             @Nullable String cursor,
             List<String> warnings) {
-        Map<String, @Nullable Object> view() {
+        Map<String, @Nullable Object> view(List<String> allWarnings) {
             Map<String, @Nullable Object> view = new LinkedHashMap<>();
             view.put("messages", messages);
             view.put("unfinished", unfinished);
+            view.put("unfinished-by-group", unfinishedByGroup);
             view.put("dead-letters", deadLetters);
             view.put("remaining", remaining);
             view.put("next-cursor", cursor);
-            view.put("warnings", warnings);
+            view.put("warnings", allWarnings);
             return view;
         }
     }
 
     private record Place(StreamDefinition stream, int partition, boolean hasLetters) {}
 
-    KeyPurge(Streams streams, PurgeScope scope, String key) {
+    /** Takes the key as it is stored. */
+    KeyPurge(Streams streams, PurgeScope scope, String key, boolean dryRun) {
         this.streams = streams;
         this.scope = scope;
-        this.key = StreamSearch.storedKey(key);
+        this.key = key;
+        this.dryRun = dryRun;
         for (StreamDefinition stream : scope.streams()) {
             List<Integer> partitions =
                     scope.ruleIn(stream) == null
-                            ? List.of(Stream.partitionOf(this.key, stream.partitions()))
+                            ? List.of(Stream.partitionOf(key, stream.partitions()))
                             : stream.indexes();
             partitions.forEach(each -> places.add(new Place(stream, each, false)));
         }
@@ -102,11 +117,13 @@ final class KeyPurge {
             messages += own ? reply.records() : 0;
             unfinished += own ? countJobs(place, reply) : 0;
             letters += own ? 0 : reply.records();
+            found |= reply.records() > 0;
             advance(reply);
         }
         return new Step(
                 messages,
                 unfinished,
+                jobsByGroup,
                 letters,
                 end == Long.MAX_VALUE ? 0 : end - from,
                 current < places.size() ? cursor() : null,
@@ -117,8 +134,8 @@ final class KeyPurge {
         StreamDefinition stream = place.stream();
         PurgeRequest request =
                 place.hasLetters()
-                        ? new PurgeRequest(key, scope.origins(), from, end, scope.ruleOfLetters())
-                        : new PurgeRequest(key, List.of(), from, end, scope.ruleIn(stream));
+                        ? new PurgeRequest(key, scope.origins(), from, end, scope.rule, dryRun)
+                        : new PurgeRequest(key, List.of(), from, end, scope.ruleIn(stream), dryRun);
         try {
             return BlockingCall.of(
                     then -> streams.purge(stream.name(), place.partition(), request, then));
@@ -127,7 +144,7 @@ final class KeyPurge {
                 throw e;
             }
             // Purging the last earlier job ends a change, which deletes the old stream.
-            return new PurgeReply(0, 0, 0, 0);
+            return new PurgeReply(0, 0, 0, 0, Map.of());
         }
     }
 
@@ -136,12 +153,22 @@ final class KeyPurge {
         SubscriptionDefinition group =
                 streams.catalog().reservedStreams().get(place.stream().name());
         if (group == null || reply.jobs() > 0 || reply.records() == 0) {
+            reply.jobsByGroup().forEach((name, jobs) -> jobsByGroup.merge(name, jobs, Long::sum));
             return reply.jobs();
         }
-        EventLoop loop = streams.host().loop(0);
-        LogSubject subject = LogSubject.of("group", group.group().toString());
-        loop.execute(
-                () -> loop.meter().drop(DropReason.PURGED, reply.records(), subject, "key purged"));
+        jobsByGroup.merge(group.group().toString(), reply.records(), Long::sum);
+        if (!dryRun) {
+            EventLoop loop = streams.host().loop(0);
+            LogSubject subject = LogSubject.of("group", group.group().toString());
+            loop.execute(
+                    () ->
+                            loop.meter()
+                                    .drop(
+                                            DropReason.PURGED,
+                                            reply.records(),
+                                            subject,
+                                            "key purged"));
+        }
         return reply.records();
     }
 
@@ -150,7 +177,54 @@ final class KeyPurge {
         for (StreamDefinition stream : scope.streams()) {
             warnings.addAll(waitingAtGate(stream));
         }
+        if (!found) {
+            warnings.add(
+                    "no message has this key; in stream %s, a message's key is %s%s"
+                            .formatted(
+                                    scope.name,
+                                    describe(scope.rule),
+                                    example().map(", such as \"%s\""::formatted).orElse("")));
+        }
         return warnings;
+    }
+
+    private static String describe(RoutingKey rule) {
+        return switch (rule) {
+            case RoutingKey.Topic() -> "its whole topic";
+            case RoutingKey.ClientId() -> "the client identifier of its publisher";
+            case RoutingKey.TopicLevel(int level) -> "level " + level + " of its topic";
+            case RoutingKey.UserProperty(String name) -> "its user property " + name;
+            case RoutingKey.Json(String field) -> "the field " + field + " of its payload";
+        };
+    }
+
+    /** One of the keys of a few stored messages, if possible one that contains the given key. */
+    private Optional<String> example() {
+        RoutingKeys rule = new RoutingKeys(scope.rule);
+        return scope.streams().stream()
+                .flatMap(
+                        stream ->
+                                stream.indexes().stream()
+                                        .map(each -> new Place(stream, each, false)))
+                .limit(SAMPLED_PARTITIONS)
+                .flatMap(place -> sample(place).stream())
+                .map(record -> record.keyBy(rule))
+                .min(Comparator.comparing(each -> !each.contains(key)));
+    }
+
+    private List<StreamRecord> sample(Place place) {
+        try {
+            return BlockingCall.of(
+                    then ->
+                            streams.read(
+                                    place.stream().name(),
+                                    place.partition(),
+                                    Position.EARLIEST,
+                                    SAMPLED_RECORDS,
+                                    then));
+        } catch (StreamException e) {
+            return List.of(); // The purge has succeeded, and the warning can do without an example.
+        }
     }
 
     /** Messages that wait for a missing number are not in the stream yet. */
@@ -186,6 +260,7 @@ final class KeyPurge {
         Place place = places.get(current);
         Encoder out = new Encoder().number(scope.id).text(key);
         out.number(place.stream().id()).number(place.partition()).number(from).number(end);
+        out.flag(found).flag(dryRun);
         return Base64.getUrlEncoder().withoutPadding().encodeToString(out.toBytes());
     }
 
@@ -197,6 +272,10 @@ final class KeyPurge {
             int partition = in.integer();
             from = in.number();
             end = in.number();
+            // A cursor from an earlier release has neither flag.
+            found = !in.hasMore() || in.flag();
+            // A purge that went on from a dry run would skip what that had only counted.
+            ours &= dryRun == (in.hasMore() && in.flag());
             while (current < places.size()
                     && (places.get(current).stream().id() != id
                             || places.get(current).partition() != partition)) {

@@ -1,5 +1,7 @@
 package io.rotamq.server.stream;
 
+import io.rotamq.core.stream.purge.LetterOrigin;
+import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.choice.RoutingKeyText;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.change.RetiredStreams;
@@ -13,7 +15,6 @@ import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,10 +29,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class PurgeScope {
     final long id;
-    private final String name;
-    private final RoutingKey rule;
+    final String name;
+    final RoutingKey rule;
     private final Catalog catalog;
     private final List<SubscriptionDefinition> groups = new ArrayList<>();
+    private final List<SubscriptionDefinition> otherGroups = new ArrayList<>();
     private final Map<Long, StreamDefinition> related = new TreeMap<>();
 
     private PurgeScope(Catalog catalog, long id, String name, RoutingKey rule) {
@@ -50,10 +52,18 @@ final class PurgeScope {
     }
 
     /** For a name whose stream has been deleted since a group left it. */
-    static Optional<PurgeScope> ofDeleted(Catalog catalog, String name) {
-        return catalog.formerStreams().stream()
-                .filter(each -> each.name().equals(name) && catalog.find(name).isEmpty())
-                .max(Comparator.comparingLong(FormerStream::id))
+    static Optional<PurgeScope> ofDeleted(Catalog catalog, String name) throws StreamException {
+        List<FormerStream> named =
+                catalog.formerStreams().stream()
+                        .filter(each -> each.name().equals(name) && catalog.find(name).isEmpty())
+                        .toList();
+        if (named.stream().mapToLong(FormerStream::id).distinct().count() > 1) {
+            throw StreamException.conflict(
+                    "several deleted streams had the name %s; name the stream that the group reads now, which rotamq groups show has"
+                            .formatted(name));
+        }
+        return named.stream()
+                .findFirst()
                 .map(each -> new PurgeScope(catalog, each.id(), name, each.key()));
     }
 
@@ -68,6 +78,8 @@ final class PurgeScope {
             groups.add(group);
             group.formerStreams().forEach(each -> each.in(catalog).ifPresent(own::add));
             own.forEach(each -> related.put(each.id(), each));
+        } else {
+            otherGroups.add(group);
         }
     }
 
@@ -78,11 +90,17 @@ final class PurgeScope {
 
     /** A stream that also serves other groups or topics is purged only by its own name. */
     private boolean isSpared(StreamDefinition stream) {
+        boolean storesNothing = stream.isRetiring() || RetiredStreams.isRetired(stream);
         return stream.id() != id
-                && !stream.isRetiring()
-                && !RetiredStreams.isRetired(stream)
-                && !(groups.containsAll(stream.subscriptions())
-                        && stream.topics().stream().allMatch(this::isOfAGroup));
+                && (!groups.containsAll(stream.subscriptions())
+                        || hadOtherGroups(stream.id())
+                        || !(storesNothing || stream.topics().stream().allMatch(this::isOfAGroup)));
+    }
+
+    private boolean hadOtherGroups(long stream) {
+        return otherGroups.stream()
+                .flatMap(each -> each.formerStreams().stream())
+                .anyMatch(each -> each.id() == stream);
     }
 
     private boolean isOfAGroup(TopicFilter topics) {
@@ -100,29 +118,37 @@ final class PurgeScope {
         return stream.key().equals(rule) ? null : rule;
     }
 
-    /** The same for dead letters, which outlast their streams. */
-    @Nullable RoutingKey ruleOfLetters() {
-        return Stream.concat(
-                                related.values().stream().map(StreamDefinition::key),
-                                formerStreams().map(FormerStream::key))
-                        .allMatch(rule::equals)
-                ? null
-                : rule;
-    }
-
     private Stream<FormerStream> formerStreams() {
         return groups.stream().flatMap(each -> each.formerStreams().stream());
     }
 
     /** The streams and groups whose dead letters and rejected messages are meant. */
-    List<String> origins() {
-        List<String> names = new ArrayList<>(groupNames().map(Object::toString).toList());
-        streams().forEach(each -> names.add(each.name()));
+    List<LetterOrigin> origins() {
+        List<LetterOrigin> origins = new ArrayList<>();
+        groupNames().forEach(each -> origins.add(LetterOrigin.named(each.toString())));
+        streams().forEach(each -> origins.add(LetterOrigin.of(each)));
         formerStreams()
-                .map(FormerStream::name)
-                .filter(each -> catalog.find(each).isEmpty())
-                .forEach(names::add);
-        return names;
+                .filter(each -> each.in(catalog).isEmpty() && !hadOtherGroups(each.id()))
+                .forEach(
+                        each ->
+                                origins.add(
+                                        new LetterOrigin(each.name(), each.id(), each.sealedAt())));
+        return origins;
+    }
+
+    TracedKey traced(String key) {
+        Stream<TopicFilter> topics =
+                Stream.concat(
+                        streams().stream().flatMap(each -> each.topics().stream()),
+                        groupNames().map(SubscriptionFilter::filter));
+        return new TracedKey(
+                key,
+                RoutingKeyText.of(rule),
+                topics.map(TopicFilter::toString).distinct().toList(),
+                streams().stream()
+                        .filter(each -> ruleIn(each) == null)
+                        .map(StreamDefinition::name)
+                        .toList());
     }
 
     boolean mayHaveLetters(StreamDefinition other) {
@@ -155,6 +181,24 @@ final class PurgeScope {
                                         each.name()));
             }
         }
+        otherGroups.stream()
+                .filter(this::hasTheName)
+                .forEach(
+                        each ->
+                                warnings.add(
+                                        "stream %s is not that of the group %s, which reads stream %s"
+                                                .formatted(
+                                                        name,
+                                                        each.group(),
+                                                        catalog.serving(each.group())
+                                                                .orElseThrow()
+                                                                .name())));
         return warnings;
+    }
+
+    /** Whether the operator may have meant this group. */
+    private boolean hasTheName(SubscriptionDefinition other) {
+        return other.share().equals(name)
+                || other.formerStreams().stream().anyMatch(each -> each.name().equals(name));
     }
 }

@@ -71,7 +71,6 @@ public final class StreamRoutes implements ApiModule {
         on("DELETE", STREAM, this::delete);
         on("GET", STREAM + "/messages", this::read);
         on("GET", STREAM + "/search", this::search);
-        on("POST", STREAM + "/purge", this::purge);
         on("GET", SUBSCRIPTIONS, this::listSubscriptions);
         on("POST", SUBSCRIPTIONS, r -> saved(name(r), streams.subscribe(name(r), body(r))));
         on("GET", SUBSCRIPTION, r -> view(name(r), streams.status(name(r), group(r))));
@@ -200,16 +199,6 @@ public final class StreamRoutes implements ApiModule {
         SubscriptionFilter group = group(request);
         return Map.of(
                 "deleted", group.toString(), "dropped", streams.unsubscribe(name(request), group));
-    }
-
-    private Map<String, ?> purge(ApiRequest request)
-            throws StreamException, ApiException, IOException {
-        Map<String, String> body = request.fields("key", "cursor");
-        String key = body.getOrDefault("key", "");
-        if (key.isEmpty()) {
-            throw StreamException.invalid("key: name the key whose messages are to be purged");
-        }
-        return streams.purge(name(request), key).run(body.get("cursor")).view();
     }
 
     private Map<String, ?> read(ApiRequest request) throws StreamException {

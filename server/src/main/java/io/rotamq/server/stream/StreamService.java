@@ -357,15 +357,6 @@ public final class StreamService {
         return new Seeks(streams, this);
     }
 
-    KeyPurge purge(String name, String key) throws StreamException {
-        Catalog catalog = streams.catalog();
-        PurgeScope former = PurgeScope.ofDeleted(catalog, name).orElse(null);
-        return new KeyPurge(
-                streams,
-                former == null ? PurgeScope.of(catalog, named(catalog, name)) : former,
-                key);
-    }
-
     /** Counts the unfinished jobs that went with a group, and returns their number. */
     @Internal
     public long countDeleted(SubscriptionFilter group, long jobs) {

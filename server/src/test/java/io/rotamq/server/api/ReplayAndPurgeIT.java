@@ -119,14 +119,21 @@ class ReplayAndPurgeIT {
                 .doesNotContain("done");
     }
 
-    @Test
-    void onATerminalASeekAsksFirstAndNoChangesNothing(@TempDir Path directory) throws IOException {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "groups seek NAME 0s",
+                "groups purge NAME",
+                "streams purge NAME --key NAME/0"
+            })
+    void onATerminalItAsksFirstAndNoChangesNothing(String command, @TempDir Path directory)
+            throws IOException {
         TestGroup group = TestGroup.pool(api, "--key topic");
+        String line = command.replace("NAME", group.name) + " --admin " + api.url();
         group.publish(3, 1);
         String seek =
                 Sandbox.quote(
-                        BrokerLauncher.forTests(Main.class)
-                                .command("groups", "seek", group.name, "0s", "--admin", api.url()));
+                        BrokerLauncher.forTests(Main.class).command(List.of(line.split(" ", -1))));
 
         try (Workspace workspace = new Workspace(directory)) {
             for (String answer : List.of("n", "y")) {

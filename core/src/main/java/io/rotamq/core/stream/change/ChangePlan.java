@@ -145,10 +145,19 @@ public final class ChangePlan {
         Matcher numbered =
                 Pattern.compile(Pattern.quote(stem) + "([0-9]{1,8})").matcher(stream.name());
         int number = numbered.matches() ? Integer.parseInt(numbered.group(1)) + 1 : 2;
-        while (catalog.find(stem + number).isPresent()) {
+        while (isTaken(catalog, stem + number)) {
             number++;
         }
         return stem + number;
+    }
+
+    /** Operators take a group's name for its stream's, and may purge by that of a former one. */
+    private static boolean isTaken(Catalog catalog, String name) {
+        return catalog.find(name).isPresent()
+                || catalog.formerStreams().stream().anyMatch(each -> each.name().equals(name))
+                || catalog.streams().stream()
+                        .flatMap(each -> each.subscriptions().stream())
+                        .anyMatch(each -> each.share().equals(name));
     }
 
     /** Nobody could be told if the last step were refused. */

@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.dispatch;
 
+import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.retry.Failure;
 import io.rotamq.core.retry.FailureReason;
@@ -370,19 +371,30 @@ public final class PartitionJobs {
         reader.parked.read(from, max, whileOpen(then));
     }
 
+    public SubscriptionFilter group() {
+        return context.definition().group();
+    }
+
+    /** How many of these records are unfinished jobs. */
+    public long unfinishedAmong(List<StreamRecord> records) {
+        return records.stream()
+                .filter(each -> !reader.cursor.isFinished(each.offset()))
+                .filter(each -> isJob(each) && each.offset() < reader.end())
+                .count();
+    }
+
     /**
-     * Ends the jobs of records that have just been purged, and returns how many were unfinished.
-     * One that is running ends with its attempt.
+     * Ends the jobs of records that have just been purged. One that is running ends with its
+     * attempt.
      */
-    public long purged(List<StreamRecord> records) {
+    public void purged(List<StreamRecord> records) {
         Cursor cursor = reader.cursor;
-        long dropped = 0;
+        long dropped = unfinishedAmong(records);
         // Backwards, so that a key's queue is rearranged once, when its head goes.
         for (StreamRecord record : records.reversed()) {
             if (cursor.isFinished(record.offset())) {
                 continue;
             }
-            dropped += isJob(record) && record.offset() < reader.end() ? 1 : 0;
             if (record.offset() >= cursor.next()) {
                 cursor.acknowledge(record.offset()); // It may have a delay from before a restart.
             } else if (dispatcher.takeOut(record)) {
@@ -392,7 +404,6 @@ public final class PartitionJobs {
         cursor.pass(partition.purged());
         context.drop(SubscriptionCounter.PURGED, DropReason.PURGED, dropped);
         context.wake.run();
-        return dropped;
     }
 
     /** What a replaced dispatcher knows is no longer true. */

@@ -37,8 +37,8 @@ final class KeyScan {
     private final @Nullable RoutingKeys rule;
     private final long end;
     private final long deadline;
+    private final Map<String, Long> jobs = new TreeMap<>();
     private long records;
-    private long jobs;
     private int reads;
 
     KeyScan(Purges purges, Partition partition, PurgeRequest request, Callback<PurgeReply> then) {
@@ -66,9 +66,9 @@ final class KeyScan {
         } else if (from >= end
                 || (reads > 0 && purges.loop().now() > deadline)
                 || reads++ == MAX_READS) {
-            partition
-                    .purged()
-                    .save(then.after(_ -> then.done(new PurgeReply(records, jobs, from, end))));
+            long total = jobs.values().stream().mapToLong(Long::longValue).sum();
+            PurgeReply reply = new PurgeReply(records, total, from, end, jobs);
+            partition.purged().save(then.after(_ -> then.done(reply)));
         } else if (from < partition.start()) {
             long start = partition.start();
             Callback.<PartitionJobs, List<StreamRecord>>all(
@@ -108,7 +108,15 @@ final class KeyScan {
                         .filter(each -> !partition.purged().contains(each.offset()))
                         .toList();
         records += matching.size();
-        jobs += purges.purge(partition, matching);
+        for (PartitionJobs group : purges.jobs(partition)) {
+            long unfinished = group.unfinishedAmong(matching);
+            if (unfinished > 0) {
+                jobs.merge(group.group().toString(), unfinished, Long::sum);
+            }
+        }
+        if (!request.dryRun()) {
+            purges.purge(partition, matching);
+        }
     }
 
     private boolean matches(StreamRecord record) {
@@ -125,9 +133,13 @@ final class KeyScan {
         Map<String, String> added = new HashMap<>();
         UserProperties.decode(record.properties())
                 .forEach(each -> added.put(each.name(), each.value()));
-        return (request.origins().contains(added.getOrDefault(DeadLetters.ORIGINAL_STREAM, ""))
-                        || request.origins()
-                                .contains(added.getOrDefault("dead-letter-subscription", "")))
+        String stream = added.getOrDefault(DeadLetters.ORIGINAL_STREAM, "");
+        String group = added.getOrDefault("dead-letter-subscription", "");
+        return request.origins().stream()
+                        .anyMatch(
+                                each ->
+                                        each.covers(stream, record.time())
+                                                || each.covers(group, record.time()))
                 && request.key().equals(originalKey(record, added));
     }
 

@@ -1,5 +1,7 @@
 package io.rotamq.core.stream.purge;
 
+import java.util.Map;
+import java.util.TreeMap;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
 import io.rotamq.mqtt.Internal;
@@ -9,14 +11,26 @@ import io.rotamq.mqtt.Internal;
  *
  * @param jobs the unfinished jobs among the records, over all subscriptions
  * @param next where the next step begins; at or after {@code end} if none is needed
+ * @param jobsByGroup by {@code $share/name/filter}; empty from an earlier release
  */
 @Internal
-public record PurgeReply(long records, long jobs, long next, long end) {
+public record PurgeReply(
+        long records, long jobs, long next, long end, Map<String, Long> jobsByGroup) {
     public Encoder writeTo(Encoder out) {
-        return out.number(records).number(jobs).number(next).number(end);
+        out.number(records).number(jobs).number(next).number(end);
+        jobsByGroup.forEach((group, count) -> out.text(group).number(count));
+        return out;
     }
 
     public static PurgeReply read(Decoder in) {
-        return new PurgeReply(in.number(), in.number(), in.number(), in.number());
+        return new PurgeReply(in.number(), in.number(), in.number(), in.number(), readGroups(in));
+    }
+
+    private static Map<String, Long> readGroups(Decoder in) {
+        Map<String, Long> jobs = new TreeMap<>();
+        while (in.hasMore()) {
+            jobs.put(in.text(), in.number());
+        }
+        return jobs;
     }
 }

@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.purge;
 
+import java.util.ArrayList;
 import io.rotamq.core.choice.RoutingKeyText;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.peer.Decoder;
@@ -15,31 +16,50 @@ import org.jspecify.annotations.Nullable;
  *     letters and rejected messages of that key are meant
  * @param end the offset before which it ends; a later one stands for the end of the partition
  * @param rule by which the key is taken from each message; null for the key that it was stored with
+ * @param dryRun whether it only counts
  */
 @Internal
 public record PurgeRequest(
-        String key, List<String> origins, long from, long end, @Nullable RoutingKey rule) {
+        String key,
+        List<LetterOrigin> origins,
+        long from,
+        long end,
+        @Nullable RoutingKey rule,
+        boolean dryRun) {
     /** An older node would deliver purged records. */
     public static final int FEATURE_LEVEL = 4;
 
-    public PurgeRequest(String key, List<String> origins, long from, long end) {
-        this(key, origins, from, end, null);
+    /** An older node would purge. */
+    public static final int DRY_RUN_FEATURE_LEVEL = 5;
+
+    public PurgeRequest(String key, List<LetterOrigin> origins, long from, long end) {
+        this(key, origins, from, end, null, false);
     }
 
+    /** An earlier release reads and writes it only as far as the rule. */
     public Encoder writeTo(Encoder out) {
-        return out.text(key)
-                .list(origins, out::text)
+        out.text(key)
+                .list(origins, each -> out.text(each.name()))
                 .number(from)
                 .number(end)
                 .text(rule == null ? "" : RoutingKeyText.of(rule));
+        origins.forEach(each -> out.number(each.from()).number(each.until()));
+        return out.flag(dryRun);
     }
 
     public static PurgeRequest read(Decoder in) {
-        return new PurgeRequest(
-                in.text(),
-                in.list(in::text),
-                in.number(),
-                in.number(),
-                RoutingKeyText.parse(in.text()));
+        String key = in.text();
+        List<String> names = in.list(in::text);
+        long from = in.number();
+        long end = in.number();
+        RoutingKey rule = RoutingKeyText.parse(in.text());
+        List<LetterOrigin> origins = new ArrayList<>();
+        for (String name : names) {
+            origins.add(
+                    in.hasMore()
+                            ? new LetterOrigin(name, in.number(), in.number())
+                            : LetterOrigin.named(name));
+        }
+        return new PurgeRequest(key, origins, from, end, rule, in.hasMore() && in.flag());
     }
 }

@@ -31,19 +31,14 @@ public record Purges(
     }
 
     /**
-     * Marks records, in the order of their offsets, and returns how many unfinished jobs that has
-     * dropped. The caller saves the marks. A subscription that is opening finds them by itself.
+     * Marks records, in the order of their offsets, and drops their unfinished jobs. The caller
+     * saves the marks. A subscription that is opening finds them by itself.
      */
-    public long purge(Partition partition, List<StreamRecord> records) {
-        if (records.isEmpty()) {
-            return 0;
+    public void purge(Partition partition, List<StreamRecord> records) {
+        if (!records.isEmpty()) {
+            records.forEach(each -> partition.purged().add(each.offset()));
+            jobs(partition).forEach(each -> each.purged(records));
         }
-        records.forEach(each -> partition.purged().add(each.offset()));
-        long dropped = 0;
-        for (PartitionJobs jobs : jobs(partition)) {
-            dropped += jobs.purged(records);
-        }
-        return dropped;
     }
 
     /** Of the subscriptions that have opened the partition. */

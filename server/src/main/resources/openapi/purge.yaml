@@ -1,0 +1,26 @@
+paths:
+  /api/v1/streams/{stream}/purge:
+    post:
+      operationId: purgeKey
+      summary: Remove the messages of one key, finished or not, and their dead letters
+      description: >-
+        A request ends after about a second, and counts only what it has removed itself. Repeat it with the same key and `cursor` until
+        `next-cursor` is null. The last one also removes the key's payloads from traces.
+      x-body:
+        type: object
+        required: [key]
+        properties:
+          key: {type: string}
+          cursor: {type: string}
+          dry-run: {type: boolean, description: Only count}
+      x-answer:
+        type: object
+        required: [messages, unfinished, dead-letters, remaining, next-cursor]
+        properties:
+          messages: {type: integer}
+          unfinished: {type: integer, description: "The unfinished jobs among them, over all groups"}
+          unfinished-by-group: {type: object, additionalProperties: {type: integer}, description: "The same by $share/name/filter"}
+          dead-letters: {type: integer, description: "Also those that were redriven, and the messages that a gate has rejected"}
+          remaining: {type: integer, description: The messages that are still to be scanned in the present partition}
+          warnings: {type: array, items: {type: string}}
+          next-cursor: {type: [string, "null"]}
