@@ -256,6 +256,7 @@ declare namespace Api {
     address: string | null;
     reason: string;
     detail: string;
+    remedy: string | null;
     count: number;
   }
   interface Subscription {

@@ -80,11 +80,11 @@ paths:
   /api/v1/refusals:
     get:
       operationId: listRefusals
-      summary: List recent refused logins, subscriptions and publishes, newest first
+      summary: List recent refusals and forced disconnects, newest first
       parameters:
         - $ref: "#/components/parameters/search"
         - $ref: "#/components/parameters/limit"
-        - {name: operation, in: query, schema: {type: string, enum: [all, connect, subscribe, publish]}}
+        - {name: operation, in: query, schema: {type: string, enum: [all, connect, subscribe, publish, connection]}}
       x-answer:
         type: object
         required: [items, unreachable]
@@ -142,12 +142,16 @@ components:
       properties:
         time: {type: string, format: date-time}
         node: {type: string}
-        operation: {type: string, enum: [connect, subscribe, publish]}
+        operation:
+          type: string
+          enum: [connect, subscribe, publish, connection]
+          description: "`connection` means that the broker has closed an established connection"
         client-id: {type: string}
         username: {type: [string, "null"]}
         address: {type: [string, "null"]}
         reason: {type: string}
         detail: {type: string}
+        remedy: {type: [string, "null"], description: Null if there is nothing to add to the detail}
         count: {type: integer}
     ClientSummary:
       allOf: [{$ref: "#/components/schemas/ClientState"}]

@@ -1,5 +1,7 @@
 package io.rotamq.core;
 
+import org.jspecify.annotations.Nullable;
+import io.rotamq.core.port.EventType;
 import io.rotamq.core.connection.ClientConnection;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.Internal;
@@ -44,6 +46,18 @@ public final class Client {
     @Internal
     public void admitted() {
         connection.awaitConnect();
+    }
+
+    /** The transport checks this CONNECT's login, so a timeout can be answered with a CONNACK. */
+    @Internal
+    public void awaitLogin(Connect connect) {
+        connection.awaitLogin(connect);
+    }
+
+    /** Logs and lists why the transport is about to close the connection. */
+    @Internal
+    public void rejected(EventType event, @Nullable String reason) {
+        connection.rejected(event, reason);
     }
 
     /** Runs an action once nothing is being done to acquire the client's session. */

@@ -44,6 +44,8 @@ class ClusterAccessIT {
                 far.expectDisconnect(0x87);
                 assertThat(ClusterUsersIT.login(b, ConnectPacket.v5("first"))).isEqualTo(0x8A);
                 eventually(() -> a.run("clients refusals --search first").out().contains("banned"));
+                assertThat(a.run("clients refusals --operation connection --wide").out())
+                        .containsPattern(" b +connection +first .* is banned");
             }
             a.run("clients unban client-id first");
             a.run("clients ban client-id second");

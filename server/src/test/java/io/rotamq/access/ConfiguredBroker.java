@@ -29,28 +29,32 @@ final class ConfiguredBroker implements AutoCloseable {
     private String yaml;
     private Broker broker;
 
-    ConfiguredBroker(Path directory, String yaml) throws Exception {
+    /**
+     * @param overrides replace the settings that suit most tests, until a reload or restart
+     */
+    ConfiguredBroker(Path directory, String yaml, String... overrides) throws Exception {
         this.directory = directory;
         this.yaml = yaml;
-        broker = Broker.start(configuration(directory, yaml));
+        broker = Broker.start(configuration(directory, yaml, overrides));
     }
 
-    static Configuration configuration(Path directory, String yaml) throws Exception {
+    static Configuration configuration(Path directory, String yaml, String... overrides)
+            throws Exception {
         Path file = Files.writeString(directory.resolve("rotamq.yaml"), yaml);
-        List<Assignment> local =
+        Stream<String> usual =
                 Stream.of(
-                                "mqtt.port=0",
-                                "tls.port=0",
-                                "admin.port=0",
-                                "websocket.port=0",
-                                "websocket.enabled=" + yaml.contains("websocket.enabled: true"),
-                                "node.shards=2",
-                                "storage.sync=os",
-                                "storage.reserve=0",
-                                TestBroker.PATIENT,
-                                "node.data=" + directory.resolve("data"))
-                        .map(Assignment::set)
-                        .toList();
+                        "mqtt.port=0",
+                        "tls.port=0",
+                        "admin.port=0",
+                        "websocket.port=0",
+                        "websocket.enabled=" + yaml.contains("websocket.enabled: true"),
+                        "node.shards=2",
+                        "storage.sync=os",
+                        "storage.reserve=0",
+                        TestBroker.PATIENT,
+                        "node.data=" + directory.resolve("data"));
+        List<Assignment> local =
+                Stream.concat(usual, Stream.of(overrides)).map(Assignment::set).toList();
         return ConfigurationReader.read(file, Map.of(), local).configuration();
     }
 

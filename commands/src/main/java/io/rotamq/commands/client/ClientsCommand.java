@@ -167,20 +167,22 @@ public final class ClientsCommand extends RemoteCommand {
                     "operation",
                     "reason",
                     "count",
-                    "detail");
+                    "detail",
+                    "remedy");
         }
     }
 
     @Command(
             name = "refusals",
-            description = "Lists recent refused logins, subscriptions and publishes.")
+            description = "Lists recent refusals and forced disconnects, with their remedies.")
     int refusals(
             @Mixin JsonOptions api,
             @Mixin WidthOption width,
             @Option(
                             names = "--operation",
                             paramLabel = "NAME",
-                            description = "connect, subscribe, publish or all (default).",
+                            description =
+                                    "connect, subscribe, publish, connection or all (default).",
                             defaultValue = "all")
                     String operation,
             @Option(
@@ -208,7 +210,9 @@ public final class ClientsCommand extends RemoteCommand {
                                         "limit",
                                         String.valueOf(limit))),
                 items(
-                        width.listing().optional("NODE", "OPERATION").freeText("REASON", "DETAIL"),
+                        width.listing()
+                                .optional("NODE", "OPERATION")
+                                .freeText("REASON", "DETAIL", "REMEDY"),
                         "time",
                         "node",
                         "operation",
@@ -217,7 +221,8 @@ public final class ClientsCommand extends RemoteCommand {
                         "address",
                         "reason",
                         "count",
-                        "detail"));
+                        "detail",
+                        "remedy"));
     }
 
     @Command(

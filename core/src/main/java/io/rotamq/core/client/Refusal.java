@@ -3,11 +3,11 @@ package io.rotamq.core.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A refused CONNECT, SUBSCRIBE or PUBLISH.
+ * A refused CONNECT, SUBSCRIBE or PUBLISH, or a subscription or connection that the broker ended.
  *
  * @param time of the latest repeat, in milliseconds since the epoch
  * @param clientId empty if the client gave none
- * @param reason the MQTT 5 reason code, in snake case
+ * @param reason the MQTT 5 reason code in snake case or, if there is none, the logged event
  */
 public record Refusal(
         long time,

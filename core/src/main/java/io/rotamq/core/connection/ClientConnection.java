@@ -1,7 +1,7 @@
 package io.rotamq.core.connection;
 
+import io.rotamq.core.port.EventType;
 import io.rotamq.core.access.BridgeSessions;
-import io.rotamq.core.access.PeerCertificate;
 import io.rotamq.core.client.DisconnectReason;
 import io.rotamq.core.client.Disconnection;
 import io.rotamq.core.client.Traffic;
@@ -11,7 +11,6 @@ import io.rotamq.core.lifecycle.AttachedClient;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.port.AccessToken;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.Identity;
@@ -22,8 +21,6 @@ import io.rotamq.core.ratelimit.RateStatus;
 import io.rotamq.core.session.AckHandler;
 import io.rotamq.core.session.ClientLimits;
 import io.rotamq.core.session.Session;
-import io.rotamq.core.session.Subscription;
-import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.Connect;
@@ -57,6 +54,9 @@ public final class ClientConnection implements AttachedClient {
 
     /** Set from then on. */
     private @Nullable PacketHandler packets;
+
+    /** Set from its arrival until a session is attached. */
+    private @Nullable Connect unanswered;
 
     /** Set while the session is being acquired. */
     private @Nullable Runnable afterAcquisition;
@@ -97,6 +97,7 @@ public final class ClientConnection implements AttachedClient {
         if (state != null || inbound.isHolding()) {
             inbound.receive(packet);
         } else if (packet instanceof Connect connect) {
+            unanswered = connect;
             connects.connect(connect, this);
         } else {
             close();
@@ -114,16 +115,7 @@ public final class ClientConnection implements AttachedClient {
 
     /** Whether the session's window, or that of one of its group members, is used up. */
     public boolean isSendWindowFull() {
-        if (state == null) {
-            return false;
-        }
-        for (Subscription subscription : state.session().subscriptions()) {
-            Member member = subscription.member();
-            if (member != null && member.limit().room() == 0) {
-                return true;
-            }
-        }
-        return state.session().window().free() <= 0;
+        return state != null && state.isSendWindowFull();
     }
 
     boolean isBridge() {
@@ -204,7 +196,21 @@ public final class ClientConnection implements AttachedClient {
 
     /** Starts the time within which the CONNECT must arrive and be checked. */
     public void awaitConnect() {
-        timer.startConnectTimeout(() -> connects.refusals.timedOut(this));
+        timer.startConnectTimeout(() -> connects.refusals.timedOut(unanswered, this));
+    }
+
+    public void awaitLogin(Connect connect) {
+        unanswered = connect;
+    }
+
+    /** The caller closes the connection. */
+    public void rejected(EventType event, @Nullable String reason) {
+        if (state == null) {
+            loop.meter()
+                    .reject(Operation.CONNECT, event, ConnectRefusals.unidentified(this), reason);
+        } else {
+            loop.meter().reject(Operation.CONNECTION, event, state.identity, reason);
+        }
     }
 
     public void awaitAdmission() {
@@ -264,6 +270,7 @@ public final class ClientConnection implements AttachedClient {
         ConnectionState opened =
                 new ConnectionState(connect, entry, identity, connections.access(identity));
         timer.cancel();
+        unanswered = null;
         state = opened;
         packets = connections.packetHandler(this, opened);
         inbound.attach(packets, opened);
@@ -275,25 +282,8 @@ public final class ClientConnection implements AttachedClient {
         Objects.requireNonNull(packets).renewal = renewal;
     }
 
-    /** The connection ends with the first of its credentials. */
     void startExpiry(Identity identity) {
-        timer.cancelTokenExpiry();
-        AccessToken token = identity.token();
-        long login = token != null ? token.expiresAt() : identity.grant().expiresAt();
-        long until = token != null || login > 0 ? login : Long.MAX_VALUE;
-        PeerCertificate certificate = identity.connection().certificate();
-        long certified =
-                certificate == null ? Long.MAX_VALUE : certificate.validUntil().getAsLong();
-        if (Math.min(until, certified) == Long.MAX_VALUE) {
-            return;
-        }
-        String credential = certified < until ? "certificate" : token != null ? "token" : "login";
-        timer.startTokenExpiry(
-                Math.min(until, certified),
-                () ->
-                        disconnect(
-                                ReasonCode.MAXIMUM_CONNECT_TIME,
-                                "the " + credential + " has expired"));
+        timer.startExpiry(identity, reason -> disconnect(ReasonCode.MAXIMUM_CONNECT_TIME, reason));
     }
 
     /** Publishes the {@code connected} event; packets are held back until {@link #accept}. */

@@ -1,5 +1,6 @@
 package io.rotamq.core.connection;
 
+import org.jspecify.annotations.Nullable;
 import io.rotamq.core.client.DisconnectReason;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Counter;
@@ -44,18 +45,21 @@ final class ConnectRefusals {
         }
     }
 
-    /** No CONNECT arrived in time, or its password is still being checked. */
-    void timedOut(ClientConnection client) {
-        loop.meter()
-                .event(
-                        TIMEOUT,
-                        unidentified(client),
-                        "no CONNECT, or its password not yet checked, within"
-                                + " limits.connect-timeout");
-        client.close();
+    /**
+     * @param connect null if none has arrived; otherwise its login is still being checked
+     */
+    void timedOut(@Nullable Connect connect, ClientConnection client) {
+        if (connect == null) {
+            client.rejected(TIMEOUT, "no CONNECT within limits.connect-timeout");
+            client.close();
+            return;
+        }
+        String reason = "the login was not checked within limits.connect-timeout: connect again";
+        loop.meter().event(TIMEOUT, claimed(connect, client), reason);
+        refuse(connect, client, ReasonCode.SERVER_UNAVAILABLE, reason);
     }
 
-    private static Identity unidentified(ClientConnection client) {
+    static Identity unidentified(ClientConnection client) {
         return new Identity("", null, client.transport().info());
     }
 

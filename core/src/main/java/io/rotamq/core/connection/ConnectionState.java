@@ -1,5 +1,7 @@
 package io.rotamq.core.connection;
 
+import io.rotamq.core.share.Member;
+import io.rotamq.core.session.Subscription;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.presence.PresentConnection;
@@ -42,6 +44,16 @@ final class ConnectionState {
 
     boolean isV5() {
         return version.isV5();
+    }
+
+    boolean isSendWindowFull() {
+        for (Subscription subscription : session().subscriptions()) {
+            Member member = subscription.member();
+            if (member != null && member.limit().room() == 0) {
+                return true;
+            }
+        }
+        return session().window().free() <= 0;
     }
 
     /** Only then may reading be paused: a consumer's acknowledgements must get through. */

@@ -1,5 +1,9 @@
 package io.rotamq.core.connection;
 
+import java.util.function.Consumer;
+import io.rotamq.core.port.Identity;
+import io.rotamq.core.port.AccessToken;
+import io.rotamq.core.access.PeerCertificate;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.loop.Timers.Timer;
 import io.rotamq.core.port.Connection;
@@ -39,8 +43,26 @@ final class ConnectionTimer {
         timer = loop.schedule(lastReceived + millis, () -> check(millis, expired));
     }
 
+    /** The connection ends with the first of its credentials; {@code expired} is told which. */
+    void startExpiry(Identity identity, Consumer<String> expired) {
+        cancelTokenExpiry();
+        AccessToken token = identity.token();
+        long login = token != null ? token.expiresAt() : identity.grant().expiresAt();
+        long until = token != null || login > 0 ? login : Long.MAX_VALUE;
+        PeerCertificate certificate = identity.connection().certificate();
+        long certified =
+                certificate == null ? Long.MAX_VALUE : certificate.validUntil().getAsLong();
+        if (Math.min(until, certified) == Long.MAX_VALUE) {
+            return;
+        }
+        String credential = certified < until ? "certificate" : token != null ? "token" : "login";
+        startTokenExpiry(
+                Math.min(until, certified),
+                () -> expired.accept("the " + credential + " has expired"));
+    }
+
     /** The wall clock may be corrected meanwhile, so a distant expiry is computed again. */
-    void startTokenExpiry(long wallMillis, Runnable expired) {
+    private void startTokenExpiry(long wallMillis, Runnable expired) {
         long left = wallMillis - loop.clock().wallMillis();
         tokenExpiry =
                 left <= TOKEN_CHECK_MILLIS
@@ -85,7 +107,7 @@ final class ConnectionTimer {
         return true;
     }
 
-    void cancelTokenExpiry() {
+    private void cancelTokenExpiry() {
         if (tokenExpiry != null) {
             tokenExpiry.cancel();
             tokenExpiry = null;

@@ -407,7 +407,8 @@ public final class SubscribeHandler {
         Session session = peer.session();
         if (session.subscription(filter) == null && session.subscriptions().size() >= maximum) {
             return new Refused(
-                    ReasonCode.QUOTA_EXCEEDED, "no more than " + maximum + " subscriptions");
+                    ReasonCode.QUOTA_EXCEEDED,
+                    "the session has its maximum of " + maximum + " subscriptions");
         }
         // A consumer that subscribes again at every connect must be able to empty the disk.
         if (session.subscription(filter) == null

@@ -67,7 +67,10 @@ final class SubscriptionRollback {
             codes.set(each.getKey(), refusal.code());
             details = Details.reason(refusal.reason());
             meter.refuse(
-                    Operation.SUBSCRIBE, refusal.code(), session, filter + ": " + refusal.reason());
+                    Operation.SUBSCRIBE,
+                    refusal.code(),
+                    session.identity(),
+                    refusal.reason() + ": " + filter);
         }
         return new Suback(granted.packetId(), codes, details);
     }

@@ -1,11 +1,11 @@
 package io.rotamq.core.lifecycle;
 
+import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.port.Operation;
-import io.rotamq.mqtt.ReasonCode;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -23,9 +23,7 @@ record ClientActivity(Map<String, SessionEntry> sessions, RecentRefusals refusal
 
     @Override
     public void refused(
-            Operation operation, ReasonCode code, Identity client, @Nullable Object detail) {
-        if (operation != Operation.CONNECTION) {
-            refusals.add(clock.wallMillis(), operation, code, client, Objects.toString(detail, ""));
-        }
+            Operation operation, EventType event, Identity client, @Nullable Object detail) {
+        refusals.add(clock.wallMillis(), operation, event, client, Objects.toString(detail, ""));
     }
 }

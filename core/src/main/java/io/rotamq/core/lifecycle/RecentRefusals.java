@@ -1,15 +1,14 @@
 package io.rotamq.core.lifecycle;
 
+import io.rotamq.core.port.EventType;
 import io.rotamq.core.client.Refusal;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.port.Operation;
 import io.rotamq.mqtt.Internal;
-import io.rotamq.mqtt.ReasonCode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
@@ -30,25 +29,29 @@ public final class RecentRefusals {
 
     private final SequencedMap<String, List<Refusal>> requests = new LinkedHashMap<>();
 
-    void add(long time, Operation operation, ReasonCode code, Identity client, String detail) {
+    /** Takeovers and keep alive timeouts, of which a fleet has many. */
+    private final SequencedMap<String, List<Refusal>> routine = new LinkedHashMap<>();
+
+    void add(long time, Operation operation, EventType event, Identity client, String detail) {
         Map<String, String> fields = new HashMap<>();
         client.logFields((name, value) -> fields.put(name, shortened(value)));
         String clientId = fields.getOrDefault("client", "");
         String user = fields.get("user");
         String text = shortened(detail);
-        List<Refusal> refusals =
-                touch(operation == Operation.CONNECT ? logins : requests, clientId);
+        String reason = event.reason().isEmpty() ? event.name() : event.reason();
+        List<Refusal> refusals = touch(clientsOf(operation, event), clientId);
         long count = 1;
         for (int i = 0; i < refusals.size(); i++) {
             Refusal earlier = refusals.get(i);
-            if (earlier.detail().equals(text)
+            // The detail of a takeover has a new port each time.
+            if ((!event.warning() || earlier.detail().equals(text))
+                    && earlier.reason().equals(reason)
                     && earlier.operation().equals(operation.label())
                     && Objects.equals(earlier.username(), user)) {
                 count += refusals.remove(i).count();
                 break;
             }
         }
-        String reason = code.name().toLowerCase(Locale.ROOT);
         refusals.addFirst(
                 new Refusal(
                         time,
@@ -64,6 +67,13 @@ public final class RecentRefusals {
         }
     }
 
+    private SequencedMap<String, List<Refusal>> clientsOf(Operation operation, EventType event) {
+        if (operation == Operation.CONNECT) {
+            return logins;
+        }
+        return event.warning() ? requests : routine;
+    }
+
     private static List<Refusal> touch(
             SequencedMap<String, List<Refusal>> clients, String clientId) {
         List<Refusal> refusals =
@@ -77,14 +87,14 @@ public final class RecentRefusals {
 
     /** Each client's refusals are newest first. */
     public List<Refusal> all() {
-        return Stream.of(requests, logins)
+        return Stream.of(requests, logins, routine)
                 .flatMap(clients -> clients.values().stream())
                 .flatMap(List::stream)
                 .toList();
     }
 
     public List<Refusal> of(String clientId) {
-        return Stream.of(requests, logins)
+        return Stream.of(requests, logins, routine)
                 .flatMap(clients -> clients.getOrDefault(shortened(clientId), List.of()).stream())
                 .toList();
     }

@@ -1,5 +1,6 @@
 package io.rotamq.core.lifecycle;
 
+import io.rotamq.core.port.Operation;
 import io.rotamq.core.access.BridgeSessions;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
@@ -95,7 +96,11 @@ public final class SessionAuthorization {
             if (reason != null
                     && !BridgeSessions.isState(client.clientId(), subscription.filter())) {
                 revoked.add(subscription.filter());
-                meter.event(REVOKED, client, reason + ": " + subscription.filter());
+                meter.reject(
+                        Operation.SUBSCRIBE,
+                        REVOKED,
+                        client,
+                        reason + ": " + subscription.filter());
             }
         }
         session.subscriptionEditor()

@@ -55,7 +55,7 @@ public final class Meter {
         void dropped(String clientId, DropReason reason);
 
         void refused(
-                Operation operation, ReasonCode code, Identity client, @Nullable Object detail);
+                Operation operation, EventType event, Identity client, @Nullable Object detail);
     }
 
     /** A meter that logs nothing. */
@@ -217,7 +217,7 @@ public final class Meter {
         refusals.setOpaque(i, refusals.getPlain(i) + 1);
         events.report(REFUSAL_EVENTS.get(i), subject, 1, detail);
         if (clients != null && subject instanceof Identity client) {
-            clients.refused(operation, code, client, detail);
+            clients.refused(operation, REFUSAL_EVENTS.get(i), client, detail);
         }
         if (tracer.isOn() && operation != Operation.PUBLISH) { // a refused publish is a drop
             EventBuilder event = tracer.event(TraceEvent.Step.REFUSE);
@@ -226,6 +226,16 @@ public final class Meter {
                     .with(TraceEvent.Field.REASON, code)
                     .with(TraceEvent.Field.DETAIL, Objects.toString(detail, null))
                     .record();
+        }
+    }
+
+    /** Logs and lists a refusal that has no reason code, such as a failed TLS handshake. */
+    @Internal
+    public void reject(
+            Operation operation, EventType event, Identity client, @Nullable Object detail) {
+        events.report(event, client, 1, detail);
+        if (clients != null) {
+            clients.refused(operation, event, client, detail);
         }
     }
 

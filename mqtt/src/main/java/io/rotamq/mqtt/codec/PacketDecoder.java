@@ -115,7 +115,11 @@ public final class PacketDecoder {
         int limit = connected ? limits.maximumPacketSize() : limits.maximumConnectSize();
         if (size > limit) { // [MQTT-3.2.2-15]
             throw MqttException.tooLarge(
-                    "packet is larger than allowed: " + size + " bytes, the limit is " + limit);
+                    (connected ? "packet" : "CONNECT")
+                            + " is larger than allowed: "
+                            + size
+                            + " bytes, the limit is "
+                            + limit);
         }
     }
 

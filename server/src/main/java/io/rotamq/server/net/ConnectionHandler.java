@@ -347,11 +347,17 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         } else if (event instanceof SslHandshakeCompletionEvent handshake
                 && !handshake.isSuccess()) {
             loop.counters().failedHandshakes.increment();
-            Rejection.ofHandshake(handshake.cause()).ifPresent(each -> each.log(this));
+            Rejection.ofHandshake(handshake.cause()).ifPresent(this::report);
         } else if (event instanceof ChannelOutputShutdownEvent && !closing) {
             lost();
         } else if (event instanceof Rejection rejection) {
-            rejection.log(this);
+            report(rejection);
+        }
+    }
+
+    private void report(Rejection rejection) {
+        if (client != null) {
+            client.rejected(rejection.type(), rejection.reason());
         }
     }
 

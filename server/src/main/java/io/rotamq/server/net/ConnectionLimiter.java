@@ -1,13 +1,14 @@
 package io.rotamq.server.net;
 
+import io.rotamq.core.port.Operation;
+import io.rotamq.core.port.ConnectionInfo;
+import io.rotamq.core.port.Identity;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.rotamq.core.port.EventType;
-import io.rotamq.core.port.LogSubject;
-import io.rotamq.core.port.Meter;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -22,16 +23,16 @@ final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
     private static final EventType REFUSED =
             new EventType("connect_refused", "too_many_connections", true);
 
-    private final Meter meter;
+    private final ShardLoop loop;
     private final String explanation;
     private final int limit;
     private final TransportCounters counters;
     private final AtomicInteger open = new AtomicInteger();
     private final ChannelFutureListener onClose = closed -> onClose();
 
-    ConnectionLimiter(TransportLimits limits, TransportCounters counters, Meter meter) {
+    ConnectionLimiter(TransportLimits limits, TransportCounters counters, ShardLoop loop) {
         this.limit = limits.maxConnections();
-        this.meter = meter;
+        this.loop = loop;
         this.explanation =
                 limit + " connections are open: raise limits.max-connections or ulimit -n";
 
@@ -44,7 +45,12 @@ final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
         if (open.incrementAndGet() > limit) {
             open.decrementAndGet();
             counters.refused.increment();
-            meter.event(REFUSED, LogSubject.of("address", host(connection)), explanation);
+            Identity peer = peer(connection);
+            loop.submit(
+                    () ->
+                            loop.shard()
+                                    .meter()
+                                    .reject(Operation.CONNECT, REFUSED, peer, explanation));
             connection.unsafe().closeForcibly();
             return;
         }
@@ -53,11 +59,12 @@ final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
         context.fireChannelRead(message);
     }
 
-    /** Without the port, so that one host's attempts are summarised together. */
-    private static String host(Channel connection) {
-        return connection.remoteAddress() instanceof InetSocketAddress remote
-                ? remote.getHostString()
-                : "unknown";
+    private static Identity peer(Channel connection) {
+        String address =
+                connection.remoteAddress() instanceof InetSocketAddress remote
+                        ? MqttConnection.text(remote)
+                        : "unknown";
+        return new Identity("", null, new ConnectionInfo("", address, null));
     }
 
     private void onClose() {

@@ -41,7 +41,7 @@ public final class Endpoints {
         this.limits = limits;
         this.tls = tls;
         ShardLoop first = loops.loop(0);
-        this.limiter = new ConnectionLimiter(limits, loops.counters(), first.shard().meter());
+        this.limiter = new ConnectionLimiter(limits, loops.counters(), first);
         Rate rate = limits.connectionRate();
         if (rate != null) {
             Meter meter = first.shard().meter();

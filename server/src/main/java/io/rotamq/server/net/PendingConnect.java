@@ -55,6 +55,7 @@ final class PendingConnect implements Ticket.Holder {
 
     /** True if the core may have the CONNECT now; otherwise the handler is told later. */
     boolean begin() {
+        handler.client().awaitLogin(connect);
         SlowCheck check = loops.precheck().slowCheck(connect, handler.connection()::info);
         slowCheck = check;
         if (check != null) {

@@ -2,7 +2,6 @@ package io.rotamq.server.net;
 
 import io.netty.handler.ssl.NotSslRecordException;
 import io.rotamq.core.port.EventType;
-import io.rotamq.core.port.Identity;
 import java.nio.channels.ClosedChannelException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -20,10 +19,5 @@ record Rejection(EventType type, @Nullable String reason) {
                     Optional.of(new Rejection(TLS_FAILED, "the client does not use TLS"));
             default -> Optional.of(new Rejection(TLS_FAILED, cause.getMessage()));
         };
-    }
-
-    void log(ConnectionHandler handler) {
-        Identity peer = new Identity("", null, handler.connection().info());
-        handler.loop().shard().meter().event(type, peer, reason);
     }
 }

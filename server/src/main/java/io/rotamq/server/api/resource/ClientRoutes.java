@@ -186,7 +186,8 @@ public final class ClientRoutes implements ApiModule {
 
     private RefusalList refusals(ApiRequest request) throws ApiException {
         PageRequest page = PageRequest.of(request);
-        String operation = request.choice("operation", "all", "connect", "subscribe", "publish");
+        String operation =
+                request.choice("operation", "all", "connect", "subscribe", "publish", "connection");
         Answers<Refused> answers = refusals.askAll(new Selection(page, operation));
         return new RefusalList(
                 newestFirst(answers, Refused::items).limit(page.limit()).toList(),
@@ -275,6 +276,7 @@ public final class ClientRoutes implements ApiModule {
         return ApiJson.MAPPER
                 .<ObjectNode>valueToTree(refusal)
                 .put("time", Instant.ofEpochMilli(refusal.time()).toString())
+                .put("remedy", Remedies.of(refusal))
                 .put("node", node);
     }
 }
