@@ -141,7 +141,7 @@ class RefusingRemoteIT {
             assertThat(site.command("skip", "far", "--topic", "up/other").status()).isNotZero();
 
             assertThat(site.command("skip", "far").out())
-                    .contains("Skipped an outbound message of 0 bytes on up/denied");
+                    .contains("Skipped an outbound message of 0 B on up/denied");
             Series.publish(near, "up/denied", 0, 20);
 
             assertBothDirectionsFlow(site);

@@ -1,5 +1,6 @@
 package io.rotamq.commands.bridge;
 
+import io.rotamq.commands.terminal.Figures;
 import io.rotamq.commands.group.DeadLettersCommand;
 import io.rotamq.commands.remote.AdminClient;
 import io.rotamq.commands.remote.ListOptions;
@@ -133,8 +134,10 @@ public final class BridgesCommand extends RemoteCommand {
         }
         table.add(
                 "queued",
-                "%s messages, %s bytes"
-                        .formatted(text(bridge, "/queue/messages"), text(bridge, "/queue/bytes")));
+                "%s messages, %s"
+                        .formatted(
+                                text(bridge, "/queue/messages"),
+                                Figures.size(bridge.at("/queue/bytes"))));
         table.add("oldest", oldest(bridge));
         table.add("sent", text(bridge, "/counts/sent"));
         table.add("received", text(bridge, "/counts/received"));
@@ -156,10 +159,10 @@ public final class BridgesCommand extends RemoteCommand {
     }
 
     private static String describe(JsonNode message) {
-        return "an %sbound message of %s bytes on %s, after %s attempts"
+        return "an %sbound message of %s on %s, after %s attempts"
                 .formatted(
                         text(message, "/direction"),
-                        text(message, "/bytes"),
+                        Figures.size(message.path("bytes")),
                         Tokens.abbreviate(text(message, "/topic")),
                         text(message, "/attempts"));
     }
@@ -167,7 +170,7 @@ public final class BridgesCommand extends RemoteCommand {
     private static String oldest(JsonNode bridge) {
         return bridge.at("/queue/messages").asLong(0) == 0
                 ? "-"
-                : text(bridge, "/queue/oldest-seconds") + "s";
+                : Figures.time(bridge.at("/queue/oldest-seconds"));
     }
 
     private static String text(JsonNode object, String pointer) {

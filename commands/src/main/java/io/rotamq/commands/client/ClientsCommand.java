@@ -103,6 +103,9 @@ public final class ClientsCommand extends RemoteCommand {
         if (answer.hasNonNull("limit")) {
             fields.put("limit", JsonTables.limit(answer.path("limit")));
         }
+        if (answer.hasNonNull("rate-limit")) {
+            fields.put("rate-limit", JsonTables.rateLimit(answer.path("rate-limit")));
+        }
         JsonTables.fields(
                 fields,
                 context.out(),

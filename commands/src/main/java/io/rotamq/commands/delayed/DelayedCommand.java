@@ -1,5 +1,6 @@
 package io.rotamq.commands.delayed;
 
+import io.rotamq.commands.terminal.Figures;
 import io.rotamq.commands.remote.AdminClient;
 import io.rotamq.commands.remote.ListOptions;
 import io.rotamq.commands.remote.RemoteCommand;
@@ -70,12 +71,12 @@ public final class DelayedCommand extends RemoteCommand {
 
     private void footer(JsonNode page) {
         printLine(page.path("items").size() + " of " + page.path("stored-messages").asLong(0));
-        long overdue = page.path("overdue-seconds").asLong(0);
-        if (overdue > 0) {
+        JsonNode overdue = page.path("overdue-seconds");
+        if (overdue.asLong(0) > 0) {
             context.warn(
                     "the oldest message is "
-                            + overdue
-                            + " s overdue: it waits for its subscribers, or for"
+                            + Figures.time(overdue)
+                            + " overdue: it waits for its subscribers, or for"
                             + " delayed.release-rate");
         }
     }

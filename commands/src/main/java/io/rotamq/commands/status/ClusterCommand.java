@@ -1,5 +1,6 @@
 package io.rotamq.commands.status;
 
+import io.rotamq.commands.terminal.Figures;
 import io.rotamq.commands.remote.AdminClient;
 import io.rotamq.commands.remote.ApiCommand;
 import io.rotamq.commands.remote.RemoteCommand;
@@ -293,7 +294,7 @@ public final class ClusterCommand extends RemoteCommand.WithUsage {
                     link(peer),
                     text(peer, "breaker"),
                     text(peer, "members"),
-                    text(peer, "queued-bytes"),
+                    Figures.size(peer.path("queued-bytes")),
                     text(peer, "round-trip-ms"),
                     text(peer, "frames-sent"),
                     text(peer, "frames-received"),

@@ -1,5 +1,6 @@
 package io.rotamq.commands.status;
 
+import io.rotamq.commands.terminal.Figures;
 import io.rotamq.commands.remote.AdminClient;
 import io.rotamq.commands.remote.RemoteCommand;
 import io.rotamq.commands.terminal.CommandContext;
@@ -77,8 +78,6 @@ public final class StatusCommand extends RemoteCommand implements Callable<Integ
                 "connections",
                 "sessions",
                 "backlog",
-                "memory-bytes",
-                "disk-bytes",
                 "health");
         printResources(answer.path("nodes"));
         printLine("");
@@ -105,17 +104,37 @@ public final class StatusCommand extends RemoteCommand implements Callable<Integ
     }
 
     private void printResources(JsonNode nodes) {
-        Table table = new Table("NODE", "CPU", "MEMORY", "DISK");
+        Table table = new Table("NODE", "CPU", "MEMORY", "DISK", "QUEUES OUTSIDE STREAMS");
         for (JsonNode node : nodes) {
             JsonNode all = node.path("resources");
             table.add(
                     node.path("node").asString(),
                     percent(all, "cpu"),
-                    percent(all, "memory"),
-                    percent(all, "disk"));
+                    share(all, "memory"),
+                    share(all, "disk"),
+                    queues(node));
         }
         printLine("");
         table.print(context.out());
+    }
+
+    /** Of sessions and plain groups; a durable group's backlog is not among them. */
+    private static String queues(JsonNode node) {
+        long inMemory = node.path("memory-bytes").asLong(0);
+        long onDisk = node.path("disk-bytes").asLong(0);
+        if (inMemory + onDisk == 0) {
+            return "empty";
+        }
+        return Figures.size(inMemory)
+                + " in memory"
+                + (onDisk == 0 ? "" : ", " + Figures.size(onDisk) + " on disk");
+    }
+
+    private static String share(JsonNode resources, String name) {
+        String used = percent(resources, name);
+        return used.equals("-")
+                ? used
+                : used + " of " + Figures.size(resources.path(name + "-total"));
     }
 
     private static String percent(JsonNode resources, String name) {

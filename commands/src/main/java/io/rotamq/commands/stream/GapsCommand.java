@@ -1,5 +1,6 @@
 package io.rotamq.commands.stream;
 
+import io.rotamq.commands.terminal.Figures;
 import io.rotamq.commands.remote.AdminClient;
 import io.rotamq.commands.remote.JsonApiCommand;
 import io.rotamq.commands.terminal.CommandContext;
@@ -119,7 +120,7 @@ final class GapsCommand extends JsonApiCommand {
 
     private void list(JsonNode answer) {
         JsonNode gaps = answer.path("items");
-        Table table = new Table("KEY", "GENERATION", "MISSING", "PARKED", "AGE (s)", "STATE");
+        Table table = new Table("KEY", "GENERATION", "MISSING", "PARKED", "AGE", "STATE");
         for (JsonNode gap : gaps) {
             String of = gap.path("generation").asString("");
             table.add(
@@ -127,7 +128,7 @@ final class GapsCommand extends JsonApiCommand {
                     of.isEmpty() ? "-" : of,
                     missing(gap),
                     gap.path("parked").asLong(),
-                    Math.round(gap.path("age-seconds").asDouble()),
+                    Figures.time(gap.path("age-seconds")),
                     gap.path("stopped").asBoolean() ? "stopped" : "waiting");
         }
         if (gaps.isEmpty()) {

@@ -210,8 +210,8 @@ public final class GroupTables {
         if (failing.path("parked").asLong(0) > 0) {
             facts.add("parked", text(failing, "parked"));
         }
-        facts.add("oldest job", seconds(scale.path("oldest-job-seconds")));
-        facts.add("job time", seconds(scale.path("job-seconds")));
+        facts.add("oldest job", Figures.time(scale.path("oldest-job-seconds")));
+        facts.add("job time", Figures.time(scale.path("job-seconds")));
         facts.add(
                 "workers",
                 "%s connected, %s could be busy"
@@ -237,10 +237,10 @@ public final class GroupTables {
         } else {
             facts.add(
                     "backlog",
-                    "%s messages, %s bytes, in %s %s, the longest %s"
+                    "%s messages, %s, in %s %s, the longest %s"
                             .formatted(
                                     text(waiting, "messages"),
-                                    text(waiting, "bytes"),
+                                    Figures.size(waiting.path("bytes")),
                                     text(waiting, "lines"),
                                     waiting.path("lines").asInt(0) == 1 ? "queue" : "queues",
                                     text(waiting, "longest-line")));
@@ -249,11 +249,11 @@ public final class GroupTables {
         if (disk.path("messages").asLong(0) > 0) {
             facts.add(
                     "on disk",
-                    "%s messages, %s bytes; the quota is %s bytes"
+                    "%s messages, %s; the quota is %s"
                             .formatted(
                                     text(disk, "messages"),
-                                    text(disk, "bytes"),
-                                    text(disk, "quota")));
+                                    Figures.size(disk.path("bytes")),
+                                    Figures.size(disk.path("quota"))));
         }
         if (group.hasNonNull("limit")) {
             facts.add("limit", JsonTables.limit(group.path("limit")));
@@ -299,7 +299,7 @@ public final class GroupTables {
                     member.path("stuck").asBoolean(false) ? "stuck" : orDash(member.path("state")),
                     member.path("in-flight").asInt(0) == 0
                             ? "-"
-                            : seconds(member.path("longest-running-seconds")),
+                            : Figures.time(member.path("longest-running-seconds")),
                     keys(member.path("key-filters")));
         }
         width.listing()
@@ -354,10 +354,6 @@ public final class GroupTables {
 
     private static String orDash(JsonNode value) {
         return value.isNull() ? "-" : value.asString("-");
-    }
-
-    private static String seconds(JsonNode value) {
-        return value.isNumber() ? JsonTables.rounded(value.asDouble()) + " s" : "-";
     }
 
     private static String window(JsonNode member) {

@@ -2,8 +2,6 @@ package io.rotamq.commands.terminal;
 
 import io.rotamq.mqtt.Internal;
 import java.io.PrintWriter;
-import java.math.BigDecimal;
-import java.math.MathContext;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,31 +21,48 @@ public final class JsonTables {
         Table table =
                 new Table(
                         Stream.of(keys)
-                                .map(key -> key.toUpperCase(Locale.ROOT))
+                                .map(key -> Figures.label(key).toUpperCase(Locale.ROOT))
                                 .toArray(String[]::new));
         objects.forEach(
-                object -> table.add(Stream.of(keys).map(key -> text(object.path(key))).toArray()));
+                object -> table.add(Stream.of(keys).map(key -> text(object, key)).toArray()));
         return table;
     }
 
     /** One row per key that the object has. */
     public static void fields(JsonNode object, PrintWriter out, String first, String... keys) {
         Table table = new Table(first, text(object.path(first)));
-        Stream.of(keys).filter(object::has).forEach(key -> table.add(key, text(object.path(key))));
+        Stream.of(keys)
+                .filter(object::has)
+                .forEach(key -> table.add(Figures.label(key), text(object, key)));
         table.print(out);
     }
 
     /** How far a queue may grow, and why, from the API's {@code limit}. */
     @Internal
     public static String limit(JsonNode limit) {
-        return "%s%s bytes, %s: %s"
+        return "%s%s, %s: %s"
                 .formatted(
                         limit.hasNonNull("messages")
                                 ? text(limit.path("messages")) + " messages or "
                                 : "",
-                        text(limit.path("bytes")),
+                        Figures.size(limit.path("bytes")),
                         limit.path("spills").asBoolean(false) ? "on disk" : "in memory",
                         text(limit.path("explanation")));
+    }
+
+    /** A connection's limits and their effect, from the API's {@code rate-limit}. */
+    @Internal
+    public static String rateLimit(JsonNode limit) {
+        return "%s per second; delayed for %s in all"
+                .formatted(
+                        Stream.of("messages", "bytes")
+                                .filter(limit::hasNonNull)
+                                .map(
+                                        key ->
+                                                text(limit, key)
+                                                        + (key.equals("bytes") ? "" : " " + key))
+                                .collect(Collectors.joining(" and ")),
+                        Figures.time(limit.path("delayed-ms").asDouble(0) / 1e3));
     }
 
     /** The counts above zero, after an empty line; nothing if there are none. */
@@ -56,27 +71,18 @@ public final class JsonTables {
                 counts.propertyStream().filter(count -> count.getValue().asLong(0) > 0).toList();
         if (!positive.isEmpty()) {
             Table table = new Table(title, "COUNT");
-            positive.forEach(count -> table.add(count.getKey(), count.getValue()));
+            positive.forEach(count -> table.add(count.getKey(), text(counts, count.getKey())));
             out.println();
             table.print(out);
         }
     }
 
-    /** To three significant digits, or to a whole number if it has more before the point. */
-    static String rounded(double number) {
-        if (Math.abs(number) >= 100 || !Double.isFinite(number)) {
-            return String.format(Locale.ROOT, "%.0f", number);
-        }
-        return BigDecimal.valueOf(number)
-                .round(new MathContext(3))
-                .stripTrailingZeros()
-                .toPlainString();
+    private static String text(JsonNode object, String key) {
+        JsonNode value = object.path(key);
+        return value.isNumber() ? Figures.of(key, value) : text(value);
     }
 
     private static String text(JsonNode value) {
-        if (value.isFloatingPointNumber()) {
-            return rounded(value.asDouble());
-        }
         if (value.isArray() && !value.isEmpty()) {
             return value.valueStream().map(JsonTables::text).collect(Collectors.joining(", "));
         }

@@ -23,7 +23,7 @@ public final class StreamTables {
                         "TOPICS",
                         "PARTITIONS",
                         "MESSAGES",
-                        "BYTES",
+                        "SIZE",
                         "GROUPS",
                         "MAX BACKLOG");
         for (JsonNode stream : streams) {
@@ -104,7 +104,7 @@ public final class StreamTables {
 
     private static Table offsets(JsonNode partitions) {
         int columns = partitions.path(0).has("slot") ? 6 : partitions.path(0).has("leader") ? 5 : 4;
-        String[] headers = {"PARTITION", "START", "END", "BYTES", "LEADER", "SLOT"};
+        String[] headers = {"PARTITION", "START", "END", "SIZE", "LEADER", "SLOT"};
         Table table = new Table(Arrays.copyOf(headers, columns));
         partitions.forEach(
                 each ->
@@ -181,7 +181,7 @@ public final class StreamTables {
         }
         out.println("Counts: " + text(subscription, "counts"));
         Table cursors =
-                new Table("PARTITION", "POSITION", "BACKLOG", "IN FLIGHT", "OLDEST (s)", "ACTIVE");
+                new Table("PARTITION", "POSITION", "BACKLOG", "IN FLIGHT", "OLDEST", "ACTIVE");
         Table blocked = new Table("BLOCKED KEY", "PARTITION", "OFFSET", "QUEUED", "REASON");
         for (JsonNode cursor : subscription.path("cursors")) {
             cursors.add(
@@ -215,12 +215,15 @@ public final class StreamTables {
 
     private static String pairs(JsonNode node, String... fields) {
         return Arrays.stream(fields)
-                .map(field -> field + " " + text(node, field))
+                .map(field -> Figures.label(field) + " " + text(node, field))
                 .collect(Collectors.joining(", "));
     }
 
     private static String text(JsonNode node, String field) {
         JsonNode value = node.path(field);
+        if (value.isNumber()) {
+            return Figures.of(field, value);
+        }
         if (value.isObject()) {
             return pairs(value, value.propertyNames().toArray(String[]::new));
         }

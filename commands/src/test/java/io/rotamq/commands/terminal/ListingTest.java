@@ -54,10 +54,10 @@ class ListingTest {
 
         assertThat(lines).allMatch(line -> line.length() <= 100);
         assertThat(String.join("\n", lines))
-                .containsPattern("job time +0.572 s")
-                .containsPattern("oldest job +125 s")
-                .contains("3.14 s", "work-0123456789abcdef")
-                .endsWith(" 12.3");
+                .containsPattern("job time +572ms")
+                .containsPattern("oldest job +2m 5s")
+                .contains("3.14s", "work-0123456789abcdef")
+                .endsWith(" 12.3s");
     }
 
     @Test

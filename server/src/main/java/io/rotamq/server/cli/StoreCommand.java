@@ -1,5 +1,6 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.commands.terminal.Figures;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.commands.terminal.Table;
@@ -92,11 +93,15 @@ final class StoreCommand implements Callable<Integer> {
 
         private void inspect(Path where) {
             try (StoreView store = StoreView.open(where)) {
-                Table table = new Table("KIND", "ENTRIES", "BYTES", "FILES");
+                Table table = new Table("KIND", "ENTRIES", "SIZE", "FILES");
                 for (Kind kind : Kind.values()) {
                     Count count = new Count();
                     store.forEach(kind, count);
-                    table.add(kind.label(), count.entries, count.bytes, store.fileBytes(kind));
+                    table.add(
+                            kind.label(),
+                            count.entries,
+                            Figures.size(count.bytes),
+                            Figures.size(store.fileBytes(kind)));
                 }
                 table.print(context.out());
                 Oldest oldest = new Oldest();
@@ -132,7 +137,7 @@ final class StoreCommand implements Callable<Integer> {
                             "PARTITIONS",
                             "LOCAL MESSAGES",
                             "COLD MESSAGES",
-                            "COLD BYTES",
+                            "COLD SIZE",
                             "GROUPS");
             for (StreamDefinition stream : streams) {
                 List<String> logs =
@@ -146,7 +151,7 @@ final class StoreCommand implements Callable<Integer> {
                         stream.partitions(),
                         logs.stream().mapToLong(store::records).sum(),
                         cold.records(),
-                        cold.bytes(),
+                        Figures.size(cold.bytes()),
                         stream.subscriptions().stream()
                                 .map(each -> each.group().toString())
                                 .collect(Collectors.joining(" ")));

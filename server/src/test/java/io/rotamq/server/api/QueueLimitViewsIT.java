@@ -78,7 +78,7 @@ class QueueLimitViewsIT {
             assertThat(summary(group.view())).isEqualTo("key_limit 100000 memory");
             assertThat(group.output("groups show NAME"))
                     .containsPattern(
-                            "limit +100000 messages or 268435456 bytes, in memory:"
+                            "limit +100000 messages or 256 MiB, in memory:"
                                     + " backlog.max-lane-messages");
 
             api.call(

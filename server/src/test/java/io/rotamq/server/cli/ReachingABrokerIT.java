@@ -83,7 +83,9 @@ class ReachingABrokerIT {
         assertThat(err.toString())
                 .isEqualTo(
                         "rotamq: waiting for http://127.0.0.1:%d: the broker is starting\n", port);
-        assertThat(out.toString()).contains("UPTIME-SECONDS");
+        assertThat(out.toString())
+                .containsPattern("UPTIME +CONNECTIONS")
+                .doesNotContain("SECONDS", "BYTES");
     }
 
     @Test
