@@ -23,11 +23,12 @@ const OPTIONS = {
 /** @param {Api.Group} group @param {Page} page */
 export function redefineButton(group, page) {
   const { key } = flatten(group.settings);
-  const before = { key, filter: group.filter, partitions: String(group.partitions) };
+  const coming = group.change ?? { key, filter: group.filter, partitions: group.partitions };
+  const before = { key: coming.key, filter: coming.filter, partitions: String(coming.partitions) };
   return actionButton({
     label: "Change key or filter",
     confirm: "Change",
-    refusal: group["read-only"] ?? (group.change ? "The group has yet to finish its last change." : null),
+    refusal: group["read-only"],
     question: () =>
       "The change applies to the jobs that are published from now on. They wait until the group has finished those " +
       "that it has, so that none is lost, repeated or overtaken.",

@@ -1,15 +1,16 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.share.Member;
-import io.rotamq.core.session.Subscription;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.presence.PresentConnection;
 import io.rotamq.core.session.Session;
+import io.rotamq.core.session.Subscription;
+import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ProtocolVersion;
 import io.rotamq.mqtt.Will;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
 import org.jspecify.annotations.Nullable;
 
 /** The state of a connection whose CONNECT was accepted. Owned by the connection's shard. */
@@ -24,6 +25,9 @@ final class ConnectionState {
     final long requestedExpiry;
 
     @Nullable Will will;
+
+    /** The group that its latest lookup by name has found. */
+    @Nullable SubscriptionFilter foundGroup;
 
     /** Null while presence events are off. */
     @Nullable PresentConnection presence;

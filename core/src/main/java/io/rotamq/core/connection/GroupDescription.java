@@ -6,6 +6,7 @@ import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.Subscribe;
@@ -40,17 +41,16 @@ final class GroupDescription {
     /** A worker may subscribe with a group's new filter before that has its first job. */
     private static Optional<List<UserProperty>> coming(
             SubscriptionFilter name, Catalog catalog, int sessionWindow) {
-        return catalog.reserving(name)
-                .flatMap(
-                        group ->
-                                Optional.ofNullable(group.change())
-                                        .flatMap(change -> catalog.find(change.stream()))
-                                        .map(
-                                                stream ->
-                                                        durable(
-                                                                group.changed(),
-                                                                stream.key(),
-                                                                sessionWindow)));
+        SubscriptionDefinition group = catalog.reserving(name).orElse(null);
+        while (group != null && group.change() != null) {
+            Optional<StreamDefinition> stream = catalog.find(group.change().stream());
+            SubscriptionDefinition next = group.afterFirstChange();
+            if (next.group().equals(name)) {
+                return stream.map(each -> durable(next, each.key(), sessionWindow));
+            }
+            group = next;
+        }
+        return Optional.empty();
     }
 
     private static List<UserProperty> durable(

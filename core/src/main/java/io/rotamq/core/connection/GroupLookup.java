@@ -113,6 +113,7 @@ final class GroupLookup {
         }
         notePause(peer, allowed.getFirst());
         Found found = allowed.getFirst();
+        peer.foundGroup = found.group.group();
         // The backlog of a changing group is in two streams, so its own does not say if it is
         // empty.
         if (peer.session().subscription(found.group.group()) == null

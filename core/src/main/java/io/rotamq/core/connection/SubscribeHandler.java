@@ -91,7 +91,8 @@ public final class SubscribeHandler {
                         loop.index(),
                         peer.session().clientId(),
                         peer.isV5(),
-                        subscribe.userProperties()));
+                        subscribe.userProperties(),
+                        peer.foundGroup));
     }
 
     private void subscribe(

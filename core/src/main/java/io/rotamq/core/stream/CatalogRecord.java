@@ -49,6 +49,9 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
     /** With a group that is changing or has changed, which no release may ignore. */
     private static final int CHANGE_VERSION = 5;
 
+    /** With changes of which an earlier release would follow only one, and lose jobs. */
+    private static final int SEVERAL_CHANGES_VERSION = 6;
+
     private static final String BACKLOG = "plain-backlog";
 
     /** The options that have their own places in the format. */
@@ -99,6 +102,9 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
     }
 
     private int version() {
+        if (stream.hasSeveralChanges()) {
+            return SEVERAL_CHANGES_VERSION;
+        }
         if (stream.subscriptions().stream().anyMatch(each -> !ChangeFields.of(each).isEmpty())) {
             return CHANGE_VERSION;
         }
@@ -257,7 +263,7 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
         ByteBuffer in = ByteBuffer.wrap(value);
         try {
             byte version = in.get();
-            if (version < VERSION || version > CHANGE_VERSION) {
+            if (version < VERSION || version > SEVERAL_CHANGES_VERSION) {
                 throw new StoreException(
                         "the entry "
                                 + name

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A subscription's former filters and streams and its change, as names and values of a stored
+ * A subscription's former filters and streams and its changes, as names and values of a stored
  * definition.
  */
 final class ChangeFields {
@@ -25,7 +25,7 @@ final class ChangeFields {
     /** Joins the parts of a former stream. Only its key, which comes last, may contain it. */
     private static final String SEPARATOR = "\0";
 
-    /** The filter comes last, because it may contain spaces. */
+    /** One for each change, followed by its ends. The filter comes last, as it may have spaces. */
     private static final String CHANGE = "change";
 
     private static final String ENDS = "change-ends";
@@ -40,8 +40,7 @@ final class ChangeFields {
         subscription
                 .formerStreams()
                 .forEach(each -> fields.add(Map.entry(FORMER_STREAM, encode(each))));
-        Change change = subscription.change();
-        if (change != null) {
+        for (Change change : subscription.changes()) {
             fields.add(
                     Map.entry(
                             CHANGE,
@@ -51,14 +50,14 @@ final class ChangeFields {
                                             change.type().name(),
                                             change.retires(),
                                             change.filter())));
-        }
-        if (change != null && change.isSealed()) {
-            fields.add(
-                    Map.entry(
-                            ENDS,
-                            change.ends().stream()
-                                    .map(String::valueOf)
-                                    .collect(Collectors.joining(" "))));
+            if (change.isSealed()) {
+                fields.add(
+                        Map.entry(
+                                ENDS,
+                                change.ends().stream()
+                                        .map(String::valueOf)
+                                        .collect(Collectors.joining(" "))));
+            }
         }
         return fields;
     }
@@ -69,22 +68,24 @@ final class ChangeFields {
             return to.withFormerStream(decode(value));
         }
         List<TopicFilter> former = new ArrayList<>(to.formerFilters());
-        Change change = to.change();
+        List<Change> changes = new ArrayList<>(to.changes());
         if (name.equals(FORMER_FILTER)) {
             former.add(filter(value));
         } else if (name.equals(CHANGE)) {
             String[] words = value.split(" ", 4);
-            change =
+            changes.add(
                     new Change(
                             words[0],
                             filter(words[3]),
                             SubscriptionType.valueOf(words[1]),
                             Boolean.parseBoolean(words[2]),
-                            List.of());
-        } else if (name.equals(ENDS) && change != null) {
-            change = change.sealedAt(Arrays.stream(value.split(" ")).map(Long::valueOf).toList());
+                            List.of(),
+                            null));
+        } else if (name.equals(ENDS) && !changes.isEmpty()) {
+            List<Long> ends = Arrays.stream(value.split(" ")).map(Long::valueOf).toList();
+            changes.add(changes.removeLast().sealedAt(ends));
         }
-        return to.withChange(former, change);
+        return to.withChange(former, Change.of(changes));
     }
 
     private static String encode(FormerStream stream) {

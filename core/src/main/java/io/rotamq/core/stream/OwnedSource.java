@@ -2,6 +2,7 @@ package io.rotamq.core.stream;
 
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.stream.change.SourceStream;
+import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /** A stream's writers and this node's partitions of it, for a group that leaves it. */
 @Internal
 public record OwnedSource(Stream capture, OwnedPartitions owned) implements SourceStream {
+    /** No subscription has the identifier 0. */
+    private static final String UNUSED_CURSOR = "0";
 
     @Override
     public EventLoop loop() {
@@ -32,9 +35,19 @@ public record OwnedSource(Stream capture, OwnedPartitions owned) implements Sour
     @Override
     public void saveCursors(int partition, Callback<List<Long>> then) {
         try {
-            owned.saveCursors(owned.partitions(List.of(partition)).getFirst(), then);
+            Partition led = owned.partitions(List.of(partition)).getFirst();
+            owned.saveCursors(led, then.after(saved -> confirm(led, saved, then)));
         } catch (StreamException e) {
             then.failed(e);
+        }
+    }
+
+    /** Without a subscription nothing was written, but only a write shows who leads. */
+    private static void confirm(Partition partition, List<Long> saved, Callback<List<Long>> then) {
+        if (saved.isEmpty()) {
+            partition.log().deleteCursor(UNUSED_CURSOR, then.after(_ -> then.done(saved)));
+        } else {
+            then.done(saved);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.rotamq.core.stream;
 
-import io.rotamq.core.stream.purge.LetterOrigin;
 import io.rotamq.core.access.BridgeSessions;
 import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.strategy.Message;
@@ -21,6 +20,7 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.purge.LetterOrigin;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -146,16 +146,11 @@ public final class Redrive implements DeadLetterQueue.Groups {
             return;
         }
         SubscriptionDefinition subscription = stream.subscription(group).orElseThrow();
-        SubscriptionDefinition.Change change = subscription.change();
+        List<StreamDefinition> later = catalog.laterStreams(subscription);
         // During a change it is a later job. The new stream has no other group to keep it from.
         SubscriptionDefinition reader = subscription.changed();
         if (reader.filter().matches(original.topic())) {
-            append(
-                    letter,
-                    id,
-                    change == null ? stream : catalog.find(change.stream()).orElseThrow(),
-                    reader.id(),
-                    then);
+            append(letter, id, later.isEmpty() ? stream : later.getLast(), reader.id(), then);
         } else {
             then.failed(
                     StreamException.conflict(

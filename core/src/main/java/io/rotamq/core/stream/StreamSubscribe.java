@@ -48,6 +48,7 @@ public final class StreamSubscribe {
     private final boolean mqtt5;
     private final List<UserProperty> properties;
     private final ChoiceRequest request;
+    private final @Nullable SubscriptionFilter found;
     private int uncommitted;
 
     /** The declarations that failed; admitting them again gives the reason. */
@@ -66,12 +67,17 @@ public final class StreamSubscribe {
         record Refused(ReasonCode code, String reason) implements Admission {}
     }
 
+    /**
+     * @param found the group that the client has looked up by its name, if any
+     */
     public StreamSubscribe(
             Streams streams,
             int shard,
             String clientId,
             boolean mqtt5,
-            List<UserProperty> properties) {
+            List<UserProperty> properties,
+            @Nullable SubscriptionFilter found) {
+        this.found = found;
         this.mqtt5 = mqtt5;
         this.streams = streams;
         this.shard = shard;
@@ -147,7 +153,7 @@ public final class StreamSubscribe {
     private Admission admitConsumer(SubscriptionFilter group, int qos) {
         Optional<SubscriptionDefinition> changed = streams.catalog().reserving(group);
         if (changed.isPresent()) {
-            return admitToChanged(group, changed.get().changed(), qos);
+            return admitToChanged(group, changed.get(), qos);
         }
         SubscriptionType asked = askedType();
         Optional<StreamDefinition> stream = likeliestStream(group);
@@ -193,9 +199,19 @@ public final class StreamSubscribe {
         }
     }
 
-    /** With the coming filter a worker waits; with a former one it would run the jobs again. */
+    /** With a coming filter a worker waits; with a former one it would run the jobs again. */
     private Admission admitToChanged(
-            SubscriptionFilter name, SubscriptionDefinition next, int qos) {
+            SubscriptionFilter name, SubscriptionDefinition group, int qos) {
+        if (name.equals(found)) {
+            // The code of a passing failure, after which a runner connects again.
+            return new Admission.Refused(
+                    ReasonCode.UNSPECIFIED_ERROR,
+                    "the group's filter has just changed; look it up again");
+        }
+        SubscriptionDefinition next = group;
+        while (next.change() != null && !name.equals(next.group())) {
+            next = next.afterFirstChange();
+        }
         if (!name.equals(next.group())) {
             return new Admission.Refused(
                     ReasonCode.TOPIC_FILTER_INVALID, RunningChanges.redirection(next));

@@ -5,6 +5,7 @@ import io.rotamq.core.index.TopicTrie;
 import io.rotamq.core.port.Logs;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.stream.change.ChangePlan;
+import io.rotamq.core.stream.change.OtherEdits;
 import io.rotamq.core.stream.change.RunningChanges;
 import io.rotamq.core.stream.conversion.BacklogImports;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
@@ -156,7 +157,7 @@ public final class Streams {
         backend()
                 .change(
                         current ->
-                                ChangePlan.carry(
+                                OtherEdits.carry(
                                         imports.mark(
                                                 change.apply(current).withStartsAt(now, current),
                                                 current),

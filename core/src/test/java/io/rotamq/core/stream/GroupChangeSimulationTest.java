@@ -1,5 +1,7 @@
 package io.rotamq.core.stream;
 
+import io.rotamq.core.stream.model.SubscriptionDefinition.Change;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.GroupOption;
@@ -34,7 +36,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Seeded runs in which a group gets one key, filter and number of partitions after another, while
  * devices publish through any node and shards, disks, links and clients take steps in any order.
- * Repeat one with {@code -Dstream.seed=N}.
+ * Changes are corrected and undone while they wait, and a second group may leave the first stream
+ * too. Repeat one with {@code -Dstream.seed=N}.
  */
 class GroupChangeSimulationTest {
     private static final int SEEDS =
@@ -51,6 +54,9 @@ class GroupChangeSimulationTest {
                     null);
 
     private static final String PURGED = "d0";
+
+    private static final SubscriptionFilter AUDIT =
+            new SubscriptionFilter("audit", StreamWorld.filter("orders/#"));
 
     private static final List<String> FILTERS = List.of("orders/#", "orders/+", "orders/+/#");
 
@@ -84,12 +90,19 @@ class GroupChangeSimulationTest {
         /** Whether the stream deduplicates, and devices send messages again. */
         private final boolean resending;
 
+        /**
+         * Whether a change may follow another before that is sealed, which {@code groups set} waits
+         * for. A node then refuses the jobs that it has for a stream whose leader it does not know.
+         */
+        private final boolean hasty;
+
         private final Map<String, String> latestSent = new HashMap<>();
         private final int answering;
+        private final int auditLeavesIn;
         private final List<StreamClient> publishers = new ArrayList<>();
         private final List<StreamClient> workers = new ArrayList<>();
         private final Map<String, StreamClient> connections = new HashMap<>();
-        private final Set<StreamClient> subscribed = new HashSet<>();
+        private final Map<StreamClient, String> subscribed = new HashMap<>();
         private final GroupOptions policy;
         private final List<Event> events = new ArrayList<>();
 
@@ -103,11 +116,13 @@ class GroupChangeSimulationTest {
                             StreamWorld.policy(0, 0), SubscriptionType.KEY_SHARED, seed);
             shared = seed % 2 == 1;
             resending = seed % 4 >= 2;
+            hasty = faults || !cluster || seed % 3 == 2;
             operated = faults && seed % 3 > 0;
             random = new Random(seed * 0x9E3779B97F4A7C15L);
             world = cluster ? new StreamCluster(random) : new StreamWorld(3, 1 << 20);
             // From workers that keep up to a growing backlog.
             answering = 25 + random.nextInt(60);
+            auditLeavesIn = random.nextInt(5);
         }
 
         void play() {
@@ -124,9 +139,22 @@ class GroupChangeSimulationTest {
                             : first);
             for (int round = 0; round < 4; round++) {
                 act(500 + random.nextInt(1_500));
+                if (!hasty) {
+                    awaitSeal();
+                }
                 change();
                 lagging = pick(StreamCluster.NAMES);
                 act(random.nextInt(600));
+                for (int n = random.nextInt(4); n > 0; n--) {
+                    if (!hasty) {
+                        awaitSeal();
+                    }
+                    correct();
+                    act(random.nextInt(random.nextBoolean() ? 40 : 800));
+                }
+                if (shared && round == auditLeavesIn) {
+                    changeAudit();
+                }
                 lagging = "";
                 act(2_500);
                 if (round % 2 == 1) {
@@ -137,23 +165,54 @@ class GroupChangeSimulationTest {
         }
 
         private void change() {
-            NewDefinition wanted =
+            change(
+                    ChangingGroup.group(world.node).group(),
                     new NewDefinition(
                             StreamWorld.filter(pick(FILTERS)),
                             pick(KEYS),
                             1 + random.nextInt(4),
-                            SubscriptionType.KEY_SHARED);
+                            SubscriptionType.KEY_SHARED));
+        }
+
+        private void awaitSeal() {
+            lagging = "";
+            do {
+                act(500);
+            } while (!ChangingGroup.group(world.node).changes().stream()
+                    .allMatch(Change::isSealed));
+        }
+
+        private void correct() {
+            StreamDefinition stream = ChangingGroup.stream(world.node);
+            SubscriptionFilter group = ChangingGroup.group(world.node).group();
+            if (random.nextBoolean()) {
+                change();
+            } else {
+                change(
+                        group,
+                        new NewDefinition(
+                                group.filter(),
+                                stream.key(),
+                                stream.partitions(),
+                                SubscriptionType.KEY_SHARED));
+            }
+        }
+
+        private void changeAudit() {
+            change(
+                    AUDIT,
+                    new NewDefinition(
+                            AUDIT.filter(), RoutingKey.BY_TOPIC, 2, SubscriptionType.SHARED));
+        }
+
+        private void change(SubscriptionFilter group, NewDefinition wanted) {
             try {
                 world.node
                         .streams()
                         .changes()
-                        .begin(
-                                ChangingGroup.group(world.node).group(),
-                                wanted,
-                                false,
-                                Callback.of(_ -> {}, _ -> {}));
+                        .begin(group, wanted, false, Callback.of(_ -> {}, _ -> {}));
             } catch (StreamException e) {
-                assertThat(e).hasMessageContaining("has yet to finish");
+                assertThat(e).hasMessageContaining("is moving into or out of stream orders");
             }
         }
 
@@ -268,8 +327,15 @@ class GroupChangeSimulationTest {
         /** As a runner does, a worker asks its node for the group's filter at each connect. */
         private void join() {
             for (StreamClient each : open(workers)) {
-                if (each.connected && subscribed.add(each)) {
-                    each.subscribe(ChangingGroup.group(each.node).group().toString(), 1);
+                if (!each.connected) {
+                    continue;
+                }
+                String group = ChangingGroup.group(each.node).group().toString();
+                String asked = subscribed.putIfAbsent(each, group);
+                if (asked == null) {
+                    each.subscribe(group, 1);
+                } else if (!asked.equals(group) && each.seen.isEmpty()) {
+                    each.cut(); // the broker refuses a runner whose lookup has become outdated
                 }
             }
             if (open(workers).size() < 3) {
@@ -346,12 +412,16 @@ class GroupChangeSimulationTest {
                     .hasSizeGreaterThan(faults ? 0 : 1);
             verifyOrder(confirmed);
             if (!faults) {
-                assertThat(publishers).allMatch(each -> each.refused.isEmpty());
-                assertThat(
-                                events.stream()
-                                        .filter(each -> !each.acknowledged())
-                                        .map(each -> each.job().payload()))
-                        .containsExactlyInAnyOrderElementsOf(confirmed);
+                List<String> delivered =
+                        events.stream()
+                                .filter(each -> !each.acknowledged())
+                                .map(each -> each.job().payload())
+                                .toList();
+                assertThat(delivered).doesNotHaveDuplicates();
+                if (!hasty || !(world instanceof StreamCluster)) {
+                    assertThat(publishers).allMatch(each -> each.refused.isEmpty());
+                    assertThat(delivered).containsExactlyInAnyOrderElementsOf(confirmed);
+                }
             }
             if (shared) {
                 StreamClient auditor = world.connect("auditor", 32, 0);
@@ -360,6 +430,7 @@ class GroupChangeSimulationTest {
                 world.pass(3_000);
                 assertThat(auditor.payloads()).doesNotHaveDuplicates().containsAll(confirmed);
             }
+            world.pass(1_000);
             assertThat(world.node.streams().catalog().streams())
                     .filteredOn(each -> each.retention().maxAge() == 0)
                     .as("with that of the dead letters")

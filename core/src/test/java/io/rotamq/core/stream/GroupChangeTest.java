@@ -1,5 +1,6 @@
 package io.rotamq.core.stream;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -142,6 +143,89 @@ class GroupChangeTest {
         assertThat(world.read("orders", 0)).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMistypedFilterIsUndoneAtOnceAndItsWorkersStay(boolean cluster) {
+        declare(cluster);
+        StreamClient worker = world.consumer("w", 32).work(_ -> Answer.NONE);
+        world.publish(1, "a");
+        change("order/#", new RoutingKey.TopicLevel(2), 2);
+        change("odrers/#", new RoutingKey.TopicLevel(2), 2);
+        change("orders/#", new RoutingKey.TopicLevel(2), 2);
+        world.publish(2, "a");
+        assertThat(streams()).containsExactly("billing-4", "orders", "orders-dead");
+
+        worker.work();
+        world.pass(2_000);
+        assertThat(worker.payloads()).containsExactly("a:0", "a:1", "a:2");
+        assertThat(worker.closed).isFalse();
+        assertThat(streams()).containsExactly("billing-4", "orders-dead");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void runsTheJobsOfEachCorrectedChangeInTurnAlsoAfterARestart(boolean cluster) {
+        declare(cluster);
+        world.publish(1, "a");
+        change("orders/a", RoutingKey.BY_TOPIC, 1);
+        world.publish(1, "a");
+        change("orders/#", RoutingKey.BY_TOPIC, 3);
+        world.publish(1, "a");
+        world.crash();
+
+        StreamClient first = world.worker("first");
+        world.pass(2_000);
+        assertThat(first.payloads()).containsExactly("a:0");
+        assertThat(first.closed).as("so that a runner looks the filter up").isTrue();
+
+        StreamClient last = subscriber("last", StreamWorld.GROUP).work();
+        StreamClient between = subscriber("between", NARROW).work();
+        world.pass(2_000);
+        assertThat(between.payloads()).containsExactly("a:1");
+        assertThat(last.payloads()).containsExactly("a:2");
+        assertThat(streams()).containsExactly("billing-3", "orders-dead");
+    }
+
+    @Test
+    void aRunnerWhoseLookupIsOutdatedIsToldToTryAgain() {
+        declare(false);
+        StreamClient runner = world.connect("runner", 1, 0);
+        runner.subscribe("$SYS/group", 1, "rotamq-find-group", "billing");
+        world.pass(100);
+        change("orders/a", RoutingKey.BY_TOPIC, 1);
+        world.publish(1, "a");
+        change("orders/#", RoutingKey.BY_TOPIC, 1);
+        runner.subscribe(StreamWorld.GROUP, 1);
+        world.pass(100);
+
+        assertThat(runner.granted()).isEqualTo(ReasonCode.UNSPECIFIED_ERROR);
+    }
+
+    @ParameterizedTest(name = "cluster {0}, first to finish {1}")
+    @CsvSource({"false,audit", "false,billing", "true,audit", "true,billing"})
+    void aSharedStreamGoesWithTheLastOfItsChangingGroups(boolean cluster, String first) {
+        world = cluster ? new StreamCluster() : world;
+        SubscriptionDefinition audit =
+                StreamWorld.subscription("audit", SubscriptionType.SHARED, OPTIONS);
+        world.declare(ChangingGroup.ownStream(2, OPTIONS).with(audit));
+        world.publish(1, "a");
+        change("orders/#", RoutingKey.BY_TOPIC, 1);
+        NewDefinition wanted =
+                new NewDefinition(audit.filter(), RoutingKey.BY_TOPIC, 1, SubscriptionType.SHARED);
+        world.<Catalog>call(
+                then -> world.node.streams().changes().begin(audit.group(), wanted, false, then));
+        world.publish(1, "a");
+        world.crash();
+
+        for (String share : List.of(first, first.equals("audit") ? "billing" : "audit")) {
+            assertThat(streams()).contains("orders");
+            StreamClient worker = subscriber(share, "$share/" + share + "/orders/#").work();
+            world.pass(2_000);
+            assertThat(worker.payloads()).containsExactly("a:0", "a:1");
+        }
+        assertThat(streams()).containsExactly("audit-2", "billing-2", "orders-dead");
+    }
+
     @Test
     void changesBackToAFormerFilter() {
         declare(false);
@@ -269,8 +353,6 @@ class GroupChangeTest {
         SubscriptionDefinition other =
                 StreamWorld.subscription("other", SubscriptionType.SHARED, OPTIONS);
 
-        assertThatThrownBy(() -> change("orders/a", RoutingKey.BY_TOPIC, 2))
-                .hasMessageContaining("has yet to finish");
         assertThatThrownBy(() -> world.change(all -> all.without("billing-2")))
                 .hasMessageContaining("collects the later jobs");
         assertThatThrownBy(() -> world.change(all -> all.with(all.get("orders").with(other))))
@@ -317,16 +399,21 @@ class GroupChangeTest {
     }
 
     @Test
-    void deletesTheNewStreamWithTheGroup() {
-        declare(false);
-        world.publish(1, "a");
+    void deletesItsLaterAndRetiredStreamsWithTheGroup() {
+        world.declare(ChangingGroup.ownStream(1, OPTIONS.with(GroupOption.KEEP, 60_000L)));
+        change("orders/#", RoutingKey.BY_TOPIC, 2);
+        world.publish(1, "b");
+        change("orders/b", RoutingKey.BY_TOPIC, 1);
+        world.publish(1, "b");
         change("orders/a", RoutingKey.BY_TOPIC, 1);
-        world.change(all -> all.without("orders"));
+        assertThat(streams())
+                .containsExactly("billing-2", "billing-3", "billing-4", "orders", "orders-dead");
+        world.change(all -> all.without("billing-2"));
 
         assertThat(streams()).containsExactly("orders-dead");
         StreamClient plain = subscriber("plain", NARROW).work();
         world.publish(1, "a");
-        assertThat(plain.payloads()).containsExactly("a:1");
+        assertThat(plain.payloads()).containsExactly("a:0");
     }
 
     @Test

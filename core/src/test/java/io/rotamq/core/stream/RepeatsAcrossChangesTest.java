@@ -92,6 +92,23 @@ class RepeatsAcrossChangesTest {
                 .containsExactlyInAnyOrder("a1", "b1", "c1", "d1", "a2", "b2", "c2");
     }
 
+    @ParameterizedTest(name = "cluster {0}, another group stays {1}")
+    @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+    void aResendIsOneJobWhileSeveralChangesWait(boolean cluster, boolean shared) {
+        world = cluster ? new StreamCluster() : world;
+        declare(shared);
+        send("a1");
+        change(RoutingKey.BY_TOPIC, 3);
+        send("a1", "a2");
+        change(new RoutingKey.TopicLevel(2), 1);
+        send("a1", "a2", "a3");
+        StreamClient worker = world.worker("w");
+        world.pass(3_000);
+        send("a2", "a3", "a4");
+
+        assertThat(jobs(worker)).containsExactly("a1", "a2", "a3", "a4");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theOldStreamShowsNoFinishedJobAndIsDeletedAfterTheWindow(boolean cluster) {

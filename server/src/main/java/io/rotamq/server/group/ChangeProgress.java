@@ -14,7 +14,8 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * How far a group is with a new key, filter or number of partitions.
  *
- * @param stream collects its later jobs
+ * @param change the latest of those that wait
+ * @param stream collects its new jobs
  * @param nodes those that have not confirmed the change
  */
 record ChangeProgress(
@@ -28,21 +29,16 @@ record ChangeProgress(
     static @Nullable ChangeProgress of(
             GroupDirectory.Durable group, GroupDirectory groups, DurableStatuses statuses) {
         Streams streams = groups.node().streams();
-        SubscriptionDefinition.Change change = group.subscription().change();
-        if (change == null) {
+        List<StreamDefinition> later = streams.catalog().laterStreams(group.subscription());
+        if (later.isEmpty()) {
             return null;
         }
-        return streams.catalog()
-                .find(change.stream())
-                .map(
-                        next ->
-                                new ChangeProgress(
-                                        change,
-                                        next,
-                                        statuses.of(group).lag(),
-                                        statuses.messages(next),
-                                        streams.changes().awaited(group.subscription())))
-                .orElse(null);
+        return new ChangeProgress(
+                group.subscription().changes().getLast(),
+                later.getLast(),
+                statuses.of(group).lag(),
+                later.stream().mapToLong(statuses::messages).sum(),
+                streams.changes().awaited(group.subscription()));
     }
 
     private enum Obstacle {
@@ -81,7 +77,7 @@ record ChangeProgress(
         String argument = group.name().argument();
         return new Problem(
                 "changing",
-                "The group is changing to %s. It first finishes %s from before the change; %s"
+                "The group is changing %s. It first finishes %s from before the change; %s"
                         .formatted(
                                 differences(group),
                                 earlierJobs == 1 ? "1 job" : earlierJobs + " jobs",
@@ -123,6 +119,8 @@ record ChangeProgress(
                     stream.partitions()
                             + (stream.partitions() == 1 ? " partition" : " partitions"));
         }
-        return String.join(" and ", parts);
+        return parts.isEmpty()
+                ? "back to its present key, filter and partitions"
+                : "to " + String.join(" and ", parts);
     }
 }

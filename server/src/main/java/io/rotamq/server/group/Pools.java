@@ -203,8 +203,8 @@ public record Pools(Streams streams, StreamService service) {
             throws StreamException {
         StreamDefinition present = serving(group);
         SubscriptionDefinition old = present.subscription(group).orElseThrow();
-        SubscriptionDefinition.Change change = old.change();
-        StreamDefinition stream = change == null ? present : streams.catalog().get(change.stream());
+        List<StreamDefinition> later = streams.catalog().laterStreams(old);
+        StreamDefinition stream = later.isEmpty() ? present : later.getLast();
         List<String> different = new ArrayList<>();
         for (Map.Entry<String, String> option : stated.entrySet()) {
             Map<String, String> one = Map.ofEntries(option);
@@ -285,14 +285,12 @@ public record Pools(Streams streams, StreamService service) {
         service.refuseIfInFile(name, group);
         SubscriptionStatus status = service.status(name, group);
         // The later jobs of a changing group go with it.
-        SubscriptionDefinition.Change pending =
-                serving(group).subscription(group).orElseThrow().change();
-        StreamStatus later = pending == null ? null : service.status(pending.stream());
-        long lag = status.lag() + (later == null ? 0 : later.messages());
+        List<StreamStatus> later = service.laterJobs(group);
+        long lag = status.lag() + later.stream().mapToLong(StreamStatus::messages).sum();
         boolean uncounted =
                 !service.importProgress(group).isDone()
                         || status.partitions().size() < stream.partitions()
-                        || (later != null && !later.unavailablePartitions().isEmpty());
+                        || later.stream().anyMatch(each -> !each.unavailablePartitions().isEmpty());
         if (!discard && (lag > 0 || uncounted)) {
             throw StreamException.conflict(
                     "%s has unfinished jobs (%s); let its workers finish, or give the jobs up with --discard"
@@ -309,6 +307,10 @@ public record Pools(Streams streams, StreamService service) {
                     return unused ? current.with(rest).without(name) : current.with(rest);
                 };
         Catalog after = BlockingCall.of(then -> streams.change(change, then));
+        if (after.find(name).flatMap(StreamDefinition::leaving).isPresent()
+                && !service.outlastsChanges(name)) {
+            BlockingCall.<Catalog>of(then -> streams.changes().retireIfLeft(name, then));
+        }
         LOG.info("Deleted {} with {} unfinished jobs", group, lag);
         return new Deletion(
                 after.find(name).isEmpty() ? name : null, service.countDeleted(group, lag));

@@ -6,6 +6,7 @@ import io.rotamq.api.Refusals;
 import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.KeyAffinity;
+import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.change.NewDefinition;
 import io.rotamq.core.stream.model.Catalog;
@@ -13,6 +14,7 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.TopicFilters;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.server.stream.StreamService;
 import io.rotamq.server.stream.conversion.SubscriptionPatch;
@@ -50,8 +52,8 @@ final class Redefinition {
 
     private final Map<String, String> laterOptions = new LinkedHashMap<>();
 
-    /** Whether the old stream goes on capturing. */
-    private boolean stays;
+    /** Whether the old stream goes on capturing, although all its groups leave it. */
+    private boolean unread;
 
     /** Takes its options out of the request, and refuses what {@link #begin} would. */
     Redefinition(GroupDirectory groups, GroupDirectory.Durable durable, Map<String, String> options)
@@ -119,15 +121,28 @@ final class Redefinition {
         }
         // The earlier jobs keep their type, so that none of them is delivered again.
         String type = options.remove(STRATEGY);
-        boolean keyed =
-                present.type() == SubscriptionType.SHARED && !next.key().equals(present.key());
         return new NewDefinition(
                 filter,
                 next.key(),
                 next.partitions(),
                 type != null
                         ? SubscriptionPatch.apply(group, next, Map.of(STRATEGY, type)).type()
-                        : keyed ? SubscriptionType.KEY_SHARED : present.type());
+                        : typeFor(next.key()));
+    }
+
+    /** A shared group becomes key_shared by a new key, and shared again when that is undone. */
+    private SubscriptionType typeFor(RoutingKey key) {
+        if (key.equals(present.key())) {
+            return present.type();
+        }
+        if (key.equals(stream.key())
+                && group.type() == SubscriptionType.SHARED
+                && present.type() == SubscriptionType.KEY_SHARED) {
+            return SubscriptionType.SHARED;
+        }
+        return present.type() == SubscriptionType.SHARED
+                ? SubscriptionType.KEY_SHARED
+                : present.type();
     }
 
     /** Also in the form in which workers subscribe. */
@@ -173,8 +188,11 @@ final class Redefinition {
                                 streams.catalog(),
                                 group.group(),
                                 wanted,
-                                service.isInFile(stream.name()));
-        stays = !planned.get(stream.name()).isRetiring();
+                                service.outlastsChanges(stream.name()));
+        StreamDefinition left = planned.get(stream.name());
+        unread =
+                !left.isRetiring()
+                        && left.subscriptions().stream().allMatch(each -> each.change() != null);
     }
 
     /** Returns the warnings. */
@@ -188,7 +206,7 @@ final class Redefinition {
                                 .begin(
                                         group.group(),
                                         wanted,
-                                        service.isInFile(stream.name()),
+                                        service.outlastsChanges(stream.name()),
                                         then));
         LOG.info(
                 "Changing {} to the filter {}, the key {} and {} partitions",
@@ -207,7 +225,7 @@ final class Redefinition {
         return streams.catalog()
                 .find(stream.name())
                 .flatMap(each -> each.subscription(group.id()))
-                .map(SubscriptionDefinition::change)
+                .flatMap(each -> each.changes().reversed().stream().findFirst())
                 .filter(
                         change ->
                                 waited.compareTo(change.isSealed() ? COMPLETION_WAIT : SEAL_WAIT)
@@ -217,6 +235,16 @@ final class Redefinition {
 
     private List<String> warnings() {
         List<String> warnings = new ArrayList<>();
+        if (!TopicFilters.covers(wanted.filter(), present.filter())
+                && !wanted.filter().equals(group.filter())) {
+            warnings.add(
+                    "From now on, a message on %s is a job of this group only if it matches %s. To undo that: rotamq groups set %s --filter %s"
+                            .formatted(
+                                    present.filter(),
+                                    wanted.filter(),
+                                    name().argument(),
+                                    WorkerCommand.word(present.filter().toString())));
+        }
         if (!wanted.filter().equals(group.filter())) {
             warnings.add(
                     "Workers that were started with --group follow by themselves. Any other must subscribe to %s once the earlier jobs are finished"
@@ -228,7 +256,7 @@ final class Redefinition {
                             + " in stream "
                             + stream.name());
         }
-        if (stays && stream.subscriptions().size() == 1 && !service.isInFile(stream.name())) {
+        if (unread && !service.isInFile(stream.name())) {
             warnings.add(
                     "Stream %1$s goes on storing messages, although no group will read it. If nothing else needs it, delete it after the change: rotamq streams delete %1$s"
                             .formatted(stream.name()));

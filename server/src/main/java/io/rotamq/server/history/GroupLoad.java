@@ -112,7 +112,7 @@ public final class GroupLoad {
         for (StreamStatus stream : streams) {
             SubscriptionDefinition group = reserved.get(stream.definition().name());
             if (group != null) {
-                jobs.put(Name.of(group), stream.messages());
+                jobs.merge(Name.of(group), stream.messages(), Long::sum);
             }
         }
         return jobs;

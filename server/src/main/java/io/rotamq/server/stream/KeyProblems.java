@@ -3,6 +3,7 @@ package io.rotamq.server.stream;
 import io.rotamq.config.lint.Problem;
 import io.rotamq.core.choice.RoutingKeyText;
 import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.stream.change.RetiredStreams;
 import io.rotamq.core.stream.model.KeySample;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamStatus;
@@ -18,6 +19,9 @@ public final class KeyProblems {
     private KeyProblems() {}
 
     static List<Problem> of(StreamStatus stream) {
+        if (RetiredStreams.isRetired(stream.definition())) {
+            return List.of(); // its topics are a placeholder, and its key has been replaced
+        }
         return Stream.concat(missing(stream).stream(), constant(stream.definition()).stream())
                 .toList();
     }

@@ -1,16 +1,16 @@
 package io.rotamq.server.stream;
 
-import io.rotamq.core.stream.purge.LetterOrigin;
-import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.choice.RoutingKeyText;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.change.RetiredStreams;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition.FormerStream;
 import io.rotamq.core.stream.model.TopicFilters;
+import io.rotamq.core.stream.purge.LetterOrigin;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -69,10 +69,7 @@ final class PurgeScope {
 
     private void addIfRelated(StreamDefinition stream, SubscriptionDefinition group) {
         List<StreamDefinition> own = new ArrayList<>(List.of(stream));
-        SubscriptionDefinition.Change change = group.change();
-        if (change != null) {
-            catalog.find(change.stream()).ifPresent(own::add);
-        }
+        own.addAll(catalog.laterStreams(group));
         if (own.stream().anyMatch(each -> each.id() == id)
                 || group.formerStreams().stream().anyMatch(each -> each.id() == id)) {
             groups.add(group);

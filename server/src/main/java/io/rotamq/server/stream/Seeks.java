@@ -81,12 +81,12 @@ public record Seeks(Streams streams, StreamService service) {
     private List<String> beforeChanges(
             StreamDefinition stream, SubscriptionDefinition group, Position to) {
         List<String> warnings = new ArrayList<>();
-        for (FormerStream former : group.formerStreams()) {
+        for (FormerStream former : group.streamsBefore(stream.id())) {
             boolean reached =
                     to instanceof Position.Earliest
                             || (to instanceof Position.Time(long since)
                                     && since < former.sealedAt());
-            if (reached && former.id() != stream.id() && !former.lastJobs().isEmpty()) {
+            if (reached && !former.lastJobs().isEmpty()) {
                 String where =
                         former.in(streams.catalog()).isPresent()
                                 ? "rotamq streams find "

@@ -78,6 +78,43 @@ public final class StreamService {
                 .map(SubscriptionDefinition::group);
     }
 
+    /**
+     * The streams that hold the later jobs of a group, and nothing else; none unless it changes.
+     */
+    @Internal
+    public List<StreamStatus> laterJobs(SubscriptionFilter group) throws StreamException {
+        Catalog catalog = streams.catalog();
+        List<StreamDefinition> later =
+                catalog.serving(group)
+                        .flatMap(stream -> stream.subscription(group))
+                        .map(catalog::laterStreams)
+                        .orElse(List.of());
+        List<StreamStatus> all = new ArrayList<>();
+        for (StreamDefinition each : later) {
+            try {
+                all.add(status(each.name()));
+            } catch (StreamException e) {
+                // One that was corrected before it had a job is deleted at any moment.
+                if (streams.catalog().find(each.name()).isPresent()) {
+                    throw e;
+                }
+            }
+        }
+        return all;
+    }
+
+    /** Whether a stream must stay when its groups leave it, whatever its options. */
+    @Internal
+    public boolean outlastsChanges(String name) {
+        boolean shared =
+                streams.catalog()
+                        .find(name)
+                        .filter(each -> each.subscriptions().size() > 1)
+                        .isPresent();
+        return isInFile(name)
+                || (shared && !streams.allNodesHave(SubscriptionDefinition.Change.SEVERAL_LEVEL));
+    }
+
     /** Whether the configuration file declares the stream, so that it cannot be changed here. */
     public boolean isInFile(String name) {
         return file.find(name).isPresent();

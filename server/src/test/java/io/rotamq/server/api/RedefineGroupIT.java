@@ -71,7 +71,6 @@ class RedefineGroupIT {
                 .anyMatch(line -> line.matches("rotamq_share_group_changing.* 1(\\.0)?"))
                 .anyMatch(line -> line.matches("rotamq_share_group_backlog_messages.* 3(\\.0)?"));
         succeed("groups set @ --filter $share/@/@/+/kwh --partitions 4");
-        assertThat(refusal("groups set @ --partitions 2")).contains("has yet to finish");
         assertThat(refusal("groups delete @")).contains("unfinished jobs (3)");
 
         assertThat(drain()).containsExactly("1", "2", "3");
@@ -118,6 +117,84 @@ class RedefineGroupIT {
             assertThat(exported).doesNotContain("streams:");
             assertThat(drain()).containsExactly("{\"n\":1}", "{\"n\":2}");
         }
+    }
+
+    @Test
+    void aMistypedFilterIsUndoneByTheCommandThatItsWarningGives() throws IOException {
+        succeed("groups create @ @/# --key topic");
+        publish("a", "1");
+        String warning = succeed("groups set @ --filter typo/#").err();
+        String undo =
+                warning.replaceFirst("(?s).*To undo that: rotamq ", "")
+                        .lines()
+                        .findFirst()
+                        .orElseThrow();
+
+        assertThat(succeed(undo.replace("'", "")).out())
+                .contains("changing back to its present key");
+        publish("a", "2");
+        assertThat(drain()).containsExactly("1", "2");
+        assertThat(group().path("problems")).isEmpty();
+        assertThat(streams()).containsExactly(named("@-3"));
+    }
+
+    @Test
+    void aRunnerFollowsEachCorrectionThatHasJobs() throws IOException {
+        succeed("groups create @ @/a --key topic");
+        publish("a", "1");
+        succeed("groups set @ --filter @/#");
+        publish("b", "2");
+        succeed("groups set @ --filter @/a");
+        publish("a", "3");
+        publish("b", "no job");
+
+        assertThat(group().at("/change/later-jobs").asInt()).isEqualTo(2);
+        assertThat(refusal("groups delete @")).contains("unfinished jobs (3)");
+        assertThat(drain()).containsExactly("1", "2", "3");
+    }
+
+    @Test
+    void theTypeOfTheLaterJobsCanBeCorrectedAndFollowsAnUndoneKey() {
+        succeed("groups create @ @/#");
+        String key = group().at("/settings/key").asString();
+        publish("a", "1");
+        succeed("groups set @ --key json:id --affinity none");
+        succeed("groups set @ --key " + key);
+        assertThat(group().at("/change/type").asString()).isEqualTo("shared");
+
+        succeed("groups set @ --type failover");
+        assertThat(group().at("/change/type").asString()).isEqualTo("failover");
+        assertThat(streams()).containsExactly(name, named("@-3"));
+    }
+
+    @Test
+    void aStreamGoesWithItsChangingGroupOnceTheOtherGroupIsDeleted() throws IOException {
+        succeed("groups create @ @/# --key topic");
+        succeed("groups create other@ @/# --stream @");
+        publish("a", "1");
+        succeed("groups set @ --partitions 2");
+        succeed("groups delete other@ --discard");
+
+        assertThat(drain()).containsExactly("1");
+        assertThat(streams()).containsExactly(named("@-2"));
+    }
+
+    @Test
+    void aStreamThatOnlyKeepsFinishedJobsGetsNoWarningAndGoesWithTheGroup() {
+        succeed("groups create @ @/# --key topic-level:2 --keep 1h");
+        succeed("groups set @ --partitions 2 --wait");
+
+        assertThat(api.get(named("/streams/@")).path("problems")).isEmpty();
+        succeed("groups delete @");
+        assertThat(streams()).isEmpty();
+    }
+
+    /** Those that are named after this test's group. */
+    private List<String> streams() {
+        return api.get("/streams").path("streams").values().stream()
+                .map(each -> each.path("name").asString())
+                .filter(each -> each.matches(name + "(-.*)?"))
+                .toList();
     }
 
     @Test

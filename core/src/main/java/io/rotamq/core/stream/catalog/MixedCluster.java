@@ -54,6 +54,12 @@ public record MixedCluster(IntFunction<List<String>> nodesBelow) {
                     next,
                     "changing a group's key, filter or partitions needs");
         }
+        if (next.hasSeveralChanges() && (old == null || !old.hasSeveralChanges())) {
+            require(
+                    SubscriptionDefinition.Change.SEVERAL_LEVEL,
+                    next,
+                    "a second change before the end of the first needs");
+        }
         if (next.gate().isOn() && (old == null || !old.gate().equals(next.gate()))) {
             if (next.gate().sources().anyMatch(FieldSource::hasIndex)) {
                 require(JsonPath.INDEX_LEVEL, next, INDEX_NEEDS);

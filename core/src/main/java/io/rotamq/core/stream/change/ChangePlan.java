@@ -3,6 +3,7 @@ package io.rotamq.core.stream.change;
 import io.rotamq.core.stream.change.ChangeReport.Part;
 import io.rotamq.core.stream.failure.JobId;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.Departure;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -11,15 +12,20 @@ import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition.Change;
 import io.rotamq.core.stream.model.SubscriptionDefinition.FormerStream;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.mqtt.topic.TopicFilter;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * The three steps of a change, each as the next catalog: it begins, is sealed and is completed. Any
- * node may repeat the last two.
+ * node may repeat the last two. A group may have several changes, which take each step in their
+ * order.
  */
 public final class ChangePlan {
     private ChangePlan() {}
@@ -28,10 +34,11 @@ public final class ChangePlan {
      * Creates the stream for the group's later jobs. It has no limits yet, because no group could
      * count what they would remove.
      *
-     * @param declared whether the configuration file declares the group's stream, which then stays
+     * @param stays whether the group's stream must go on, as when the configuration file declares
+     *     it
      */
     static Catalog begin(
-            Catalog catalog, SubscriptionFilter name, NewDefinition wanted, boolean declared)
+            Catalog catalog, SubscriptionFilter name, NewDefinition wanted, boolean stays)
             throws StreamException {
         StreamDefinition stream =
                 catalog.serving(name)
@@ -44,40 +51,63 @@ public final class ChangePlan {
         if (group.change() == null ? wanted.storesLike(present) : wanted.equals(present)) {
             return catalog;
         }
-        checkReady(stream, group);
-        checkFree(catalog, group, new SubscriptionFilter(group.share(), wanted.filter()));
-        StreamDefinition next =
-                new StreamDefinition(
-                        0,
-                        nextName(catalog, stream, group),
-                        List.of(wanted.filter()),
-                        wanted.partitions(),
-                        wanted.key(),
-                        Retention.FOREVER,
-                        false,
-                        List.of(),
-                        stream.gate(),
-                        new SlotMap(
-                                Math.min(stream.slots().wanted(), wanted.partitions()), List.of()));
-        Change change =
-                new Change(
-                        next.name(),
-                        wanted.filter(),
-                        wanted.type(),
-                        !declared && isOwn(catalog, stream, name),
-                        List.of());
-        Catalog begun =
-                catalog.with(next)
-                        .with(stream.with(group.withChange(group.formerFilters(), change)));
-        checkCompletion(begun, group.id(), catalog);
+        List<Change> changes = new ArrayList<>(group.changes());
+        Catalog begun = catalog;
+        if (wanted.storesLike(present)) {
+            // No job of the last stream has been delivered, so its type can change in place.
+            Change last = changes.removeLast();
+            changes.add(
+                    new Change(
+                            last.stream(),
+                            last.filter(),
+                            wanted.type(),
+                            last.retires(),
+                            last.ends(),
+                            null));
+        } else {
+            checkFree(catalog, group, new SubscriptionFilter(group.share(), wanted.filter()));
+            StreamDefinition source = stream;
+            if (changes.isEmpty()) {
+                checkReady(stream);
+            } else {
+                source = catalog.get(changes.getLast().stream());
+                begun = begun.with(RetiredStreams.closed(source, Retention.FOREVER));
+            }
+            StreamDefinition next = nextStream(nextName(catalog, source, group), stream, wanted);
+            changes.add(
+                    new Change(
+                            next.name(),
+                            wanted.filter(),
+                            wanted.type(),
+                            !changes.isEmpty(),
+                            List.of(),
+                            null));
+            begun = begun.with(next);
+        }
+        SubscriptionDefinition changing =
+                group.withChange(group.formerFilters(), Change.of(changes)).withoutUnusedAffinity();
+        begun = begun.with(stream.with(changing));
+        begun = stays ? begun : retireIfLeft(begun, stream.name());
+        checkCompletion(begun, name, catalog);
         return begun;
     }
 
-    private static void checkReady(StreamDefinition stream, SubscriptionDefinition group)
-            throws StreamException {
-        if (group.change() != null) {
-            throw unfinished(group);
-        }
+    private static StreamDefinition nextStream(
+            String name, StreamDefinition old, NewDefinition wanted) {
+        return new StreamDefinition(
+                0,
+                name,
+                List.of(wanted.filter()),
+                wanted.partitions(),
+                wanted.key(),
+                Retention.FOREVER,
+                false,
+                List.of(),
+                old.gate(),
+                new SlotMap(Math.min(old.slots().wanted(), wanted.partitions()), List.of()));
+    }
+
+    private static void checkReady(StreamDefinition stream) throws StreamException {
         if (stream.gate().sequence() != null) {
             throw StreamException.conflict(
                     "stream %1$s has the option sequence, whose checkpoints cannot move to another stream. Remove it with rotamq streams update %1$s --sequence none, change the group, and then give the option to its new stream"
@@ -89,19 +119,12 @@ public final class ChangePlan {
         }
     }
 
-    private static StreamException unfinished(SubscriptionDefinition group) {
-        return StreamException.conflict(
-                group.group()
-                        + " has yet to finish the jobs from before its last change; see rotamq"
-                        + " groups show, and change it again after that");
-    }
-
     private static Optional<SubscriptionDefinition> unsealed(StreamDefinition stream) {
         return stream.leaving().filter(each -> !changeOf(each).isSealed());
     }
 
     /** A record can name only one subscription that skips it. */
-    private static StreamException busy(SubscriptionDefinition other, StreamDefinition stream) {
+    static StreamException busy(SubscriptionDefinition other, StreamDefinition stream) {
         return StreamException.conflict(
                 "%s is moving into or out of stream %s; try again in a moment"
                         .formatted(other.group(), stream.name()));
@@ -122,16 +145,36 @@ public final class ChangePlan {
         }
     }
 
+    /** Ends the capturing of a stream that will be deleted, once all its groups are leaving it. */
+    static Catalog retireIfLeft(Catalog catalog, String name) {
+        StreamDefinition stream = catalog.find(name).orElse(null);
+        if (stream == null
+                || stream.subscriptions().stream().anyMatch(each -> each.change() == null)
+                || !goesWithItsGroups(catalog, stream)) {
+            return catalog;
+        }
+        StreamDefinition retiring = stream;
+        for (SubscriptionDefinition group : stream.subscriptions()) {
+            Change old = changeOf(group);
+            Change next =
+                    new Change(
+                            old.stream(), old.filter(), old.type(), true, old.ends(), old.next());
+            retiring = retiring.with(group.withChange(group.formerFilters(), next));
+        }
+        return catalog.with(retiring);
+    }
+
     /** The rule by which a stream is deleted with its last group. */
-    private static boolean isOwn(
-            Catalog catalog, StreamDefinition stream, SubscriptionFilter group) {
-        if (stream.subscriptions().size() > 1
-                || !stream.retention().untilAcknowledged()
-                || stream.clientSubscriptions()) {
+    private static boolean goesWithItsGroups(Catalog catalog, StreamDefinition stream) {
+        if (!stream.retention().untilAcknowledged() || stream.clientSubscriptions()) {
             return false;
         }
+        StreamDefinition empty = stream;
+        for (SubscriptionDefinition group : stream.subscriptions()) {
+            empty = empty.without(group.group());
+        }
         try {
-            catalog.with(stream.without(group)).without(stream.name());
+            catalog.with(empty).without(stream.name());
             return true;
         } catch (StreamException holdsDeadLetters) {
             return false;
@@ -160,10 +203,18 @@ public final class ChangePlan {
                         .anyMatch(each -> each.share().equals(name));
     }
 
-    /** Nobody could be told if the last step were refused. */
-    private static void checkCompletion(Catalog catalog, long subscription, Catalog previous)
+    /** Nobody could be told if one of the last steps were refused. */
+    static void checkCompletion(Catalog catalog, SubscriptionFilter name, Catalog previous)
             throws StreamException {
-        complete(catalog, subscription).resolve(previous, () -> 0);
+        Catalog moved = catalog;
+        StreamDefinition stream = moved.serving(name).orElseThrow();
+        SubscriptionDefinition group = stream.subscription(name).orElseThrow();
+        while (group.change() != null) {
+            moved = move(moved, stream, group);
+            moved.resolve(previous, () -> 0);
+            stream = moved.get(changeOf(group).stream());
+            group = stream.subscriptions().getFirst();
+        }
     }
 
     /** The change could end in the middle of a replay, whose jobs would then overlap later ones. */
@@ -176,9 +227,24 @@ public final class ChangePlan {
         }
     }
 
-    /** Records where the earlier jobs end, unless another node has. */
-    static Catalog seal(Catalog catalog, long subscription, List<Part> parts, long now) {
-        List<Long> ends = parts.stream().map(Part::end).toList();
+    /**
+     * Records where the earlier jobs end, unless another node has, or the change before it has yet
+     * to be sealed.
+     */
+    static Catalog seal(Catalog catalog, long id, List<Part> parts, long now) {
+        for (Departure each : Departure.all(catalog)) {
+            List<Change> changes = each.group().changes();
+            if (each.id() == id
+                    && changes.stream().filter(Change::isSealed).count() == each.index()) {
+                return each.index() > 0 && parts.stream().allMatch(part -> part.end() == 0)
+                        ? skip(catalog, each)
+                        : seal(catalog, each, parts, now);
+            }
+        }
+        return catalog;
+    }
+
+    private static Catalog seal(Catalog catalog, Departure departure, List<Part> parts, long now) {
         List<String> lastJobs =
                 parts.stream()
                         .filter(each -> each.end() > 0)
@@ -187,53 +253,89 @@ public final class ChangePlan {
                                         new JobId(each.streamId(), each.index(), each.end() - 1)
                                                 .toString())
                         .toList();
+        SubscriptionDefinition group = departure.group();
+        SubscriptionDefinition leaving = group;
+        for (int i = 0; i < departure.index(); i++) {
+            leaving = leaving.afterFirstChange();
+        }
+        StreamDefinition source = departure.source();
+        FormerStream left =
+                new FormerStream(
+                        source.id(),
+                        source.name(),
+                        source.key(),
+                        departure.id(),
+                        leaving.filter(),
+                        leaving.type(),
+                        now,
+                        lastJobs);
+        List<Change> changes = new ArrayList<>(group.changes());
+        changes.set(
+                departure.index(),
+                departure.change().sealedAt(parts.stream().map(Part::end).toList()));
+        return replace(
+                catalog,
+                group.withChange(group.formerFilters(), Change.of(changes)).withFormerStream(left));
+    }
+
+    /**
+     * Deletes a stream that was corrected before it had a job. Its filter stays reserved, because
+     * workers may have subscribed with it.
+     */
+    private static Catalog skip(Catalog catalog, Departure departure) {
+        SubscriptionDefinition group = departure.group();
+        List<Change> changes = new ArrayList<>(group.changes());
+        Change out = changes.remove(departure.index());
+        Change in = changes.get(departure.index() - 1);
+        changes.set(
+                departure.index() - 1,
+                new Change(out.stream(), out.filter(), out.type(), in.retires(), in.ends(), null));
+        Set<TopicFilter> former = new LinkedHashSet<>(group.formerFilters());
+        former.add(in.filter());
+        former.remove(group.filter());
+        return replace(
+                without(catalog, in.stream()),
+                group.withChange(List.copyOf(former), Change.of(changes)));
+    }
+
+    private static Catalog replace(Catalog catalog, SubscriptionDefinition group) {
+        return catalog.with(catalog.serving(group.group()).orElseThrow().with(group));
+    }
+
+    /** Moves the group to its next stream, once it is known which of them have jobs. */
+    static Catalog complete(Catalog catalog, long subscription) throws StreamException {
         for (StreamDefinition stream : catalog.streams()) {
-            SubscriptionDefinition group = unsealed(stream).orElse(null);
-            if (group != null && group.id() == subscription) {
-                FormerStream left =
-                        new FormerStream(
-                                stream.id(),
-                                stream.name(),
-                                stream.key(),
-                                group.id(),
-                                group.filter(),
-                                group.type(),
-                                now,
-                                lastJobs);
-                Change sealed = changeOf(group).sealedAt(ends);
-                return catalog.with(
-                        stream.with(
-                                group.withChange(group.formerFilters(), sealed)
-                                        .withFormerStream(left)));
+            SubscriptionDefinition group = stream.subscription(subscription).orElse(null);
+            if (group != null && group.change() != null && group.changes().getLast().isSealed()) {
+                return move(catalog, stream, group);
             }
         }
         return catalog;
     }
 
-    /** Moves the group to its new stream, with the options that both have by now. */
-    static Catalog complete(Catalog catalog, long subscription) throws StreamException {
-        for (StreamDefinition stream : catalog.streams()) {
-            SubscriptionDefinition group = stream.subscription(subscription).orElse(null);
-            if (group != null && group.change() != null) {
-                StreamDefinition next = catalog.get(changeOf(group).stream());
-                Catalog moved =
-                        catalog.with(stream.without(group.group()))
-                                .with(
-                                        new StreamDefinition(
-                                                next.id(),
-                                                next.name(),
-                                                next.topics(),
-                                                next.partitions(),
-                                                next.key(),
-                                                stream.retention(),
-                                                false,
-                                                List.of(group.changed()),
-                                                stream.gate(),
-                                                next.slots()));
-                return changeOf(group).retires() ? retire(moved, stream) : moved;
-            }
-        }
-        return catalog;
+    /** The next stream gets the options that the group and its present stream have by now. */
+    private static Catalog move(
+            Catalog catalog, StreamDefinition stream, SubscriptionDefinition group)
+            throws StreamException {
+        Change change = changeOf(group);
+        StreamDefinition next = catalog.get(change.stream());
+        Catalog moved =
+                catalog.with(stream.without(group.group()))
+                        .with(
+                                new StreamDefinition(
+                                        next.id(),
+                                        next.name(),
+                                        List.of(change.filter()),
+                                        next.partitions(),
+                                        next.key(),
+                                        stream.retention(),
+                                        false,
+                                        List.of(group.afterFirstChange()),
+                                        stream.gate(),
+                                        next.slots()));
+        return change.retires() && stream.subscriptions().size() == 1
+                ? retire(moved, stream)
+                : moved;
     }
 
     private static Catalog retire(Catalog catalog, StreamDefinition old) {
@@ -248,84 +350,7 @@ public final class ChangePlan {
                 catalog.streams().stream().filter(each -> !each.name().equals(name)).toList());
     }
 
-    /**
-     * Carries changes and former filters over any other edit of the catalog, and refuses one that
-     * would disturb them. A changing group that is deleted takes its new stream along.
-     */
-    public static Catalog carry(Catalog edited, Catalog previous) throws StreamException {
-        Catalog next = edited;
-        for (StreamDefinition old : previous.streams()) {
-            for (SubscriptionDefinition group : old.subscriptions()) {
-                if (group.change() != null
-                        || !group.formerFilters().isEmpty()
-                        || !group.formerStreams().isEmpty()) {
-                    next = carry(next, previous, old, group);
-                }
-            }
-        }
-        return next;
-    }
-
-    private static Catalog carry(
-            Catalog edited, Catalog previous, StreamDefinition old, SubscriptionDefinition group)
-            throws StreamException {
-        StreamDefinition stream = edited.find(old.name()).orElse(null);
-        SubscriptionDefinition now =
-                stream == null ? null : stream.subscription(group.group()).orElse(null);
-        Change change = group.change();
-        if (stream == null || now == null) {
-            return change == null ? edited : without(edited, change.stream());
-        }
-        for (SubscriptionFilter name : group.otherNames()) {
-            if (edited.serving(name).isPresent()) {
-                throw StreamException.conflict(
-                        "%s is the same group as %s, whose filter was changed; change it again with rotamq groups set --filter, or choose another name"
-                                .formatted(name, group.group()));
-            }
-        }
-        if (now.equals(group) && change == null) {
-            return edited;
-        }
-        if (change != null && now.type() != group.type()) {
-            throw unfinished(group);
-        }
-        StreamDefinition kept = stream.with(now.withChangesOf(group));
-        Catalog next = edited.with(kept);
-        if (change != null) {
-            checkUndisturbed(next, previous, kept, group);
-        }
-        return next;
-    }
-
-    private static void checkUndisturbed(
-            Catalog next, Catalog previous, StreamDefinition stream, SubscriptionDefinition group)
-            throws StreamException {
-        Change change = changeOf(group);
-        StreamDefinition old = previous.get(stream.name());
-        StreamDefinition target = previous.get(change.stream());
-        if (next.find(target.name()).filter(target::equals).isEmpty()) {
-            throw StreamException.conflict(
-                    "stream %s collects the later jobs of %s, and cannot be changed or read by a group until that has finished the earlier ones. It will get the options of stream %s"
-                            .formatted(target.name(), group.group(), stream.name()));
-        }
-        boolean captures =
-                stream.subscriptions().size() > 1
-                        || stream.clientSubscriptions()
-                        || !stream.topics().equals(old.topics());
-        if ((change.retires() && captures) || stream.gate().sequence() != null) {
-            throw StreamException.conflict(
-                    "%s is leaving stream %s for stream %s; make this change there, once it has finished its earlier jobs"
-                            .formatted(group.group(), stream.name(), target.name()));
-        }
-        if (!change.isSealed() && stream.importing().isPresent()) {
-            throw busy(group, stream);
-        }
-        if (!stream.equals(old)) {
-            checkCompletion(next.resolve(previous, () -> 0), group.id(), previous);
-        }
-    }
-
-    private static Change changeOf(SubscriptionDefinition group) {
+    static Change changeOf(SubscriptionDefinition group) {
         return Objects.requireNonNull(group.change());
     }
 }

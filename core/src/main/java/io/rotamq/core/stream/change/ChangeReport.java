@@ -36,6 +36,19 @@ public record ChangeReport(boolean flushed, boolean sealed, List<Part> partition
         stream.partitions().forEach(each -> ends.put(each.partition(), each.end()));
         List<Part> parts = new ArrayList<>();
         boolean sealed = false;
+        if (subscription == stream.definition().id()) {
+            // The group does not read this stream yet.
+            stream.partitions()
+                    .forEach(
+                            each ->
+                                    parts.add(
+                                            new Part(
+                                                    each.partition(),
+                                                    each.end(),
+                                                    source.streamId(
+                                                            each.partition(), each.end() - 1),
+                                                    false)));
+        }
         for (SubscriptionStatus group : stream.subscriptions()) {
             SubscriptionDefinition.Change change = group.definition().change();
             if (group.definition().id() == subscription && change != null) {

@@ -6,6 +6,7 @@ import io.rotamq.core.stream.change.ChangeNodes.Answers;
 import io.rotamq.core.stream.change.ChangeReport.Part;
 import io.rotamq.core.stream.conversion.ImportGate;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.Departure;
 import io.rotamq.core.stream.model.StreamException;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>When the saved cursors have reached those ends, the group moves to the new stream.
  * </ol>
  *
- * Begun on any thread; then owned by the old stream's shard.
+ * A change that is made while another waits takes the first two steps at once, in the stream of
+ * that one, and the third when the group has got there.
+ *
+ * <p>Begun on any thread; then owned by the old stream's shard.
  */
 final class GroupChange {
     private static final long MIN_POLL_MILLIS = 5;
@@ -39,11 +43,14 @@ final class GroupChange {
     private final SourceStream stream;
     private final @Nullable ChangeNodes nodes;
     private final EventLoop loop;
-    private final long subscription;
+    private final long id;
+    private final long group;
+    private final String target;
     private final int partitions;
 
     private volatile boolean sealed;
     private volatile boolean closed;
+    private volatile boolean targetLeft;
     private volatile List<String> awaited = List.of();
     private @Nullable Hold hold;
     private boolean flushed;
@@ -60,15 +67,16 @@ final class GroupChange {
             RunningChanges.CatalogWriter catalog,
             SourceStream stream,
             @Nullable ChangeNodes nodes,
-            long subscription,
-            int partitions) {
+            Departure departure) {
         this.host = host;
         this.catalog = catalog;
         this.stream = stream;
         this.nodes = nodes;
         this.loop = stream.loop();
-        this.subscription = subscription;
-        this.partitions = partitions;
+        this.id = departure.id();
+        this.target = departure.change().stream();
+        this.group = departure.group().id();
+        this.partitions = departure.source().partitions();
     }
 
     /**
@@ -96,6 +104,9 @@ final class GroupChange {
         if (!flushed && !closed) {
             loop.schedule(loop.now() + MIN_POLL_MILLIS, () -> awaitFlush(barrier, guard));
         } else if (guard != null) {
+            if (!flushed) {
+                guard.abandonRecords();
+            }
             guard.flushed();
         }
     }
@@ -104,6 +115,15 @@ final class GroupChange {
     void seal() {
         sealed = true;
         loop.execute(this::release);
+    }
+
+    /**
+     * The jobs of a stream have got their end, so none that is held back may follow. Any thread.
+     */
+    void ended(String name) {
+        if (name.equals(target)) {
+            targetLeft = true;
+        }
     }
 
     /** The change has ended, or the group has been deleted. Any thread. */
@@ -116,8 +136,13 @@ final class GroupChange {
         Hold held = hold;
         hold = null;
         if (held != null) {
-            held.loop().execute(held.gate()::open);
+            held.loop().execute(targetLeft ? held.gate()::abandon : held.gate()::open);
         }
+    }
+
+    /** The identifier of the group's present subscription. */
+    long group() {
+        return group;
     }
 
     /** The nodes that the latest round of questions has missed. Any thread. */
@@ -131,7 +156,7 @@ final class GroupChange {
      */
     void report(boolean save, Callback<ChangeReport> then) {
         if (save && !sealed) {
-            stream.fence(subscription, then.after(_ -> measure(true, then)));
+            stream.fence(id, then.after(_ -> measure(true, then)));
         } else {
             measure(save, then);
         }
@@ -142,8 +167,7 @@ final class GroupChange {
         stream.status(
                 then.after(
                         status -> {
-                            ChangeReport report =
-                                    ChangeReport.of(wasFlushed, stream, status, subscription);
+                            ChangeReport report = ChangeReport.of(wasFlushed, stream, status, id);
                             if (save) {
                                 save(report, then);
                             } else {
@@ -198,7 +222,7 @@ final class GroupChange {
 
     private void ask(boolean save, Consumer<Answers> then) {
         if (nodes != null) {
-            nodes.ask(subscription, save, then);
+            nodes.ask(id, save, then);
         } else {
             report(
                     save,
@@ -240,8 +264,8 @@ final class GroupChange {
             catalog.change(
                     current ->
                             completing
-                                    ? ChangePlan.complete(current, subscription)
-                                    : ChangePlan.seal(current, subscription, ends, now),
+                                    ? ChangePlan.complete(current, id)
+                                    : ChangePlan.seal(current, id, ends, now),
                     Callback.of(_ -> loop.execute(this::pollLater), _ -> loop.execute(retry)));
         } catch (StreamException e) {
             retry.run();

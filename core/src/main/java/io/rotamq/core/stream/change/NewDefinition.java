@@ -12,12 +12,12 @@ import io.rotamq.mqtt.topic.TopicFilter;
 public record NewDefinition(
         TopicFilter filter, RoutingKey key, int partitions, SubscriptionType type) {
 
-    /** What the group has, or will have once its change has ended. */
+    /** What the group has, or will have once its changes have ended. */
     public static NewDefinition of(
             Catalog catalog, StreamDefinition stream, SubscriptionDefinition group)
             throws StreamException {
-        SubscriptionDefinition.Change change = group.change();
-        StreamDefinition last = change == null ? stream : catalog.get(change.stream());
+        StreamDefinition last =
+                group.change() == null ? stream : catalog.get(group.changes().getLast().stream());
         SubscriptionDefinition next = group.changed();
         return new NewDefinition(next.filter(), last.key(), last.partitions(), next.type());
     }

@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The streams that store nothing more since their only group has left. One stays while its kept
+ * The streams that store nothing more since their last group has left. One stays while its kept
  * jobs can be searched or its ids recognise repeats, and is then deleted. Any thread.
  */
 @Internal
@@ -44,19 +44,25 @@ public final class RetiredStreams {
         Retention limits = old.retention();
         long keep = Math.max(1, old.keep()); // an age of 0 would be no limit
         long age = limits.maxAge() == 0 ? keep : Math.min(limits.maxAge(), keep);
+        return closed(old, new Retention(age, limits.maxBytes(), limits.maxMessages(), false));
+    }
+
+    /** A stream that keeps what it has, but captures nothing and has no group. */
+    static StreamDefinition closed(StreamDefinition old, Retention retention) {
         return new StreamDefinition(
                 old.id(),
                 old.name(),
                 unusedTopics(old),
                 old.partitions(),
                 old.key(),
-                new Retention(age, limits.maxBytes(), limits.maxMessages(), false),
+                retention,
                 false,
                 List.of(),
                 old.gate(),
                 old.slots());
     }
 
+    /** Also true of a stream whose jobs wait between two changes. */
     public static boolean isRetired(StreamDefinition stream) {
         return stream.subscriptions().isEmpty() && stream.topics().equals(unusedTopics(stream));
     }

@@ -7,10 +7,12 @@ import io.rotamq.core.stream.conversion.ImportGate;
 import io.rotamq.core.stream.conversion.TargetStream;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.Departure;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition.Change;
+import io.rotamq.core.stream.model.SubscriptionDefinition.FormerStream;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,20 +67,18 @@ public final class RunningChanges {
      * Gives a group a new definition, unless it has that or is about to. The callback follows once
      * publishes are its jobs under that definition, on every node.
      *
-     * @param declared whether the configuration file declares the group's stream
+     * @param stays whether the group's stream must go on, as when the configuration file declares
+     *     it
      */
     public void begin(
-            SubscriptionFilter group,
-            NewDefinition wanted,
-            boolean declared,
-            Callback<Catalog> then)
+            SubscriptionFilter group, NewDefinition wanted, boolean stays, Callback<Catalog> then)
             throws StreamException {
-        catalog.change(current -> plan(current, group, wanted, declared), then);
+        catalog.change(current -> plan(current, group, wanted, stays), then);
     }
 
     /** The catalog that {@link #begin} would make, without identifiers; refuses the same. */
     public Catalog plan(
-            Catalog current, SubscriptionFilter group, NewDefinition wanted, boolean declared)
+            Catalog current, SubscriptionFilter group, NewDefinition wanted, boolean stays)
             throws StreamException {
         SubscriptionFilter name = new SubscriptionFilter(group.shareName(), wanted.filter());
         if (host.routes().group(name) != null && !host.routes().sources().feeds(name.toString())) {
@@ -86,7 +86,14 @@ public final class RunningChanges {
                     "filter: %1$s is a plain group now, whose workers run these jobs too. Stop them, remove what is left with rotamq groups delete '%1$s', and start them again after this change"
                             .formatted(name));
         }
-        return ChangePlan.begin(current, group, wanted, declared);
+        return ChangePlan.begin(current, group, wanted, stays);
+    }
+
+    /**
+     * Call it when a group has been deleted: the stream then goes with the others, if all leave.
+     */
+    public void retireIfLeft(String stream, Callback<Catalog> then) throws StreamException {
+        catalog.change(current -> ChangePlan.retireIfLeft(current, stream), then);
     }
 
     /** What a worker with a former filter is told. */
@@ -105,10 +112,13 @@ public final class RunningChanges {
         return currentNames;
     }
 
-    /** The nodes that a change is waiting for. */
+    /** The nodes that the changes of a group are waiting for. */
     public List<String> awaited(SubscriptionDefinition group) {
-        GroupChange change = running.get(group.id());
-        return change == null ? List.of() : change.awaited();
+        return running.values().stream()
+                .filter(each -> each.group() == group.id())
+                .flatMap(each -> each.awaited().stream())
+                .distinct()
+                .toList();
     }
 
     /** This node's report for another. Called and answered on the shard of the group's stream. */
@@ -129,19 +139,26 @@ public final class RunningChanges {
     public Runnable prepare(
             Catalog before, Catalog after, Function<StreamDefinition, Local> streams) {
         List<Runnable> then = new ArrayList<>();
-        Set<Long> changing = new HashSet<>();
-        for (StreamDefinition stream : after.streams()) {
-            for (SubscriptionDefinition group : stream.subscriptions()) {
-                if (group.change() != null) {
-                    changing.add(group.id());
-                    then.add(
-                            follow(
-                                    stream,
-                                    group,
-                                    before.find(stream.name()).isPresent(),
-                                    after,
-                                    streams));
+        for (FormerStream left : after.formerStreams()) {
+            if (isNews(left, before)) {
+                running.values().forEach(each -> each.ended(left.name()));
+                if (!running.containsKey(left.subscription())) {
+                    left.in(after)
+                            .map(streams)
+                            .ifPresent(each -> then.add(() -> abandonRecords(each)));
                 }
+            }
+        }
+        Set<Long> changing = new HashSet<>();
+        for (Departure each : Departure.all(after)) {
+            if (each.index() == 0 || !each.change().isSealed()) {
+                changing.add(each.id());
+                then.add(
+                        follow(
+                                each,
+                                before.find(each.source().name()).isPresent(),
+                                after,
+                                streams));
             }
         }
         for (long ended : List.copyOf(running.keySet())) {
@@ -150,48 +167,38 @@ public final class RunningChanges {
             }
         }
         before.streams()
-                .forEach(
-                        old ->
-                                after.missing(old)
-                                        .forEach(
-                                                each -> then.add(left(old, each, after, streams))));
+                .forEach(old -> after.missing(old).forEach(each -> then.add(left(each, after))));
         then.add(reserve(after));
         then.add(() -> retired.follow(after, host.loop(0)));
         return () -> then.forEach(Runnable::run);
+    }
+
+    /** Whether this node had the stream, and did not know where the group's jobs end in it. */
+    private static boolean isNews(FormerStream left, Catalog before) {
+        return left.in(before).isPresent() && !before.formerStreams().contains(left);
     }
 
     /**
      * @param published false if this node is starting, and so has no earlier jobs on their way
      */
     private Runnable follow(
-            StreamDefinition stream,
-            SubscriptionDefinition group,
+            Departure departure,
             boolean published,
             Catalog after,
             Function<StreamDefinition, Local> streams) {
-        Change change = Objects.requireNonNull(group.change());
-        GroupChange known = running.get(group.id());
+        Change change = departure.change();
+        SubscriptionDefinition group = departure.group();
+        GroupChange known = running.get(departure.id());
         if (known != null) {
             return change.isSealed() ? known::seal : () -> {};
         }
-        Local local = streams.apply(stream);
+        Local local = streams.apply(departure.source());
         GroupChange added =
-                new GroupChange(
-                        host,
-                        catalog,
-                        local.source(),
-                        local.nodes(),
-                        group.id(),
-                        stream.partitions());
-        running.put(group.id(), added);
+                new GroupChange(host, catalog, local.source(), local.nodes(), departure);
+        running.put(departure.id(), added);
         if (change.isSealed()) {
             added.seal();
-            return () -> {
-                if (published) {
-                    abandonRecords(local);
-                }
-                added.start(null, null);
-            };
+            return () -> added.start(null, null);
         }
         TargetStream target = streams.apply(after.find(change.stream()).orElseThrow()).capture();
         GroupChange.Hold hold =
@@ -204,11 +211,7 @@ public final class RunningChanges {
     }
 
     /** A subscription has ended; if that completes a change, the group has another by now. */
-    private Runnable left(
-            StreamDefinition old,
-            SubscriptionDefinition group,
-            Catalog after,
-            Function<StreamDefinition, Local> streams) {
+    private Runnable left(SubscriptionDefinition group, Catalog after) {
         SubscriptionFilter name = group.group();
         if (!continues(after, name)) {
             return () -> {};
@@ -218,9 +221,15 @@ public final class RunningChanges {
                         .flatMap(stream -> stream.subscription(name))
                         .filter(next -> next.type() != group.type())
                         .isPresent();
+        boolean returns = after.reserving(name).filter(next -> isComing(name, next)).isPresent();
         return () -> {
-            if (group.change() == null) {
-                after.find(old.name()).map(streams).ifPresent(RunningChanges::abandonRecords);
+            // They may wait under this filter, but those that follow the group must look it up.
+            if (returns) {
+                GroupBinding.expel(
+                        host,
+                        name,
+                        _ -> true,
+                        "the group's filter has changed for a while; subscribe again");
             }
             // A runner chooses how to order jobs and keep checkpoints when it subscribes.
             if (retyped) {
@@ -231,6 +240,10 @@ public final class RunningChanges {
                         "the group's type has changed; subscribe again");
             }
         };
+    }
+
+    private static boolean isComing(SubscriptionFilter name, SubscriptionDefinition group) {
+        return group.changes().stream().anyMatch(each -> each.filter().equals(name.filter()));
     }
 
     /** The others have gone on without this node, and the group would not read its records. */
@@ -247,7 +260,7 @@ public final class RunningChanges {
         for (StreamDefinition stream : after.streams()) {
             for (SubscriptionDefinition group : stream.subscriptions()) {
                 for (SubscriptionFilter name : group.otherNames()) {
-                    boolean coming = name.equals(group.changed().group());
+                    boolean coming = isComing(name, group);
                     next.put(
                             name,
                             new ReservedFilter(host, name, coming ? null : redirection(group)));

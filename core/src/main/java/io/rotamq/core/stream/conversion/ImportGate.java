@@ -58,6 +58,12 @@ public final class ImportGate {
         }
     }
 
+    /** Opens, but refuses what is held, because the group would not read it any more. */
+    public void abandon() {
+        refusing = true;
+        open();
+    }
+
     public void open() {
         tick();
         open = true;

@@ -5,11 +5,11 @@ import io.rotamq.core.stream.failure.JobId;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.Departure;
 import io.rotamq.core.stream.model.GateOptions.Deduplicate;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition.FormerStream;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -41,7 +41,7 @@ final class EarlierIds {
     private final GateContext context;
     private final Partition partition;
 
-    /** The leaving subscriptions whose ends may have been read, although no seal is known here. */
+    /** The departures whose ends may have been read, although no seal is known here. */
     private final Set<Long> fenced = new HashSet<>();
 
     /** The catalog from which the following fields were derived. */
@@ -63,11 +63,9 @@ final class EarlierIds {
         this.context = context;
         this.partition = partition;
         // The previous leader may have reported its end.
-        context.router
-                .catalog()
-                .find(context.stream)
-                .flatMap(StreamDefinition::leaving)
-                .ifPresent(group -> fence(group.id()));
+        Departure.all(context.router.catalog()).stream()
+                .filter(each -> each.source().name().equals(context.stream))
+                .forEach(each -> fence(each.id()));
     }
 
     void fence(long subscription) {
@@ -220,21 +218,20 @@ final class EarlierIds {
             return catalog;
         }
         sources.clear();
-        own.subscriptions().forEach(each -> sources.addAll(each.formerStreams()));
-        SubscriptionDefinition coming = catalog.reservedStreams().get(own.name());
-        if (coming != null) {
-            sources.addAll(coming.formerStreams());
-            awaitsSeal = isUnsealed(coming);
+        own.subscriptions().forEach(each -> sources.addAll(each.streamsBefore(own.id())));
+        Set<Long> unsealed = new HashSet<>();
+        for (Departure each : Departure.all(catalog)) {
+            boolean sealed = each.change().isSealed();
+            if (each.change().stream().equals(own.name())) {
+                sources.addAll(each.group().streamsBefore(own.id()));
+                awaitsSeal = !sealed;
+            } else if (!sealed) {
+                unsealed.add(each.id());
+            }
         }
-        sources.removeIf(each -> each.id() == own.id());
         departures =
                 catalog.formerStreams().stream().filter(each -> each.id() == own.id()).toList();
-        fenced.removeIf(each -> own.subscription(each).filter(EarlierIds::isUnsealed).isEmpty());
+        fenced.retainAll(unsealed);
         return catalog;
-    }
-
-    private static boolean isUnsealed(SubscriptionDefinition group) {
-        SubscriptionDefinition.Change change = group.change();
-        return change != null && !change.isSealed();
     }
 }

@@ -90,13 +90,16 @@ public final class Catalog {
         Map<String, SubscriptionDefinition> reserved = new TreeMap<>();
         for (StreamDefinition stream : streams.values()) {
             for (SubscriptionDefinition each : stream.subscriptions()) {
-                SubscriptionDefinition.Change change = each.change();
-                if (change != null) {
-                    reserved.put(change.stream(), each);
-                }
+                each.changes().forEach(change -> reserved.put(change.stream(), each));
             }
         }
         return reserved;
+    }
+
+    /** The streams that hold a group's later jobs, in their order; none unless it is changing. */
+    @Internal
+    public List<StreamDefinition> laterStreams(SubscriptionDefinition group) {
+        return group.changes().stream().flatMap(each -> find(each.stream()).stream()).toList();
     }
 
     /** Those of all groups. */

@@ -214,12 +214,19 @@ public record StreamDefinition(
                                 each -> Objects.requireNonNull(each.change()).isSealed()));
     }
 
-    /** Whether it only holds the earlier jobs of its group, which has changed. */
+    /** Whether it only holds the earlier jobs of its groups, which have all changed. */
     @Internal
     public boolean isRetiring() {
         return subscriptions.stream()
                 .map(SubscriptionDefinition::change)
                 .anyMatch(change -> change != null && change.retires());
+    }
+
+    /** Whether its changes need {@link SubscriptionDefinition.Change#SEVERAL_LEVEL}. */
+    @Internal
+    public boolean hasSeveralChanges() {
+        return (isRetiring() && subscriptions.size() > 1)
+                || subscriptions.stream().anyMatch(each -> each.changes().size() > 1);
     }
 
     /** The subscription that is importing a backlog; there is at most one. */

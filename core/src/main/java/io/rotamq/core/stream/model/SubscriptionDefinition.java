@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param options those {@linkplain GroupOption#OF_SUBSCRIPTIONS of subscriptions}; the others have
  *     their defaults
  * @param formerFilters those that it had before; its share name stays reserved with them
- * @param formerStreams those that it has left, oldest first; the present one from the seal of a
- *     change on
+ * @param formerStreams those that it has left, oldest first; the present one and later ones from
+ *     the seal of the change that leaves them
  * @param change null unless it is getting a new key, filter or number of partitions
  */
 public record SubscriptionDefinition(
@@ -51,6 +51,7 @@ public record SubscriptionDefinition(
      * @param stream stores its later jobs, and has the new key and partitions
      * @param retires whether the group's present stream captures nothing more, and goes with it
      * @param ends by partition, the offset after the earlier jobs; empty until all are stored
+     * @param next the change that was made while this one waited; it leaves {@code stream}
      */
     @Internal
     public record Change(
@@ -58,12 +59,32 @@ public record SubscriptionDefinition(
             TopicFilter filter,
             SubscriptionType type,
             boolean retires,
-            List<Long> ends) {
+            List<Long> ends,
+            @Nullable Change next) {
         /** What every node of a cluster needs. */
         public static final int FEATURE_LEVEL = 4;
 
+        /** The same for a {@code next} change, and for several groups in a retiring stream. */
+        public static final int SEVERAL_LEVEL = 5;
+
         public Change {
             ends = List.copyOf(ends);
+        }
+
+        /** Links changes in their order; null if there are none. */
+        public static @Nullable Change of(List<Change> all) {
+            Change first = null;
+            for (Change each : all.reversed()) {
+                first =
+                        new Change(
+                                each.stream,
+                                each.filter,
+                                each.type,
+                                each.retires,
+                                each.ends,
+                                first);
+            }
+            return first;
         }
 
         public boolean isSealed() {
@@ -71,7 +92,7 @@ public record SubscriptionDefinition(
         }
 
         public Change sealedAt(List<Long> offsets) {
-            return new Change(stream, filter, type, retires, offsets);
+            return new Change(stream, filter, type, retires, offsets, next);
         }
     }
 
@@ -167,10 +188,12 @@ public record SubscriptionDefinition(
         return type == SubscriptionType.KEY_SHARED && get(GroupOption.AFFINITY) == KeyAffinity.NONE;
     }
 
-    /** After a change of its type: only {@code key_shared} has an affinity. */
+    /** After a change of its type: only {@code key_shared} has an affinity, now or later. */
     @Internal
     public SubscriptionDefinition withoutUnusedAffinity() {
         return type == SubscriptionType.KEY_SHARED
+                        || (change != null
+                                && changes().getLast().type() == SubscriptionType.KEY_SHARED)
                 ? this
                 : withOptions(options.with(GroupOption.AFFINITY, KeyAffinity.HASH));
     }
@@ -284,9 +307,34 @@ public record SubscriptionDefinition(
                 old.change);
     }
 
-    /** What it will be after its change; itself if it has none. */
+    /** The changes that wait, oldest first. New jobs go to the stream of the last. */
+    @Internal
+    public List<Change> changes() {
+        List<Change> all = new ArrayList<>();
+        for (Change each = change; each != null; each = each.next()) {
+            all.add(each);
+        }
+        return all;
+    }
+
+    /** The former streams whose jobs come before those in one of its streams. */
+    @Internal
+    public List<FormerStream> streamsBefore(long stream) {
+        return formerStreams.stream().takeWhile(each -> each.id() != stream).toList();
+    }
+
+    /** What it will be after all its changes; itself if it has none. */
     @Internal
     public SubscriptionDefinition changed() {
+        SubscriptionDefinition last = this;
+        while (last.change != null) {
+            last = last.afterFirstChange();
+        }
+        return last;
+    }
+
+    @Internal
+    public SubscriptionDefinition afterFirstChange() {
         if (change == null) {
             return this;
         }
@@ -304,17 +352,16 @@ public record SubscriptionDefinition(
                         Backlog.NONE,
                         former,
                         formerStreams,
-                        null)
+                        change.next())
                 .withoutUnusedAffinity();
     }
 
-    /** Its share name with its former filters, and with the coming one. */
+    /** Its share name with its former filters, and with the coming ones. */
     @Internal
     public List<SubscriptionFilter> otherNames() {
         Set<TopicFilter> others = new LinkedHashSet<>(formerFilters);
-        if (change != null && !change.filter().equals(filter)) {
-            others.add(change.filter());
-        }
+        changes().forEach(each -> others.add(each.filter()));
+        others.remove(filter);
         return others.stream().map(each -> new SubscriptionFilter(share, each)).toList();
     }
 

@@ -35,8 +35,7 @@ public final class ChangeProperties {
     public ChangeProperties(SubscriptionDefinition group, long streamId) {
         this.share = group.share();
         this.streamId = streamId;
-        this.formerStreams =
-                group.formerStreams().stream().filter(each -> each.id() != streamId).toList();
+        this.formerStreams = group.streamsBefore(streamId);
     }
 
     /** The ends of the former streams go only with the first job of each consumer. */

@@ -2,7 +2,7 @@ package io.rotamq.server.stream.lifecycle;
 
 import io.rotamq.config.lint.Problem;
 import io.rotamq.config.settings.StreamOptions;
-import io.rotamq.core.stream.change.ChangePlan;
+import io.rotamq.core.stream.change.OtherEdits;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -51,7 +51,7 @@ public record ConfiguredStreams(Catalog catalog, List<Problem> problems) {
 
     private static Optional<String> refusal(Catalog next, Catalog present) {
         try {
-            ChangePlan.carry(next, present).resolve(present, () -> 0);
+            OtherEdits.carry(next, present).resolve(present, () -> 0);
             return Optional.empty();
         } catch (StreamException e) {
             return Optional.of(e.getMessage());
