@@ -2,9 +2,6 @@
 {{- $apply := .Values.apply | default dict }}
 {{- if $apply.file }}
 {{- $name := .Release.Name }}
-{{- if and $apply.discard (not $apply.prune) }}
-{{- fail "apply.discard goes with apply.prune" }}
-{{- end }}
 apiVersion: v1
 kind: ConfigMap
 metadata:

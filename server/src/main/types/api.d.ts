@@ -343,6 +343,8 @@ declare namespace Api {
   }
 
   interface Stream {
+    /** Only in the answer to an update. */
+    losses?: { text: string }[];
     name: string;
     topics: string[];
     partitions: number;

@@ -41,6 +41,9 @@ paths:
     patch:
       operationId: updateStream
       summary: Change the named options of a stream; its name, partitions and key are fixed
+      description: >-
+        The answer has losses if lower limits remove unfinished jobs. With "dry-run": true in the body, the request is only checked, and the
+        answer shows the stream as it is.
       x-body: {$ref: "#/components/schemas/StreamOptions"}
       x-answer: {$ref: "#/components/schemas/Stream"}
     delete:
@@ -234,6 +237,14 @@ components:
         fixed: {type: boolean, description: Only a new stream can be given it.}
         required: {type: boolean}
         needs: {type: string, description: The option without which it has no effect.}
+    RetentionLoss:
+      type: object
+      required: [count, exact, text]
+      properties:
+        group: {type: [string, "null"], description: "Null for dead letters, and for jobs that wait for the stream's first group."}
+        count: {type: integer, description: -1 if they cannot be counted now.}
+        exact: {type: boolean}
+        text: {type: string}
     Stream:
       allOf: [{$ref: "#/components/schemas/StreamOptions"}]
       type: object
@@ -242,6 +253,8 @@ components:
         messages: {type: integer}
         bytes: {type: integer}
         offsets: {type: array, items: {$ref: "#/components/schemas/PartitionOffsets"}}
+        losses: {type: array, items: {$ref: "#/components/schemas/RetentionLoss"}, description: Only in the answer to an update.}
+        warnings: {type: array, items: {type: string}}
         slots-in-use: {type: integer, description: "The slots that hold some of it now. Only in a cluster, as is moves."}
         moves: {type: array, items: {$ref: "#/components/schemas/PartitionMove"}}
         gate:

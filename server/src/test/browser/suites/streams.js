@@ -242,6 +242,22 @@ test("creates, edits and deletes a stream, and keeps the input after a refusal",
   assert.equal((await api("GET", "/streams?search=audit")).total, 0);
 });
 
+test("a lower limit says how many unfinished jobs it gives up before it is saved", async (t) => {
+  await api("POST", "/groups", { share: "lowered", filter: "lowered/#" });
+  const device = await connect(t, "lowering");
+  for (let i = 0; i < 5; i++) await device.publishAsync(`lowered/${i}`, "", { qos: 1 });
+  await open("stream", { stream: "lowered" });
+  await button("Edit options").click();
+  await field("Maximum messages").fill("2");
+  const dialog = page.getByRole("dialog");
+  await button("Save", dialog).click();
+  await see("This gives up 3 unfinished jobs of group lowered", dialog);
+  assert.equal((await api("GET", "/streams/lowered")).retention["max-messages"], 0);
+  await button("Save", dialog).click();
+  await eventually(async () => (await api("GET", "/streams/lowered")).messages, 2);
+  await api("DELETE", "/streams/lowered");
+});
+
 test("a search stops at its bound, shows its progress, and continues", async (t) => {
   await api("POST", "/streams", { name: "meters", topics: ["meters/#"], partitions: 3, key: "topic" });
   const meter = await connect(t, "meters");

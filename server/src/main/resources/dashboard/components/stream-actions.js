@@ -40,15 +40,26 @@ export function createStreamButton() {
 export function editStreamButton(stream, page) {
   const options = streamOptions(({ fixed }) => !fixed);
   const before = { ...defaultValues(options), ...flatten(stream) };
+  let announced = "";
   return actionButton({
     label: "Edit options",
     confirm: "Save",
     refusal: stream["declared-in-file"] && DECLARED_IN_FILE,
-    question: () => "A shorter retention removes stored messages, also unacknowledged ones.",
+    question() {
+      announced = "";
+      return "A shorter retention removes stored messages, also unacknowledged ones.";
+    },
     fields: () => optionFields(options, before),
     async run(values) {
       const body = changedOptions(options, before, values);
       if (!Object.keys(body).length) return "Nothing has changed.";
+      if (announced !== JSON.stringify(body)) {
+        /** @type {Api.Stream} */
+        const { losses } = await request("PATCH", streamPath(stream.name), { body: { ...body, "dry-run": true } });
+        announced = JSON.stringify(body);
+        if (losses)
+          throw new Error(`This gives up ${losses.map(({ text }) => text).join(", and ")}. Save again to go ahead.`);
+      }
       await change("PATCH", streamPath(stream.name), { body });
       page.refresh();
       return "Saved and in force.";

@@ -1,5 +1,6 @@
 package io.rotamq.api;
 
+import java.util.LinkedHashMap;
 import java.util.Map;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadFeature;
@@ -46,7 +47,15 @@ public final class ApiJson {
                 : problem + " at line " + at.getLineNr() + ", column " + at.getColumnNr();
     }
 
-    static void flatten(String prefix, JsonNode object, boolean patch, Map<String, String> into)
+    /** As {@link ApiRequest#flatBody}. */
+    public static Map<String, String> flat(JsonNode object, boolean patch) throws ApiException {
+        Map<String, String> flat = new LinkedHashMap<>();
+        flatten("", object, patch, flat);
+        return flat;
+    }
+
+    private static void flatten(
+            String prefix, JsonNode object, boolean patch, Map<String, String> into)
             throws ApiException {
         for (Map.Entry<String, JsonNode> each : object.properties()) {
             String key = prefix + each.getKey();

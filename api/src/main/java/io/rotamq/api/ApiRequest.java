@@ -176,9 +176,7 @@ public final class ApiRequest {
      * is refused as ambiguous.
      */
     public Map<String, String> flatBody() throws ApiException, IOException {
-        Map<String, String> flat = new LinkedHashMap<>();
-        ApiJson.flatten("", body(), route.method().equals("PATCH"), flat);
-        return flat;
+        return ApiJson.flat(body(), route.method().equals("PATCH"));
     }
 
     /**

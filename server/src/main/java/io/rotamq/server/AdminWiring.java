@@ -1,6 +1,5 @@
 package io.rotamq.server;
 
-import io.rotamq.server.stream.PurgeRoutes;
 import io.rotamq.api.ApiModule;
 import io.rotamq.api.MetricsSource;
 import io.rotamq.api.Nodes;
@@ -27,6 +26,7 @@ import io.rotamq.server.delayed.DelayedRoutes;
 import io.rotamq.server.doctor.DoctorRoutes;
 import io.rotamq.server.drain.DrainRoutes;
 import io.rotamq.server.drain.NodeDrain;
+import io.rotamq.server.dryrun.DryRunRoutes;
 import io.rotamq.server.explain.ExplainRoutes;
 import io.rotamq.server.explain.TraceRoutes;
 import io.rotamq.server.folder.FolderMetrics;
@@ -53,6 +53,7 @@ import io.rotamq.server.status.Durability;
 import io.rotamq.server.status.Membership;
 import io.rotamq.server.status.Phase;
 import io.rotamq.server.stream.GapRoutes;
+import io.rotamq.server.stream.PurgeRoutes;
 import io.rotamq.server.stream.StreamMetrics;
 import io.rotamq.server.stream.StreamService;
 import io.rotamq.server.subscription.SubscriptionRoutes;
@@ -132,6 +133,7 @@ final class AdminWiring {
                         events,
                         drain::status);
         GroupDirectory groups = new GroupDirectory(node, sharing, streams);
+        add(_ -> new DryRunRoutes(node, sharing, streams));
         List<MetricsSource> sources = metrics(streams, groups);
         NodeMonitor monitor = new NodeMonitor(configuration, node.cluster(), services.membership());
         down = monitor::down;

@@ -139,17 +139,36 @@ public final class StreamsCommand extends RemoteCommand.WithUsage {
             @Option(
                             names = "--no-wait",
                             description = "Do not wait until --slots has moved the partitions.")
-                    boolean noWait) {
+                    boolean noWait,
+            @Option(
+                            names = "--dry-run",
+                            description =
+                                    "Change nothing, and count the unfinished jobs that lower"
+                                            + " limits would give up.")
+                    boolean dryRun) {
         return run(
                 api,
                 broker -> {
-                    Map<String, Object> request = flags.request();
+                    Map<String, Object> request = new LinkedHashMap<>(flags.request());
+                    if (dryRun) {
+                        request.put("dry-run", true);
+                    }
                     JsonNode answer = broker.patch(stream.path(), request);
-                    return !request.containsKey(StreamOption.SLOTS.key()) || noWait
+                    return !request.containsKey(StreamOption.SLOTS.key()) || noWait || dryRun
                             ? answer
                             : awaitMoves(broker, stream.path(), answer);
                 },
-                answer -> StreamTables.stream(answer, context.out()));
+                answer -> {
+                    if (!dryRun) {
+                        StreamTables.stream(answer, context.out());
+                    } else {
+                        printLine(
+                                answer.has("losses")
+                                        ? "Nothing was changed."
+                                        : "Nothing was changed. The update would give up no"
+                                                + " unfinished job.");
+                    }
+                });
     }
 
     /** The moves go on if the command is interrupted. */

@@ -88,10 +88,32 @@ final class StandaloneStreams implements StreamBackend {
     }
 
     @Override
+    public boolean hasSlots() {
+        return false;
+    }
+
+    @Override
+    public void check(Catalog after, Catalog before) throws StreamException {
+        Store.State state = store.state();
+        if (state instanceof Store.State.Failed(String reason)) {
+            throw StreamException.unavailable(reason);
+        }
+        for (StreamDefinition next : after.streams()) {
+            if (state instanceof Store.State.NearlyFull
+                    && before.find(next.name()).isEmpty()
+                    && !DefaultDeadLetters.isIt(next)) {
+                throw StreamException.unavailable(
+                        "the disk is nearly full: stream " + next.name() + " is not created");
+            }
+        }
+    }
+
+    @Override
     public void change(Streams.Change change, Callback<Catalog> then) throws StreamException {
 
         Catalog before = streams.catalog();
         Catalog after = change.apply(before).resolve(before, this::nextId);
+        check(after, before);
         List<StreamDefinition> changed =
                 after.streams().stream()
                         .filter(each -> before.find(each.name()).filter(each::equals).isEmpty())
@@ -160,19 +182,9 @@ final class StandaloneStreams implements StreamBackend {
     /** Does all that can refuse a change, before anything is changed; returns the new streams. */
     private Map<Long, Running> prepare(List<StreamDefinition> changed, Catalog before)
             throws StreamException {
-        Store.State state = store.state();
-        if (state instanceof Store.State.Failed(String reason)) {
-            throw StreamException.unavailable(reason);
-        }
         Map<Long, Running> created = new LinkedHashMap<>();
         for (StreamDefinition next : changed) {
             Running stream = running.get(next.id());
-            if (stream == null
-                    && state instanceof Store.State.NearlyFull
-                    && !DefaultDeadLetters.isIt(next)) {
-                throw StreamException.unavailable(
-                        "the disk is nearly full: stream " + next.name() + " is not created");
-            }
             if (stream == null) {
                 stream = create(next);
                 created.put(next.id(), stream);

@@ -33,6 +33,13 @@ import java.util.List;
 public interface StreamBackend {
     void change(Streams.Change change, Callback<Catalog> then) throws StreamException;
 
+    /** Refuses a valid catalog that this broker could not take now; changes nothing. */
+    void check(Catalog after, Catalog before) throws StreamException;
+
+    default boolean hasSlots() {
+        return true;
+    }
+
     void seek(
             StreamDefinition stream,
             SubscriptionDefinition subscription,

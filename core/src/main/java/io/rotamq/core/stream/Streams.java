@@ -89,6 +89,25 @@ public final class Streams {
         this.changes = new RunningChanges(host, this::takeStep);
     }
 
+    /** A copy whose changes are checked like any other, and go no further. */
+    @Internal
+    public Streams dryRun() {
+        Streams copy = new Streams(host, seed);
+        copy.catalog = catalog;
+        copy.backend = backend == null ? null : new DryRunBackend(copy, this);
+        return copy;
+    }
+
+    @Internal
+    public boolean isDryRun() {
+        return backend instanceof DryRunBackend;
+    }
+
+    /** For a dry run, which captures nothing. */
+    void adopt(Catalog next) {
+        catalog = next;
+    }
+
     /** What a store holds of streams. */
     public static List<CatalogRecord> stored(Store store) {
         List<CatalogRecord> records = new ArrayList<>();
@@ -347,7 +366,7 @@ public final class Streams {
     /** False on a standalone broker. */
     @Internal
     public boolean hasSlots() {
-        return !(backend instanceof StandaloneStreams);
+        return backend == null || backend.hasSlots();
     }
 
     /** Where a stream's partitions are in a cluster; asks no other node. */

@@ -61,7 +61,8 @@ final class AclPlanner {
                             "change",
                             "access rules",
                             details(before, after),
-                            client -> client.patch(PATH, request)));
+                            List.of(AdminRequest.patch(PATH, Map.of(), request)),
+                            null));
         }
     }
 

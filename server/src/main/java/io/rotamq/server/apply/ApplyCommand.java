@@ -50,7 +50,7 @@ public final class ApplyCommand extends JsonApiCommand {
     @Option(
             names = "--discard",
             description =
-                    "With --prune: give up the unfinished jobs and messages of what is deleted.")
+                    "Give up the unfinished jobs and messages that lower limits or --prune remove.")
     private boolean discard;
 
     @Option(
@@ -69,10 +69,6 @@ public final class ApplyCommand extends JsonApiCommand {
     /** A mistake that the file shows by itself is reported without waiting for a broker. */
     @Override
     public Integer call() {
-        if (discard && !prune) {
-            context.printError("--discard goes with --prune");
-            return ExitStatus.USAGE;
-        }
         try {
             file = DeclarationFile.read(path.toString().equals("-") ? Path.of("/dev/stdin") : path);
         } catch (ConfigurationException e) {
@@ -95,6 +91,7 @@ public final class ApplyCommand extends JsonApiCommand {
         } catch (ConfigurationException e) {
             throw new AdminClient.Failed(String.valueOf(e.getMessage()), ExitStatus.USAGE);
         }
+        plan.warnings().forEach(context::warn);
         ObjectNode report = ApiJson.MAPPER.createObjectNode().put("dry-run", dryRun);
         ArrayNode made = report.putArray("changes");
         List<Change> changes = plan.changes();
@@ -119,7 +116,9 @@ public final class ApplyCommand extends JsonApiCommand {
     private static void make(Change change, AdminClient broker, int made, int all)
             throws AdminClient.Failed {
         try {
-            change.calls().execute(broker);
+            for (AdminRequest request : change.requests()) {
+                request.send(broker);
+            }
         } catch (AdminClient.Failed e) {
             throw new AdminClient.Failed(
                     "cannot %s %s: %s. %d of %d changes were made; apply the file again for the rest"

@@ -1,10 +1,11 @@
 package io.rotamq.server.apply;
 
-import io.rotamq.commands.remote.RemoteCommand;
+import io.rotamq.config.declaration.Declaration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,8 +14,23 @@ import org.jspecify.annotations.Nullable;
  * @param action {@code create}, {@code change} or {@code delete}
  * @param subject such as {@code group billing}
  * @param details a line for each option that is set, or for what is lost
+ * @param cause the entry of the file at which a refusal is reported
  */
-record Change(String action, String subject, List<String> details, RemoteCommand.Calls calls) {
+record Change(
+        String action,
+        String subject,
+        List<String> details,
+        List<AdminRequest> requests,
+        @Nullable Declaration<?> cause) {
+
+    Change withDetail(String line) {
+        return new Change(
+                action,
+                subject,
+                Stream.concat(details.stream(), Stream.of(line)).toList(),
+                requests,
+                cause);
+    }
 
     /** The values of {@code wanted} that differ; null for those that it does not have. */
     static Map<String, @Nullable Object> differences(

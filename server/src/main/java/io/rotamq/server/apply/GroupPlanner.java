@@ -1,7 +1,6 @@
 package io.rotamq.server.apply;
 
 import io.rotamq.commands.remote.AdminClient;
-import io.rotamq.commands.remote.RemoteCommand;
 import io.rotamq.config.declaration.Declaration;
 import io.rotamq.config.declaration.DeclaredGroup;
 import io.rotamq.config.parser.ConfigurationException;
@@ -23,11 +22,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /** Plans how the file's groups are created and changed. A group is identified by its name. */
 final class GroupPlanner {
-    private static final String CREATE = "/api/v1/groups?defaults=recommended";
+    private static final String CREATE = "/api/v1/groups";
     private static final String FILTER = "filter";
 
     /** With another value of one of these, a group goes on in a new stream. */
@@ -116,7 +114,6 @@ final class GroupPlanner {
             refuseMisspelt(declared, wanted.stream());
         }
         plan.tryOut(declared, plan.catalog().with(stream));
-        checkRule(declared, wanted.ofRule().keySet());
 
         Map<String, String> shown =
                 new LinkedHashMap<>(Map.of(FILTER, wanted.group().filter().toString()));
@@ -140,7 +137,10 @@ final class GroupPlanner {
                         "create",
                         "group " + wanted.name(),
                         Change.lines(shown),
-                        client -> post(client, request, wanted.group())));
+                        List.of(
+                                AdminRequest.post(
+                                        CREATE, Map.of("defaults", "recommended"), request)),
+                        declared));
     }
 
     private void refuseMisspelt(Declaration<DeclaredGroup> declared, String name)
@@ -168,25 +168,6 @@ final class GroupPlanner {
                 return false;
             }
             throw e;
-        }
-    }
-
-    /** Each request waits a few seconds for the backlog of a plain group to move. */
-    private static void post(
-            AdminClient client, Map<String, String> request, SubscriptionFilter group)
-            throws AdminClient.Failed {
-        JsonNode answer = client.post(CREATE, request);
-        while (answer.has("moving")) {
-            answer = client.post(CREATE, query(group));
-        }
-    }
-
-    private static void checkRule(Declaration<DeclaredGroup> declared, Set<String> keys)
-            throws ConfigurationException {
-        if (!keys.isEmpty() && declared.value().group().toString().contains("*")) {
-            throw declared.error(
-                    keys.iterator().next()
-                            + ": cannot be set for a group with * in its name or filter");
         }
     }
 
@@ -282,29 +263,35 @@ final class GroupPlanner {
         if (group.present().configured() && !ofGroup.isEmpty()) {
             throw group.declared().error(Plan.configured(subject, ofGroup.keySet()));
         }
-        checkRule(group.declared(), group.wanted().ofRule().keySet());
+
         tryOut(group, ofGate, moves);
         List<String> details = new ArrayList<>(Change.lines(present, ofGroup));
         details.addAll(Change.lines(present, ofGate));
         if (moves) {
             ofGroup.put(DeclaredGroup.TYPE, group.wanted().options().get(DeclaredGroup.TYPE));
         }
-        plan.add(new Change("change", subject, details, patches(group, ofGate, ofGroup)));
+        plan.add(
+                new Change(
+                        "change",
+                        subject,
+                        details,
+                        patches(group, ofGate, ofGroup),
+                        group.declared()));
     }
 
-    private static RemoteCommand.Calls patches(
+    private static List<AdminRequest> patches(
             Existing group,
             Map<String, @Nullable Object> ofGate,
             Map<String, @Nullable Object> ofGroup) {
-        return client -> {
-            // First, because a new stream takes these over.
-            if (!ofGate.isEmpty()) {
-                client.patch(Plan.path(group.present().stream()), ofGate);
-            }
-            if (!ofGroup.isEmpty()) {
-                client.patch(BrokerState.GROUP + AdminClient.query(query(group.group())), ofGroup);
-            }
-        };
+        List<AdminRequest> requests = new ArrayList<>();
+        // First, because a new stream takes these over.
+        if (!ofGate.isEmpty()) {
+            requests.add(AdminRequest.patch(Plan.path(group.present().stream()), Map.of(), ofGate));
+        }
+        if (!ofGroup.isEmpty()) {
+            requests.add(AdminRequest.patch(BrokerState.GROUP, query(group.group()), ofGroup));
+        }
+        return requests;
     }
 
     /** Also adds the present values of these options to {@code present}. */
@@ -363,11 +350,6 @@ final class GroupPlanner {
             if (!moves) {
                 plan.tryOut(group.declared(), catalog.with(stream.with(next)));
                 return;
-            }
-            if (stream.gate().sequence() != null) {
-                throw StreamException.conflict(
-                        "the filter, key and partitions of a group with sequence cannot be"
-                                + " changed");
             }
             String name = catalog.freeName(next.share(), "");
             StreamDefinition successor =

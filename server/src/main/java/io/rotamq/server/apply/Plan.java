@@ -1,11 +1,13 @@
 package io.rotamq.server.apply;
 
 import io.rotamq.commands.remote.AdminClient;
+import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.config.declaration.Declaration;
 import io.rotamq.config.declaration.DeclarationFile;
 import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.config.settings.StreamOption;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import java.util.ArrayList;
@@ -18,8 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes that make a broker match a file. Each is tried on a copy of the broker's catalog, by
- * the rules that the broker applies, so that a mistake is found before anything is changed.
+ * The changes that make a broker match a file. Each is planned on a copy of the broker's catalog,
+ * and then the broker tries them all, so that a mistake is found before anything is changed.
  */
 final class Plan {
     private final BrokerState state;
@@ -27,6 +29,12 @@ final class Plan {
     private final List<Change> changes = new ArrayList<>();
     private final List<Change> deletions = new ArrayList<>();
     private final List<String> kept = new ArrayList<>();
+    private final List<String> losses = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+
+    /** The changes that lower a limit of a stream which is not empty. */
+    private final List<Change> lowering = new ArrayList<>();
+
     private Catalog catalog;
 
     /** What the command line allows. */
@@ -44,7 +52,7 @@ final class Plan {
         for (Declaration<StreamDefinition> stream :
                 Objects.requireNonNullElse(
                         file.streams(), List.<Declaration<StreamDefinition>>of())) {
-            plan.stream(stream, broker);
+            plan.stream(stream);
         }
         GroupPlanner groups =
                 new GroupPlanner(
@@ -62,19 +70,21 @@ final class Plan {
         if (file.acl() != null) {
             AclPlanner.plan(plan, file.acl(), consent, broker);
         }
-        pruning.refuseLosses();
+        BrokerCheck.run(plan, broker);
+        if (!plan.losses.isEmpty() && !consent.discard()) {
+            throw new AdminClient.Failed(
+                    "nothing was changed: "
+                            + ApplyCommand.some(plan.losses)
+                            + "; to give them up, add --discard",
+                    ExitStatus.FAILED);
+        }
         return plan;
     }
 
-    private void stream(Declaration<StreamDefinition> declared, AdminClient broker)
-            throws ConfigurationException, AdminClient.Failed {
+    private void stream(Declaration<StreamDefinition> declared) throws ConfigurationException {
         StreamDefinition wanted = declared.value();
         String subject = "stream " + wanted.name();
         declaredStreams.add(wanted.name());
-        if (wanted.slots().wanted() > 1
-                && !broker.get("/cluster", Map.of()).path("enabled").asBoolean(false)) {
-            throw declared.error("slots: a standalone broker has no slots to spread a stream over");
-        }
         StreamDefinition present = catalog.find(wanted.name()).orElse(null);
         if (present == null) {
             Map<String, Object> fields = StreamFields.withoutDefaults(wanted);
@@ -85,7 +95,8 @@ final class Plan {
                             "create",
                             subject,
                             details,
-                            client -> client.post(BrokerState.STREAMS, fields)));
+                            List.of(AdminRequest.post(BrokerState.STREAMS, Map.of(), fields)),
+                            declared));
             return;
         }
         Map<String, Object> before = StreamFields.of(present);
@@ -101,12 +112,19 @@ final class Plan {
         }
         refuseFixed(declared, before, different.keySet());
         tryOut(declared, catalog.merge(wanted));
-        add(
+        AdminRequest patch = AdminRequest.patch(path(wanted.name()), Map.of(), different);
+        Change change =
                 new Change(
                         "change",
                         subject,
                         Change.lines(before, different),
-                        client -> client.patch(path(wanted.name()), different)));
+                        List.of(patch),
+                        declared);
+        add(change);
+        if (!wanted.retention().below(present.retention()).equals(Retention.FOREVER)
+                && state.messages(wanted.name()) != 0) {
+            lowering.add(change);
+        }
     }
 
     private void refuseFixed(
@@ -164,6 +182,30 @@ final class Plan {
 
     void add(Change change) {
         (change.action().equals("delete") ? deletions : changes).add(change);
+    }
+
+    /** Notes a loss that needs consent. */
+    void lose(String text) {
+        losses.add(text);
+    }
+
+    void removesByLimits(Change change, String what) {
+        lose("the lower limits of " + change.subject() + " would remove " + what);
+        changes.replaceAll(
+                each ->
+                        each.requests().equals(change.requests())
+                                ? each.withDetail("gives up " + what)
+                                : each);
+    }
+
+    /** The broker has not tried the requests, so any lower limit may remove unfinished jobs. */
+    void goOnUnchecked(@Nullable String reason) {
+        warnings.add("the broker has not checked these changes: " + reason);
+        lowering.forEach(each -> removesByLimits(each, "messages that cannot be counted now"));
+    }
+
+    List<String> warnings() {
+        return warnings;
     }
 
     void keep(String subject) {

@@ -1,8 +1,5 @@
 package io.rotamq.server.apply;
 
-import io.rotamq.commands.remote.AdminClient;
-import io.rotamq.commands.remote.RemoteCommand;
-import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -16,7 +13,6 @@ import java.util.Map;
 final class Pruning {
     private final Plan plan;
     private final Plan.Consent consent;
-    private final List<String> losses = new ArrayList<>();
 
     Pruning(Plan plan, Plan.Consent consent) {
         this.plan = plan;
@@ -40,21 +36,21 @@ final class Pruning {
         }
         // The route of groups would delete the stream together with its last group.
         boolean keepsStream = streamStays && plan.state().endsWithItsGroups(rest);
-        plan.add(new Change("delete", subject, details, deletion(present, keepsStream)));
+        plan.add(
+                new Change(
+                        "delete", subject, details, List.of(deletion(present, keepsStream)), null));
     }
 
-    private RemoteCommand.Calls deletion(BrokerState.Group group, boolean keepsStream) {
+    private AdminRequest deletion(BrokerState.Group group, boolean keepsStream) {
         String share = group.subscription().share();
         String filter = group.subscription().filter().toString();
         if (keepsStream) {
             String path = Plan.path(group.stream()) + "/subscriptions/" + encoded(share);
-            return broker -> broker.delete(path, Map.of("filter", filter));
+            return AdminRequest.delete(path, Map.of("filter", filter));
         }
         String discard = String.valueOf(consent.discard());
-        return broker ->
-                broker.delete(
-                        BrokerState.GROUP,
-                        Map.of("share", share, "filter", filter, "discard", discard));
+        return AdminRequest.delete(
+                BrokerState.GROUP, Map.of("share", share, "filter", filter, "discard", discard));
     }
 
     private static String encoded(String segment) {
@@ -79,7 +75,8 @@ final class Pruning {
                             "delete",
                             subject,
                             details,
-                            broker -> broker.delete(Plan.path(name), Map.of())));
+                            List.of(AdminRequest.delete(Plan.path(name), Map.of())),
+                            null));
         }
     }
 
@@ -101,17 +98,7 @@ final class Pruning {
                 count < 0
                         ? noun + "s that cannot be counted now"
                         : count + " " + noun + (count == 1 ? "" : "s");
-        losses.add(subject + " has " + amount);
+        plan.lose(subject + " has " + amount);
         return List.of("gives up " + amount);
-    }
-
-    void refuseLosses() throws AdminClient.Failed {
-        if (!losses.isEmpty() && !consent.discard()) {
-            throw new AdminClient.Failed(
-                    "nothing was changed: "
-                            + ApplyCommand.some(losses)
-                            + "; to give them up, add --discard",
-                    ExitStatus.FAILED);
-        }
     }
 }

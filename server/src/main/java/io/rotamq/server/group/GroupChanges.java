@@ -13,6 +13,8 @@ import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.formats.text.Tokens;
+import io.rotamq.mqtt.Internal;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.sharing.Sharing;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -29,7 +31,8 @@ import java.util.Set;
  * rule. Every route that sets options ends here, so that a change takes effect, is refused, or says
  * which groups it left out.
  */
-record GroupChanges(GroupDirectory groups) {
+@Internal
+public record GroupChanges(GroupDirectory groups) {
     static final List<String> ADMISSION = GroupOption.keysIn(GroupOption.Scope.ADMISSION);
     private static final List<String> DURABLE_ONLY = GroupOption.keysIn(GroupOption.Scope.DURABLE);
     private static final Set<String> FAILURE_OPTIONS =
@@ -41,6 +44,53 @@ record GroupChanges(GroupDirectory groups) {
      * @param groups the number of existing groups that the change applies to
      */
     record Outcome(SharingRule rule, int groups, List<String> warnings) {}
+
+    public Pools pools() {
+        return new Pools(groups.streams().streams(), groups.streams());
+    }
+
+    /**
+     * Creates the durable group that {@code share} and {@code filter} name, with all its options.
+     *
+     * @param recommended whether {@code retry-for} has its default for pools
+     */
+    public Pools.Creation create(Map<String, String> named, boolean recommended)
+            throws ApiException, IOException {
+        Map<String, String> options = new LinkedHashMap<>(named);
+        String share = options.remove("share");
+        String filter = options.remove("filter");
+        if (share == null || filter == null) {
+            throw ApiException.badRequest("a new group needs a share name and a topic filter");
+        }
+        GroupName name = GroupName.parse(share, filter);
+        // A subscription does not hold these; they are checked first, and set last.
+        Map<String, String> ofRule = new LinkedHashMap<>(options);
+        ofRule.keySet().removeIf(key -> !key.equals(PAUSED) && !ADMISSION.contains(key));
+        options.keySet().removeAll(ofRule.keySet());
+        if (!ofRule.isEmpty()) {
+            ruleFor(name, ofRule);
+        }
+        if (!recommended && !groups.durable().containsKey(name)) {
+            options.putIfAbsent(GroupOption.RETRY_FOR.key(), "0s");
+        }
+        Pools.Creation pool;
+        try {
+            pool = pools().create(name.subscription(), options);
+        } catch (StreamException e) {
+            throw Refusals.of(e);
+        }
+        List<String> warnings = new ArrayList<>(pool.warnings());
+        if (!ofRule.isEmpty()) {
+            warnings.addAll(new MoveRetry(groups).write(name, now -> set(now, ofRule)));
+        }
+        return new Pools.Creation(
+                pool.stream(), pool.subscription(), pool.created(), pool.streamCreated(), warnings);
+    }
+
+    public List<String> set(SubscriptionFilter group, Map<String, String> options)
+            throws ApiException, IOException {
+        return set(groups.current(GroupName.of(group)), options);
+    }
 
     /** Changes one group, which need not exist yet; returns the warnings. */
     List<String> set(GroupName name, Map<String, String> named) throws ApiException, IOException {

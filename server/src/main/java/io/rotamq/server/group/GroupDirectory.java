@@ -78,7 +78,7 @@ public final class GroupDirectory {
     }
 
     private Index index() {
-        Catalog catalog = node.streams().catalog();
+        Catalog catalog = streams.streams().catalog();
         Index known = index;
         if (known.catalog().equals(catalog)) {
             return known;

@@ -4,7 +4,6 @@ import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiModule;
 import io.rotamq.api.ApiRequest;
 import io.rotamq.api.Nodes;
-import io.rotamq.api.Refusals;
 import io.rotamq.api.Route;
 import io.rotamq.config.settings.StreamOption;
 import io.rotamq.config.settings.StreamOptions;
@@ -13,7 +12,6 @@ import io.rotamq.core.stream.conversion.ImportProgress;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.mqtt.Internal;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +41,7 @@ public final class PoolRoutes implements ApiModule {
         this.plain = new PlainGroupDeletion(groups, nodes);
         this.worker = worker;
         this.groups = groups;
-        this.pools = new Pools(groups.node().streams(), groups.streams());
+        this.pools = new GroupChanges(groups).pools();
     }
 
     @Override
@@ -60,41 +58,11 @@ public final class PoolRoutes implements ApiModule {
 
     private Map<String, Object> create(ApiRequest request) throws ApiException, IOException {
         Map<String, String> options = request.fields(FIELDS);
-        String share = options.remove("share");
-        String filter = options.remove("filter");
-        if (share == null || filter == null) {
-            throw ApiException.badRequest("a new group needs a share name and a topic filter");
-        }
-        GroupName name = GroupName.parse(share, filter);
-        // A subscription does not hold these; they are checked first, and set last.
-        Map<String, String> ofRule = new LinkedHashMap<>(options);
-        ofRule.keySet()
-                .removeIf(
-                        key ->
-                                !key.equals(GroupOption.PAUSED.key())
-                                        && !GroupChanges.ADMISSION.contains(key));
-        options.keySet().removeAll(ofRule.keySet());
-        if (!ofRule.isEmpty()) {
-            GroupChanges.ruleFor(name, ofRule);
-        }
         // Programs that predate retry-for count on ten attempts being the end.
         boolean recommended =
                 request.choice("defaults", "basic", "recommended").equals("recommended");
-        if (!recommended && !groups.durable().containsKey(name)) {
-            options.putIfAbsent(GroupOption.RETRY_FOR.key(), "0s");
-        }
-        Pools.Creation pool;
-        try {
-            pool = pools.create(name.subscription(), options);
-        } catch (StreamException e) {
-            throw Refusals.of(e);
-        }
-        List<String> warnings = new ArrayList<>(pool.warnings());
-        if (!ofRule.isEmpty()) {
-            warnings.addAll(
-                    new MoveRetry(groups)
-                            .write(name, now -> new GroupChanges(groups).set(now, ofRule)));
-        }
+        Pools.Creation pool = new GroupChanges(groups).create(options, recommended);
+        GroupName name = GroupName.of(pool.subscription().group());
         Map<String, Object> view = new LinkedHashMap<>();
         view.put("created", pool.created());
         view.put("subscription", StreamOptions.describe(pool.subscription()));
@@ -102,7 +70,7 @@ public final class PoolRoutes implements ApiModule {
         view.put("stream", StreamOptions.describe(pool.stream()));
         view.put("retries", RetryText.of(pool.subscription().options(), true));
         view.put("command", worker.of(name));
-        view.put("warnings", warnings);
+        view.put("warnings", pool.warnings());
         ImportProgress progress = groups.streams().importProgress(name.subscription());
         if (!progress.isDone()) {
             view.put("moving", GroupProblems.describe(progress));

@@ -49,7 +49,7 @@ public record Pools(Streams streams, StreamService service) {
             List<String> warnings) {}
 
     /** The name of the stream if that was deleted too, and the jobs that were unfinished. */
-    record Deletion(@Nullable String stream, long dropped) {}
+    public record Deletion(@Nullable String stream, long dropped) {}
 
     /**
      * Repeating it changes nothing. A plain group of that name is converted, and keeps its backlog,
@@ -133,7 +133,7 @@ public record Pools(Streams streams, StreamService service) {
                 BlockingCall.<Catalog>of(then -> streams.change(change, then))
                         .serving(group)
                         .orElseThrow();
-        LOG.info("Created {} in stream {}", group, stream.name());
+        service.log(LOG).info("Created {} in stream {}", group, stream.name());
         return new GroupConversion.Outcome(
                 stream,
                 stream.subscription(group).orElseThrow(),
@@ -279,7 +279,7 @@ public record Pools(Streams streams, StreamService service) {
      *
      * @param discard whether unfinished jobs may be given up
      */
-    Deletion delete(SubscriptionFilter group, boolean discard) throws StreamException {
+    public Deletion delete(SubscriptionFilter group, boolean discard) throws StreamException {
         StreamDefinition stream = serving(group);
         String name = stream.name();
         service.refuseIfInFile(name, group);
@@ -311,7 +311,7 @@ public record Pools(Streams streams, StreamService service) {
                 && !service.outlastsChanges(name)) {
             BlockingCall.<Catalog>of(then -> streams.changes().retireIfLeft(name, then));
         }
-        LOG.info("Deleted {} with {} unfinished jobs", group, lag);
+        service.log(LOG).info("Deleted {} with {} unfinished jobs", group, lag);
         return new Deletion(
                 after.find(name).isEmpty() ? name : null, service.countDeleted(group, lag));
     }

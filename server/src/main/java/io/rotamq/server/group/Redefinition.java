@@ -58,7 +58,7 @@ final class Redefinition {
     /** Takes its options out of the request, and refuses what {@link #begin} would. */
     Redefinition(GroupDirectory groups, GroupDirectory.Durable durable, Map<String, String> options)
             throws ApiException, StreamException {
-        streams = groups.node().streams();
+        streams = groups.streams().streams();
         service = groups.streams();
         stream = durable.stream();
         group = durable.subscription();
@@ -208,14 +208,15 @@ final class Redefinition {
                                         wanted,
                                         service.outlastsChanges(stream.name()),
                                         then));
-        LOG.info(
-                "Changing {} to the filter {}, the key {} and {} partitions",
-                group.group(),
-                wanted.filter(),
-                StreamOptions.describe(wanted.key()),
-                wanted.partitions());
+        service.log(LOG)
+                .info(
+                        "Changing {} to the filter {}, the key {} and {} partitions",
+                        group.group(),
+                        wanted.filter(),
+                        StreamOptions.describe(wanted.key()),
+                        wanted.partitions());
         long began = System.nanoTime();
-        while (isWorthWaiting(Duration.ofNanos(System.nanoTime() - began))) {
+        while (!streams.isDryRun() && isWorthWaiting(Duration.ofNanos(System.nanoTime() - began))) {
             LockSupport.parkNanos(POLL.toNanos());
         }
         return warnings();

@@ -9,6 +9,7 @@ import io.rotamq.core.Node;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.rule.RuleStore;
+import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -144,6 +145,32 @@ public final class NodeSharing implements Sharing {
                 rule.share().pattern(),
                 rule.filter().pattern(),
                 rule.explicitOptions());
+    }
+
+    /** A copy of the rules whose changes are checked like any other, and go no further. */
+    @Internal
+    public Sharing dryRun() {
+        return new Sharing() {
+            private SharingRules copy = rules;
+
+            @Override
+            public SharingRules rules() {
+                return copy;
+            }
+
+            @Override
+            public void set(SharingRule rule, boolean merged) throws ConfigurationException {
+                refuseIfUnreadable(rule);
+                copy = copy.with(rule, merged);
+            }
+
+            @Override
+            public boolean reset(Glob share, Glob filter) {
+                Optional<SharingRules> without = copy.without(share, filter);
+                copy = without.orElse(copy);
+                return without.isPresent();
+            }
+        };
     }
 
     /** A node ignores a whole rule that has an option or a value which it does not know. */

@@ -30,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /api/v1/streams}: streams, their messages and their durable subscriptions. */
@@ -67,7 +68,7 @@ public final class StreamRoutes implements ApiModule {
         on("GET", STREAMS, this::list);
         on("POST", STREAMS, r -> view(streams.create(body(r))));
         on("GET", STREAM, r -> view(streams.status(name(r))));
-        on("PATCH", STREAM, r -> view(streams.update(name(r), body(r))));
+        on("PATCH", STREAM, this::update);
         on("DELETE", STREAM, this::delete);
         on("GET", STREAM + "/messages", this::read);
         on("GET", STREAM + "/search", this::search);
@@ -189,6 +190,33 @@ public final class StreamRoutes implements ApiModule {
                 streams.status(name(request)).subscriptions(),
                 each -> each.definition().group().toString(),
                 each -> view(name(request), each, letters));
+    }
+
+    /** Lower limits are not refused, since released clients count on that. */
+    private Map<String, ?> update(ApiRequest request)
+            throws StreamException, ApiException, IOException {
+        Map<?, ?> options = new LinkedHashMap<>(body(request));
+        Object flag = options.remove("dry-run");
+        boolean dryRun = flag != null && Seeks.isDryRun(Map.of("dry-run", flag.toString()));
+        if (dryRun) {
+            request.auditAs("dry run");
+        }
+        String name = name(request);
+        StreamDefinition next = streams.dryRun().update(name, options).definition();
+        List<RetentionLoss> losses = RetentionLoss.of(streams, next);
+        Map<String, Object> view =
+                view(dryRun ? streams.status(name) : streams.update(name, options));
+        if (!losses.isEmpty()) {
+            String lost =
+                    losses.stream().map(RetentionLoss::text).collect(Collectors.joining(", and "));
+            view.put("losses", losses);
+            view.put(
+                    "warnings",
+                    List.of(
+                            "The lower limits of stream %s %s %s"
+                                    .formatted(name, dryRun ? "would give up" : "give up", lost)));
+        }
+        return view;
     }
 
     private Map<String, ?> delete(ApiRequest request) throws StreamException {

@@ -43,6 +43,7 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.helpers.NOPLogger;
 
 /**
  * What operators do with streams, as blocking calls; never for a shard's thread. What the
@@ -58,9 +59,30 @@ public final class StreamService {
     private final DeadLetterService deadLetters;
 
     public StreamService(Streams streams, StreamSettings settings) {
+        this(streams, new Catalog(settings.declared()), new DeadLetterService(streams));
+    }
+
+    private StreamService(Streams streams, Catalog file, DeadLetterService deadLetters) {
         this.streams = streams;
-        this.file = new Catalog(settings.declared());
-        this.deadLetters = new DeadLetterService(streams);
+        this.file = file;
+        this.deadLetters = deadLetters;
+    }
+
+    /** The same operations on {@linkplain Streams#dryRun a copy} of the definitions. */
+    @Internal
+    public StreamService dryRun() {
+        return new StreamService(streams.dryRun(), file, deadLetters);
+    }
+
+    @Internal
+    public Streams streams() {
+        return streams;
+    }
+
+    /** A dry run logs nothing, since nothing has happened. */
+    @Internal
+    public Logger log(Logger real) {
+        return streams.isDryRun() ? NOPLogger.NOP_LOGGER : real;
     }
 
     public DeadLetterService deadLetters() {
@@ -148,7 +170,7 @@ public final class StreamService {
         }
         change(current -> current.with(conversion.plan(current).stream()));
         if (before.serving(group).isEmpty()) {
-            LOG.info("Made {} durable in stream {}", group, plan.stream().name());
+            log(LOG).info("Made {} durable in stream {}", group, plan.stream().name());
         }
         awaitImport(group);
         return plan;
@@ -216,7 +238,7 @@ public final class StreamService {
                     }
                     return current.with(stream);
                 });
-        LOG.info("Created stream {}", stream.name());
+        log(LOG).info("Created stream {}", stream.name());
         return status(stream.name());
     }
 
@@ -246,7 +268,7 @@ public final class StreamService {
                             ? merged
                             : merged.with(withSubscriptions(merged.get(name), listed));
                 });
-        LOG.info("Updated stream {}", name);
+        log(LOG).info("Updated stream {}", name);
         return status(name);
     }
 
@@ -307,7 +329,7 @@ public final class StreamService {
         }
         StreamStatus last = status(name);
         change(current -> current.without(name));
-        LOG.info("Deleted stream {} with {} messages", name, last.messages());
+        log(LOG).info("Deleted stream {} with {} messages", name, last.messages());
         return last.subscriptions().stream()
                 .mapToLong(each -> countDeleted(each.definition().group(), each.lag()))
                 .sum();
@@ -397,6 +419,9 @@ public final class StreamService {
     /** Counts the unfinished jobs that went with a group, and returns their number. */
     @Internal
     public long countDeleted(SubscriptionFilter group, long jobs) {
+        if (streams.isDryRun()) {
+            return jobs;
+        }
         EventLoop loop = streams.host().loop(0);
         LogSubject subject = LogSubject.of("group", group.toString());
         loop.execute(() -> loop.meter().drop(DropReason.PURGED, jobs, subject, "group deleted"));

@@ -7,17 +7,12 @@ import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Type;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** {@code rotamq apply} and {@code export} on a running broker. */
-class ApplyIT {
+class ApplyIT extends ApplyingBroker {
     /** In the form that {@code export} writes. */
     private static final String FILE =
             """
@@ -52,41 +47,6 @@ class ApplyIT {
                 permission: deny
               - topic: "#"
             """;
-
-    @TempDir private Path directory;
-    private ApiBroker api;
-
-    @BeforeEach
-    void start() {
-        api = new ApiBroker("storage.enabled=true", "node.data=" + directory.resolve("data"));
-    }
-
-    @AfterEach
-    void stop() {
-        api.close();
-    }
-
-    private Cli rotamq(String line) {
-        return Cli.run((line + " --admin " + api.url()).split(" ", -1));
-    }
-
-    private String output(String line) {
-        Cli result = rotamq(line);
-        assertThat(result.status()).as(result.err()).isZero();
-        return result.out();
-    }
-
-    private String apply(String text) throws IOException {
-        return "apply " + Files.writeString(directory.resolve("groups.yaml"), text);
-    }
-
-    /** Applies a file, after which the broker must have exactly that. */
-    private String converge(String text, String flags) throws IOException {
-        String report = output(apply(text) + flags);
-        assertThat(output("export")).isEqualTo(text);
-        assertThat(output(apply(text) + flags)).isEqualTo("Nothing to change.\n");
-        return report;
-    }
 
     @Test
     void createsWhatTheFileHasOnceAndExportsTheSameFile() throws IOException {

@@ -11,6 +11,7 @@ import io.rotamq.core.port.StoreException;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.core.stream.log.OperationQueue;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.mqtt.Internal;
@@ -109,6 +110,20 @@ public final class ClusterCatalog {
         updates.submit(done -> registry.read(CatalogVersion.KEY, new Attempt(update, done)), then);
     }
 
+    /** Refuses definitions that the registry has no room for. Any thread. */
+    public void checkSize(Catalog next) throws StreamException {
+        encode(current.with(next));
+    }
+
+    private static String encode(CatalogVersion version) throws StreamException {
+        String value = version.encode();
+        if (value.length() > MAX_BYTES) {
+            throw StreamException.conflict(
+                    "the definitions of all streams of a cluster must fit in 1 MiB");
+        }
+        return value;
+    }
+
     public void tick() {
         if (registryBehind && loop.now() >= nextRepair) {
             nextRepair = Long.MAX_VALUE;
@@ -205,11 +220,7 @@ public final class ClusterCatalog {
                 then.done(new Committed(wanted, revision));
                 return;
             }
-            String value = wanted.encode();
-            if (value.length() > MAX_BYTES) {
-                throw StreamException.conflict(
-                        "the definitions of all streams of a cluster must fit in 1 MiB");
-            }
+            String value = encode(wanted);
             if (writes++ > MAX_CONFLICTS) {
                 throw StreamException.unavailable(
                         "other nodes keep changing the streams; try again");

@@ -28,6 +28,7 @@ import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
+import io.rotamq.core.stream.move.SlotPlanner;
 import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.core.stream.purge.PurgeReply;
 import io.rotamq.core.stream.purge.PurgeRequest;
@@ -144,6 +145,13 @@ public final class ClusterStreams implements StreamBackend {
                 checks,
                 Consumer::accept,
                 then.<List<Boolean>>after(_ -> node.update(update, committed)));
+    }
+
+    @Override
+    public void check(Catalog after, Catalog before) throws StreamException {
+        new MixedCluster(cluster::nodesBelow).check(after, before);
+        SlotPlanner.checkLimit(before, after, node.assignments.limit());
+        node.catalog.checkSize(after);
     }
 
     private Consumer<Callback<Boolean>> startCheck(StreamDefinition definition, Position start)

@@ -44,6 +44,11 @@ final class SlotAssignments {
         return new SlotPlanner(slots.count(), slots.limit(), nodes.get().size());
     }
 
+    /** Any thread. */
+    int limit() {
+        return slots.limit();
+    }
+
     /** A hint; any thread. */
     @Nullable String leader(int slot) {
         return slots.leader(slot);

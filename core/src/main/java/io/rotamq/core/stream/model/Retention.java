@@ -1,5 +1,7 @@
 package io.rotamq.core.stream.model;
 
+import io.rotamq.mqtt.Internal;
+
 /**
  * When a stream removes its oldest messages. Limits are for all partitions together; 0 is none.
  *
@@ -12,5 +14,19 @@ public record Retention(long maxAge, long maxBytes, long maxMessages, boolean un
     /** Whether a limit spans all partitions. */
     public boolean limitsSize() {
         return maxBytes > 0 || maxMessages > 0;
+    }
+
+    /** Only those of its limits that are lower than the other's. */
+    @Internal
+    public Retention below(Retention other) {
+        return new Retention(
+                ifLower(maxAge, other.maxAge),
+                ifLower(maxBytes, other.maxBytes),
+                ifLower(maxMessages, other.maxMessages),
+                false);
+    }
+
+    private static long ifLower(long limit, long other) {
+        return other == 0 || limit < other ? limit : 0;
     }
 }

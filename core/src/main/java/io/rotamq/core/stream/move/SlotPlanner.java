@@ -50,6 +50,7 @@ public record SlotPlanner(int count, int limit, int nodes) {
 
     /** The catalog {@code after} with places for the streams that {@code before} lacks. */
     public Catalog plan(Catalog before, Catalog after) throws StreamException {
+        checkLimit(before, after, limit);
         Catalog planned = after;
         List<StreamDefinition> leadersFirst =
                 after.streams().stream()
@@ -57,9 +58,6 @@ public record SlotPlanner(int count, int limit, int nodes) {
                         .toList();
         for (StreamDefinition stream : leadersFirst) {
             StreamDefinition old = before.find(stream.name()).orElse(null);
-            if (stream.slots().wanted() != (old == null ? 0 : old.slots().wanted())) {
-                check(stream);
-            }
             if (old == null || isDue(stream)) {
                 List<Place> places = old == null ? place(stream, planned) : move(stream, planned);
                 planned = planned.with(stream.with(new SlotMap(stream.slots().wanted(), places)));
@@ -68,11 +66,16 @@ public record SlotPlanner(int count, int limit, int nodes) {
         return planned;
     }
 
-    private void check(StreamDefinition stream) throws StreamException {
-        if (stream.slots().wanted() > limit) {
-            throw StreamException.conflict(
-                    "stream %s: slots: %d is more than the cluster's %d; raise cluster.replication.slots"
-                            .formatted(stream.name(), stream.slots().wanted(), limit));
+    /** Refuses a stream that newly asks for more slots than the cluster may have. */
+    public static void checkLimit(Catalog before, Catalog after, int limit) throws StreamException {
+        for (StreamDefinition stream : after.streams()) {
+            int wanted = stream.slots().wanted();
+            int had = before.find(stream.name()).map(old -> old.slots().wanted()).orElse(0);
+            if (wanted != had && wanted > limit) {
+                throw StreamException.conflict(
+                        "stream %s: slots: %d is more than the cluster's %d; raise cluster.replication.slots"
+                                .formatted(stream.name(), wanted, limit));
+            }
         }
     }
 
