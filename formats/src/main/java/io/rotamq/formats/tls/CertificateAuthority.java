@@ -104,7 +104,12 @@ public final class CertificateAuthority {
         try {
             KeyPair keys = newKeys();
             X509v3CertificateBuilder builder =
-                    builder(subject(name), name, keys.getPublic(), now, now.plus(validity))
+                    builder(
+                                    subject(name),
+                                    name,
+                                    keys.getPublic(),
+                                    now.minus(BACKDATING),
+                                    now.plus(validity))
                             .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
                             .addExtension(
                                     Extension.keyUsage,
@@ -209,6 +214,18 @@ public final class CertificateAuthority {
     public Issued issue(
             String name, Usage usage, Collection<String> hosts, Instant now, Duration validity)
             throws IOException {
+        return issue(name, usage, hosts, now, now.minus(BACKDATING), now.plus(validity));
+    }
+
+    /** The same, for the time from {@code start} to {@code until}. */
+    public Issued issue(
+            String name,
+            Usage usage,
+            Collection<String> hosts,
+            Instant now,
+            Instant start,
+            Instant until)
+            throws IOException {
         X509Certificate ca = own.certificate();
         Instant limit = ca.getNotAfter().toInstant();
         if (!now.isBefore(limit)) {
@@ -217,9 +234,9 @@ public final class CertificateAuthority {
         try {
             KeyPair keys = newKeys();
             X500Name issuer = X500Name.getInstance(ca.getSubjectX500Principal().getEncoded());
-            Instant end = Collections.min(List.of(now.plus(validity), limit));
+            Instant end = Collections.min(List.of(until, limit));
             X509v3CertificateBuilder builder =
-                    builder(issuer, name, keys.getPublic(), now, end)
+                    builder(issuer, name, keys.getPublic(), start, end)
                             .addExtension(
                                     Extension.basicConstraints, true, new BasicConstraints(false))
                             .addExtension(
@@ -256,12 +273,12 @@ public final class CertificateAuthority {
     }
 
     private static X509v3CertificateBuilder builder(
-            X500Name issuer, String name, PublicKey key, Instant now, Instant end)
+            X500Name issuer, String name, PublicKey key, Instant start, Instant end)
             throws GeneralSecurityException, IOException {
         return new JcaX509v3CertificateBuilder(
                         issuer,
                         new BigInteger(127, RANDOM).setBit(126),
-                        Date.from(now.minus(BACKDATING)),
+                        Date.from(start),
                         Date.from(end),
                         subject(name),
                         key)

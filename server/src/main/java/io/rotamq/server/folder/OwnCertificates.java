@@ -9,18 +9,14 @@ import io.rotamq.formats.address.Peer;
 import io.rotamq.formats.text.FileErrors;
 import io.rotamq.formats.tls.CertificateAuthority;
 import io.rotamq.formats.tls.CertificateAuthority.Usage;
-import io.rotamq.formats.tls.PemReader;
-import io.rotamq.server.security.SecretFile;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.file.Files;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executors;
@@ -109,19 +105,26 @@ public final class OwnCertificates implements AutoCloseable {
         Instant now = clock.instant();
         try {
             CertificateAuthority ca = authority.read();
-            if (isDue(authority, ca, usage, hosts, now)) {
+            IssuedFile present = IssuedFile.read(authority.issued());
+            IssuedFile.Dates dates =
+                    present == null
+                            ? IssuedFile.Dates.first(now)
+                            : present.nextDates(now, authorities.validity(), ca);
+            if (present == null
+                    || !dates.equals(present.dates())
+                    || !ca.isCurrent(present.chain(), usage, hosts, now)) {
+                Instant end = dates.issued().plus(authorities.validity());
                 CertificateAuthority.Issued issued =
-                        ca.issue(name, usage, hosts, now, authorities.validity());
-                Files.createDirectories(
-                        Objects.requireNonNull(authority.issued().toAbsolutePath().getParent()));
-                SecretFile.write(authority.issued(), ca.chainPem(issued, now) + issued.keyPem());
+                        ca.issue(name, usage, hosts, now, dates.start(), end);
+                IssuedFile.write(
+                        authority.issued(), dates, ca.chainPem(issued, now) + issued.keyPem());
                 log(authority, issued.certificate(), hosts, ca.forbidden(hosts));
             }
             return "";
         } catch (IOException e) {
             String failure = "cannot issue " + authority.issued() + ": " + FileErrors.describe(e);
-            if (!Files.exists(authority.issued())
-                    || !present(authority).getFirst().getNotAfter().toInstant().isAfter(now)) {
+            IssuedFile present = IssuedFile.read(authority.issued());
+            if (present == null || !present.end().isAfter(now)) {
                 throw new IOException(failure, e);
             }
             return failure;
@@ -147,31 +150,6 @@ public final class OwnCertificates implements AutoCloseable {
                     String.join(", ", forbidden),
                     authority.certificate());
         }
-    }
-
-    private boolean isDue(
-            Authority authority,
-            CertificateAuthority ca,
-            Usage usage,
-            Set<String> hosts,
-            Instant now) {
-        try {
-            List<X509Certificate> chain = present(authority);
-            X509Certificate present = chain.getFirst();
-            Instant issued =
-                    present.getNotBefore().toInstant().plus(CertificateAuthority.BACKDATING);
-            Instant end = present.getNotAfter().toInstant();
-            return now.isBefore(issued)
-                    || !now.isBefore(issued.plus(authorities.validity().dividedBy(3)))
-                    || !now.isBefore(issued.plus(Duration.between(issued, end).dividedBy(3)))
-                    || !ca.isCurrent(chain, usage, hosts, now);
-        } catch (IOException missingOrDamaged) {
-            return true;
-        }
-    }
-
-    private static List<X509Certificate> present(Authority authority) throws IOException {
-        return PemReader.credentials(authority.issued(), authority.issued(), null).chain();
     }
 
     /** Every name by which this node may be reached. */

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code rotamq cluster init}, what its folder implies, and the certificates issued from it. */
 class ClusterFolderIT {
@@ -307,6 +308,58 @@ class ClusterFolderIT {
             now.set(start.plus(Duration.ofDays(122)));
             assertThatThrownBy(own::renew).hasMessageContaining("cluster-ca.key");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-20_000, -200, -1})
+    void aClockThatIsBehindReplacesNoCertificate(int days) throws Exception {
+        Path file = renewAt(0, "cluster.node=n1");
+        String good = Files.readString(file);
+
+        renewAt(days, "cluster.node=n1");
+
+        assertThat(file).hasContent(good);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-200, 45, 200})
+    void whatIsIssuedUnderAWrongClockIsValidAsLongAsWhatItReplaces(int days) throws Exception {
+        renewAt(0, "cluster.node=n1");
+        renewAt(days, "cluster.node=n1");
+        String[] moved = {"cluster.node=n1", "cluster.peers=n1=moved.example"};
+
+        Path file = renewAt(days, moved);
+
+        X509Certificate issued = PemReader.certificates(file)[0];
+        assertThat(issued.getSubjectAlternativeNames()).contains(List.of(2, "moved.example"));
+        assertThat(issued.getNotBefore().toInstant()).isBefore(Instant.now());
+        assertThat(issued.getNotAfter().toInstant()).isAfter(inDays(89));
+        for (int later : new int[] {days, 1}) {
+            assertThat(PemReader.certificates(renewAt(later, moved))[0]).isEqualTo(issued);
+        }
+    }
+
+    @Test
+    void yearsOfRenewalsDoNotLengthenACertificate() throws Exception {
+        Path file = renewAt(0, "cluster.node=n1");
+        for (int days = 100; days <= 800; days += 100) {
+            renewAt(days, "cluster.node=n1");
+        }
+
+        assertThat(PemReader.certificates(file)[0].getNotBefore().toInstant()).isAfter(inDays(699));
+    }
+
+    /** Starts a node whose clock is so many days ahead, and returns its certificate's file. */
+    private Path renewAt(int days, String... settings) throws Exception {
+        Configuration configuration = read(settings).configuration();
+        try (OwnCertificates own = new OwnCertificates(configuration, () -> inDays(days))) {
+            own.renew();
+        }
+        return configuration.cluster().link().certificate();
+    }
+
+    private static Instant inDays(int days) {
+        return Instant.now().plus(Duration.ofDays(days));
     }
 
     @Test
