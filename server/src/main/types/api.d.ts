@@ -54,6 +54,7 @@ declare namespace Api {
     "uptime-seconds": number;
     health: string;
     drain?: { draining: boolean } | null;
+    certificates?: { problem: { text: string; fix: string } | null }[] | null;
     admission?: { stage: string; problem: { text: string; fix: string } | null }[] | null;
     resources?: Record<`${"cpu" | "memory" | "disk"}-${"used" | "total"}`, number | null> | null;
   }

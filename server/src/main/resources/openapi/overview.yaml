@@ -83,6 +83,10 @@ components:
           type: [array, "null"]
           description: The stages of a connect, in the order in which clients pass them. Null for a node of an older release.
           items: {$ref: "#/components/schemas/AdmissionStage"}
+        certificates:
+          type: [array, "null"]
+          description: For each file of certificates that the node reads, the one that limits its use. Null for a node of an older release.
+          items: {$ref: "#/components/schemas/NodeCertificate"}
         resources:
           type: [object, "null"]
           description: Null for a node of an older release, as is any figure that is unknown.
@@ -93,6 +97,20 @@ components:
             memory-total: {type: [integer, "null"], description: Of the machine or container.}
             disk-used: {type: [integer, "null"], description: "By all programs, on the disk of the data directory."}
             disk-total: {type: [integer, "null"]}
+    NodeCertificate:
+      type: object
+      required: [name, file, expires-at, problem]
+      properties:
+        name: {type: string, description: "What the node uses it for, as in the label of rotamq_certificate_expiry_timestamp_seconds."}
+        file: {type: string}
+        expires-at: {type: string, format: date-time}
+        problem:
+          type: [object, "null"]
+          description: Null unless it ends within 14 days, or is not valid yet.
+          required: [text, fix]
+          properties:
+            text: {type: string}
+            fix: {type: string}
     AdmissionStage:
       type: object
       required: [stage, waiting, delayed, in-progress, permits, turned-away, problem]

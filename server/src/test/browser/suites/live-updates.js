@@ -86,6 +86,19 @@ test("names nodes that did not reply, and shows replication lag and a growing ba
   await see("grew from 10 to 4,000", card("Needs attention"));
 });
 
+test("names a certificate that ends soon, once for all its uses", async (t) => {
+  const json = await api("GET", "/cluster");
+  const [node] = json.nodes;
+  const problem = { text: "The certificate CN=<b> in ca.pem expires at noon", fix: "Replace it." };
+  node.certificates = [{ problem }, { problem }, { problem: null }];
+  json.nodes.push({ ...node, node: "older", certificates: null });
+  await page.route("**/api/v1/cluster", (route) => route.fulfill({ json }));
+  t.after(() => page.unrouteAll());
+  await open("overview");
+  await see(`Node ${node.node}: ${problem.text}`, card("Needs attention"));
+  await eventually(async () => (await column("Problem")).filter((each) => each === "Certificate"), ["Certificate"]);
+});
+
 test("says how many clients wait to connect, where and for what", async (t) => {
   const json = await api("GET", "/cluster");
   const [node] = json.nodes;

@@ -98,6 +98,11 @@ function clusterRows(cluster) {
     ...nodes
       .filter((node) => node.health !== "ready")
       .map((node) => row("Node health", "warn", `Node ${node.node}: ${node.health}`)),
+    ...nodes.flatMap(({ node, certificates }) =>
+      (certificates ?? []).flatMap(({ problem }) =>
+        problem ? { ...row("Certificate", "warn", `Node ${node}: ${problem.text}`), fix: problem.fix } : [],
+      ),
+    ),
     ...nodes.flatMap(({ node, admission }) =>
       (admission ?? []).flatMap(({ stage, problem }) =>
         problem

@@ -29,7 +29,7 @@ import io.rotamq.server.drain.NodeDrain;
 import io.rotamq.server.dryrun.DryRunRoutes;
 import io.rotamq.server.explain.ExplainRoutes;
 import io.rotamq.server.explain.TraceRoutes;
-import io.rotamq.server.folder.FolderMetrics;
+import io.rotamq.server.folder.EtcdMetrics;
 import io.rotamq.server.folder.NodeServices;
 import io.rotamq.server.group.GroupDirectory;
 import io.rotamq.server.group.GroupMetrics;
@@ -57,6 +57,7 @@ import io.rotamq.server.stream.PurgeRoutes;
 import io.rotamq.server.stream.StreamMetrics;
 import io.rotamq.server.stream.StreamService;
 import io.rotamq.server.subscription.SubscriptionRoutes;
+import io.rotamq.server.tls.NodeCertificates;
 import io.rotamq.server.topics.TopicRoutes;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -75,6 +76,7 @@ final class AdminWiring {
     private final EventLoops loops;
     private final ClockMonitor clock;
     private final NodeDrain drain;
+    private final NodeCertificates certificates;
     private final @Nullable DataStore data;
     private final @Nullable ClusterMembership membership;
     private final @Nullable Adoptions adoptions;
@@ -96,6 +98,7 @@ final class AdminWiring {
         this.configuration = configuration;
         this.node = node;
         this.drain = new NodeDrain(node);
+        this.certificates = new NodeCertificates(configuration);
         this.loops = loops;
         this.data = data;
         this.membership = membership;
@@ -135,7 +138,8 @@ final class AdminWiring {
         GroupDirectory groups = new GroupDirectory(node, sharing, streams);
         add(_ -> new DryRunRoutes(node, sharing, streams));
         List<MetricsSource> sources = metrics(streams, groups);
-        NodeMonitor monitor = new NodeMonitor(configuration, node.cluster(), services.membership());
+        NodeMonitor monitor =
+                new NodeMonitor(configuration, node.cluster(), services.membership(), certificates);
         down = monitor::down;
         Supplier<String> health = AdminServer.health(phase, sources, services);
         sources.add(new StatusMetrics(monitor, health));
@@ -169,6 +173,10 @@ final class AdminWiring {
     /** The nodes that should run and cannot be reached; none before {@link #start}. */
     List<String> downNodes() {
         return down.get().stream().map(DownNodes.Down::node).toList();
+    }
+
+    void reloaded(Configuration next) {
+        certificates.reload(next);
     }
 
     void stop() {
@@ -245,7 +253,8 @@ final class AdminWiring {
         sources.add(new DelayedMetrics(node.streams().delayed()));
         sources.add(clock);
         sources.add(drain);
-        sources.add(new FolderMetrics(configuration, NodeServices.of(configuration)));
+        sources.add(certificates);
+        sources.add(new EtcdMetrics(NodeServices.of(configuration)));
         if (data != null) {
             sources.add(data);
         }

@@ -290,6 +290,9 @@ public final class Broker implements RunningBroker {
             changes.add(bridges.prepareReload(next.bridges()));
         }
         changes.forEach(Runnable::run);
+        if (adminWiring != null) {
+            adminWiring.reloaded(next);
+        }
         Objects.requireNonNull(sharing).reconfigure(next.sharing().rules());
     }
 

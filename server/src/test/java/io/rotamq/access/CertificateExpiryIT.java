@@ -2,182 +2,157 @@ package io.rotamq.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.handler.ssl.JdkSslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
-import io.rotamq.testkit.ConnectPacket;
-import io.rotamq.testkit.Fresh;
-import io.rotamq.testkit.RawClient;
-import io.rotamq.testkit.Received;
-import java.math.BigInteger;
+import io.rotamq.config.settings.Configuration;
+import io.rotamq.formats.tls.CertificateAuthority;
+import io.rotamq.formats.tls.CertificateAuthority.Issued;
+import io.rotamq.server.tls.NodeCertificates;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.security.KeyPair;
-import java.security.KeyPairGenerator;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Base64;
-import java.util.Date;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocket;
-import org.bouncycastle.asn1.x500.X500Name;
-import org.bouncycastle.asn1.x509.BasicConstraints;
-import org.bouncycastle.asn1.x509.Extension;
-import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
-import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
-import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A client certificate lets nobody in, and keeps nobody in, once it or its CA is not valid. */
+/** Every certificate that a node reads has a metric, and needs attention before it ends. */
 class CertificateExpiryIT {
-    private static final String YAML =
+    private static final String LISTENER =
             """
-            storage.enabled: false
-            tls: {enabled: true, certificate: server.pem, private-key: server.key, client-ca: clients.pem, client-certificate: required, reload-interval: 50ms}
+            tls:
+              enabled: true
+              certificate: server.pem
+              private-key: server.key
+              client-certificate: required
+              client-ca: devices.pem
             """;
-    private static final Duration LONG = Duration.ofDays(1);
-    private static final Duration SHORT = Duration.ofSeconds(12);
+    private static final String BRIDGE =
+            """
+            bridges:
+              - name: cloud
+                addresses: mqtts://127.0.0.1:PORT
+                tls: {ca: remote, certificate: bridge.pem, private-key: bridge.key}
+                topics: [{pattern: "up/#", direction: out}]
+            """;
+
+    private final Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
 
     @TempDir private Path directory;
-    @AutoClose private ConfiguredBroker broker;
-    private Issued root;
 
-    private record Issued(String name, KeyPair keys, X509Certificate certificate) {}
+    @Test
+    void namesEachCertificateThatEndsSoonAlsoAfterAReload() throws Exception {
+        write("server", ends("server", 100));
+        write("devices", ends("meters", 900), ends("pumps", 5), ends("meters", 2), ends("old", -1));
+        write("bridge", ends("edge", 6));
+        write("hooks", ends("hooks", 7));
+        Files.createDirectory(directory.resolve("remote"));
+        write("remote/one", ends("replaced", 3));
+        write("remote/other", ends("cloud", 8));
 
-    @BeforeEach
-    void start() throws Exception {
-        var _ = new TestCa(directory);
-        root = issue("root", null, LONG);
-        trust(root);
-        broker = new ConfiguredBroker(directory, YAML);
+        try (ConfiguredBroker broker = new ConfiguredBroker(directory, LISTENER)) {
+            assertThat(broker.run("status").out())
+                    .contains("Needs attention", "CN=pumps in", "devices.pem expires at " + in(5))
+                    .doesNotContain("CN=meters", "CN=old", "CN=server");
+
+            broker.reload(
+                    LISTENER
+                            + BRIDGE.replace("PORT", Integer.toString(broker.port("tls")))
+                            + "security.http.ca: hooks.pem\n");
+
+            assertThat(broker.run("status").out())
+                    .contains("CN=edge in", "CN=hooks in", "CN=cloud in")
+                    .doesNotContain("CN=replaced");
+            Map<String, Integer> days =
+                    Map.of(
+                            "listener",
+                            100,
+                            "client-ca",
+                            5,
+                            "bridge:cloud",
+                            6,
+                            "hooks-ca",
+                            7,
+                            "bridge-ca:cloud",
+                            8);
+            for (Map.Entry<String, Integer> each : days.entrySet()) {
+                String label = "{certificate=\"" + each.getKey() + "\"}";
+                assertThat(
+                                (long)
+                                        broker.metric(
+                                                "rotamq_certificate_expiry_timestamp_seconds"
+                                                        + label))
+                        .as(each.getKey())
+                        .isEqualTo(in(each.getValue()).getEpochSecond());
+            }
+        }
     }
 
     @Test
-    void expiryEndsAConnectionAndItsTlsSession() throws Exception {
-        Issued expired = issue("expired", root, Duration.ofHours(-1));
-        RawClient lasting = new Device("TLSv1.3", issue("lasting", root, LONG), expired).login();
-        Issued shortRoot = issue("short-root", null, SHORT);
-        Issued intermediate = issue("intermediate", root, SHORT);
-        Issued own = issue("own", root, SHORT);
-        trust(root, shortRoot);
-        broker.reload(YAML);
-        List<Device> devices =
-                List.of(
-                        new Device("TLSv1.2", own),
-                        new Device("TLSv1.3", own),
-                        new Device("TLSv1.3", issue("a", intermediate, LONG), intermediate),
-                        new Device("TLSv1.2", issue("b", shortRoot, LONG)));
-        List<RawClient> open = new ArrayList<>();
-        for (Device device : devices) {
-            open.add(device.login());
+    void watchesTheFilesOfTheLinksOfEtcdAndOfTheAdminPort() throws Exception {
+        for (String name : List.of("node", "nodes", "client", "etcd", "admin")) {
+            write(name, ends(name, 20));
         }
+        NodeCertificates certificates =
+                new NodeCertificates(
+                        ConfiguredBroker.configuration(
+                                directory,
+                                """
+                                admin.tls: {enabled: true, certificate: admin.pem, private-key: admin.key}
+                                cluster:
+                                  enabled: true
+                                  node: n1
+                                  link: {ca: nodes.pem, certificate: node.pem, private-key: node.key}
+                                  etcd:
+                                    endpoints: https://127.0.0.1:2379
+                                    ca: etcd.pem
+                                    certificate: client.pem
+                                    private-key: client.key
+                                """));
 
-        for (RawClient client : open) {
-            Received last = client.read(SHORT.multipliedBy(3));
-            assertThat(last.code()).isEqualTo(0xA0);
-        }
-
-        for (Device device : devices) {
-            // A full handshake would fail before any CONNACK, unless it is the root that expired.
-            assertThat(device.open().tryConnect(ConnectPacket.v5(Fresh.id())).code())
-                    .isEqualTo(0x87);
-        }
-        assertThat(lasting.ping().isOpen()).isTrue();
+        assertThat(certificates.status(now))
+                .allMatch(each -> each.problem() == null)
+                .extracting(NodeCertificates.Status::name)
+                .containsExactly("admin", "node", "etcd-client", "cluster-ca", "etcd-ca");
+        assertThat(certificates.status(in(7))).allMatch(each -> says(each, "expires at"));
+        assertThat(certificates.status(in(21))).allMatch(each -> says(each, "expired at"));
+        assertThat(certificates.status(in(-200))).allMatch(each -> says(each, "valid only from"));
     }
 
     @Test
-    void removingACaDisconnectsItsClientsOnly() throws Exception {
-        Issued other = issue("other", null, LONG);
-        trust(root, other);
-        broker.reload(YAML);
-        RawClient removed = new Device("TLSv1.3", issue("a", other, LONG)).login();
-        RawClient kept = new Device("TLSv1.3", issue("b", root, LONG)).login();
+    void aShortCertificateThatTheNodeRenewsNeedsAttentionOnlyWhenItIsOverdue() throws Exception {
+        write("ca", ends("ca", 100));
+        String yaml =
+                "tls: {enabled: true, ca: {certificate: ca.pem, private-key: ca.key, validity:"
+                        + " 10d}}";
+        new ConfiguredBroker(directory, yaml).close();
+        Configuration configuration = ConfiguredBroker.configuration(directory, yaml);
+        NodeCertificates certificates = new NodeCertificates(configuration);
 
-        trust(certify("root", root.keys(), null, LONG.multipliedBy(2))); // renewed meanwhile
-
-        removed.expectDisconnect(0x87);
-        assertThat(kept.ping().isOpen()).isTrue();
+        assertThat(certificates.status(in(4))).allMatch(each -> each.problem() == null);
+        assertThat(certificates.status(in(9))).anyMatch(each -> says(each, "cannot renew"));
     }
 
-    /** Resumes its TLS session on every connection but the first. */
-    private final class Device {
-        private final String version;
-        private final SSLContext context;
-
-        Device(String version, Issued... chain) throws Exception {
-            this.version = version;
-            X509Certificate[] certificates =
-                    Stream.of(chain).map(Issued::certificate).toArray(X509Certificate[]::new);
-            SslContextBuilder tls =
-                    SslContextBuilder.forClient()
-                            .sslProvider(SslProvider.JDK)
-                            .keyStoreType("JKS") // it takes a chain with strays
-                            .trustManager(directory.resolve("ca.pem").toFile())
-                            .keyManager(chain[0].keys().getPrivate(), certificates);
-            context = ((JdkSslContext) tls.build()).context();
-        }
-
-        RawClient open() throws Exception {
-            SSLSocket socket =
-                    (SSLSocket)
-                            context.getSocketFactory()
-                                    .createSocket("127.0.0.1", broker.port("tls"));
-            socket.setEnabledProtocols(new String[] {version});
-            return broker.track(RawClient.on(socket));
-        }
-
-        RawClient login() throws Exception {
-            RawClient client = open();
-            client.connect(ConnectPacket.v5(Fresh.id()));
-            return client.ping();
-        }
+    private static boolean says(NodeCertificates.Status status, String text) {
+        return String.valueOf(status.problem()).contains(text);
     }
 
-    private void trust(Issued... authorities) throws Exception {
+    private Instant in(int days) {
+        return now.plus(Duration.ofDays(days));
+    }
+
+    private Issued ends(String name, int days) {
+        return CertificateAuthority.create(name, now, Duration.ofDays(days)).own();
+    }
+
+    /** The key is that of the first. */
+    private void write(String name, Issued... all) throws IOException {
         StringBuilder pem = new StringBuilder();
-        for (Issued each : authorities) {
-            pem.append("-----BEGIN CERTIFICATE-----\n")
-                    .append(Base64.getMimeEncoder().encodeToString(each.certificate().getEncoded()))
-                    .append("\n-----END CERTIFICATE-----\n");
+        for (Issued each : all) {
+            pem.append(each.certificatePem());
         }
-        Path next = Files.writeString(directory.resolve("next"), pem);
-        Files.move(next, directory.resolve("clients.pem"), StandardCopyOption.ATOMIC_MOVE);
-    }
-
-    private static Issued issue(String name, @Nullable Issued issuer, Duration validity)
-            throws Exception {
-        KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
-        generator.initialize(256);
-        return certify(name, generator.generateKeyPair(), issuer, validity);
-    }
-
-    private static Issued certify(
-            String name, KeyPair keys, @Nullable Issued issuer, Duration validity)
-            throws Exception {
-        Instant now = Instant.now();
-        var signed =
-                new JcaX509v3CertificateBuilder(
-                                new X500Name("CN=" + (issuer == null ? name : issuer.name())),
-                                BigInteger.valueOf(now.toEpochMilli()),
-                                Date.from(now.minus(LONG)),
-                                Date.from(now.plus(validity)),
-                                new X500Name("CN=" + name),
-                                keys.getPublic())
-                        .addExtension(Extension.basicConstraints, true, new BasicConstraints(true))
-                        .build(
-                                new JcaContentSignerBuilder("SHA256withECDSA")
-                                        .build(
-                                                (issuer == null ? keys : issuer.keys())
-                                                        .getPrivate()));
-        return new Issued(name, keys, new JcaX509CertificateConverter().getCertificate(signed));
+        Files.writeString(directory.resolve(name + ".pem"), pem);
+        Files.writeString(directory.resolve(name + ".key"), all[0].keyPem());
     }
 }

@@ -63,13 +63,14 @@ public final class Credentials {
                                         "tls.private-key-password-file",
                                         tls.privateKeyPasswordFile()));
         return ClientTls.context(
-                tls.ca() == null ? List.of() : authorities(tls.ca()),
+                tls.ca() == null ? List.of() : certificates(tls.ca()),
                 own,
                 tls.verifyHostname(),
                 tls.alpn());
     }
 
-    private static List<X509Certificate> authorities(Path ca) throws IOException {
+    /** Those of a file, or of the files in a directory; at least one. */
+    public static List<X509Certificate> certificates(Path ca) throws IOException {
         if (!Files.isDirectory(ca)) {
             return List.of(PemReader.certificates(ca));
         }

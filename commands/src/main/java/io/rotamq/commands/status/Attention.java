@@ -102,11 +102,10 @@ final class Attention {
             } else if (!health.equals("ready")) {
                 add("node " + name, health, "");
             }
-            for (JsonNode stage : node.path("admission")) {
-                if (stage.hasNonNull("problem")) {
-                    add("node " + name, stage.path("problem"));
-                }
-            }
+            Stream.of("admission", "certificates")
+                    .flatMap(parts -> node.path(parts).valueStream())
+                    .filter(part -> part.hasNonNull("problem"))
+                    .forEach(part -> add("node " + name, part.path("problem")));
         }
     }
 

@@ -6,6 +6,8 @@ import io.rotamq.config.settings.Configuration;
 import io.rotamq.config.settings.TlsSettings;
 import io.rotamq.formats.text.FileErrors;
 import io.rotamq.formats.tls.PemReader;
+import io.rotamq.server.tls.CertificateFiles;
+import io.rotamq.server.tls.CertificateInUse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,6 +67,9 @@ final class CertificateChecks {
             check(link.ca(), null, null);
             check(etcd.certificate(), etcd.privateKey(), etcd.privateKeyPassword());
             check(etcd.ca(), null, null);
+        }
+        for (CertificateInUse each : CertificateFiles.read(configuration, configuration, now)) {
+            check(each.file(), null, null, _ -> each.certificate());
         }
         if (findings.isEmpty()) {
             findings.add(Finding.ok(CHECK, "TLS is not used"));

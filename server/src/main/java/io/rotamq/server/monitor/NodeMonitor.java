@@ -8,6 +8,7 @@ import io.rotamq.formats.address.Peer;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.replication.ReplicationStatus;
 import io.rotamq.server.status.Membership;
+import io.rotamq.server.tls.NodeCertificates;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -32,6 +33,7 @@ public final class NodeMonitor implements AutoCloseable {
     private final Configuration configuration;
     private final @Nullable Cluster cluster;
     private final Membership membership;
+    private final NodeCertificates certificates;
     private final DownNodes down = new DownNodes(this::hasLeft);
     private final Deque<CpuTime> cpu = new ArrayDeque<>();
     private final ScheduledExecutorService sampler =
@@ -41,7 +43,11 @@ public final class NodeMonitor implements AutoCloseable {
     private record CpuTime(long atNanos, long usedNanos) {}
 
     public NodeMonitor(
-            Configuration configuration, @Nullable Cluster cluster, Membership membership) {
+            Configuration configuration,
+            @Nullable Cluster cluster,
+            Membership membership,
+            NodeCertificates certificates) {
+        this.certificates = certificates;
         this.configuration = configuration;
         this.cluster = cluster;
         this.membership = membership;
@@ -76,6 +82,10 @@ public final class NodeMonitor implements AutoCloseable {
     public Resources resources() {
         return Resources.read(
                 cores(), configuration.storage().enabled() ? configuration.node().data() : null);
+    }
+
+    public List<NodeCertificates.Status> certificates() {
+        return certificates.status(Instant.now());
     }
 
     /** The nodes that should run and do not, as far as this one can tell. */

@@ -1,4 +1,7 @@
-/** The listeners' key, and for how long a client certificate that passed its handshake is valid. */
+/**
+ * The listeners' key, for how long a client certificate that passed its handshake is valid, and
+ * when the node's own certificates end.
+ */
 @Internal
 @NullMarked
 package io.rotamq.server.tls;

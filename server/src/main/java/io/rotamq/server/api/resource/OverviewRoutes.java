@@ -19,6 +19,7 @@ import io.rotamq.server.monitor.Resources;
 import io.rotamq.server.status.AdmissionStatus;
 import io.rotamq.server.status.DrainStatus;
 import io.rotamq.server.status.Membership;
+import io.rotamq.server.tls.NodeCertificates;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -67,6 +68,7 @@ public final class OverviewRoutes implements ApiModule {
             Map<String, Long> dropped,
             @Nullable List<LossView> losses,
             @Nullable Resources resources,
+            @Nullable List<NodeCertificates.Status> certificates,
             @Nullable DrainStatus drain,
             @Nullable List<AdmissionStatus> admission) {}
 
@@ -204,6 +206,7 @@ public final class OverviewRoutes implements ApiModule {
                 dropped,
                 LossView.of(node),
                 monitor.resources(),
+                monitor.certificates(),
                 connects.drain().get(),
                 AdmissionStatus.of(connects.admission()));
     }
