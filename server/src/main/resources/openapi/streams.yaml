@@ -332,6 +332,11 @@ components:
       required: [paused, consumers, lag, in-flight, oldest-unacknowledged-seconds, blocked-keys, counts, cursors]
       properties:
         paused: {type: boolean}
+        former-streams: {type: array, items: {type: string}, description: "Those that it has left by a change, if there are any."}
+        later-streams:
+          description: While it is changing, those that it will read next, in their order.
+          type: array
+          items: {type: object, properties: {name: {type: string}, filter: {type: string}}}
         consumers: {type: array, items: {type: string}}
         lag: {type: integer}
         in-flight: {type: integer}

@@ -65,6 +65,7 @@ record AccessWiring(
 
     void addRoutes(AdminWiring admin, Node node) {
         store.watchDownNodes(admin::downNodes);
+        admin.consult(security::acl);
         admin.addAll(nodes -> modules(node, nodes));
         admin.measure(new AccessMetrics(store, security, bans));
     }

@@ -48,6 +48,7 @@ import io.rotamq.server.monitor.NodeMonitor;
 import io.rotamq.server.monitor.StatusMetrics;
 import io.rotamq.server.net.EventLoops;
 import io.rotamq.server.replication.ReplicationRoutes;
+import io.rotamq.server.security.acl.Acl;
 import io.rotamq.server.sharing.NodeSharing;
 import io.rotamq.server.status.Durability;
 import io.rotamq.server.status.Membership;
@@ -83,6 +84,7 @@ final class AdminWiring {
     private final List<Function<Nodes, List<ApiModule>>> added = new ArrayList<>();
     private final List<MetricsSource> measured = new ArrayList<>();
     private List<ApiModule> modules = List.of();
+    private Supplier<Acl> acl = () -> new Acl(List.of(), List.of(), false);
     private volatile Supplier<List<DownNodes.Down>> down = List::of;
 
     AdminWiring(
@@ -135,8 +137,8 @@ final class AdminWiring {
                         streams,
                         events,
                         drain::status);
-        GroupDirectory groups = new GroupDirectory(node, sharing, streams);
-        add(_ -> new DryRunRoutes(node, sharing, streams));
+        GroupDirectory groups = new GroupDirectory(node, sharing, streams, acl);
+        add(_ -> new DryRunRoutes(groups, sharing, streams));
         List<MetricsSource> sources = metrics(streams, groups);
         NodeMonitor monitor =
                 new NodeMonitor(configuration, node.cluster(), services.membership(), certificates);
@@ -165,7 +167,12 @@ final class AdminWiring {
         added.add(factory);
     }
 
-    /** The same for metrics. */
+    /** The access rules in force; before {@link #start}. */
+    void consult(Supplier<Acl> rules) {
+        acl = rules;
+    }
+
+    /** Adds metrics; before {@link #start}. */
     void measure(MetricsSource source) {
         measured.add(source);
     }

@@ -74,7 +74,10 @@ public record DeclarationFile(
             assigned.put(GROUPS, new RawValue.Table(key, typed, origin));
         }
         Values values = Values.of(assigned);
-        var groups = read(values, GROUPS, DeclaredGroup::of, group -> "group " + group.name());
+        var groups = read(values, GROUPS, DeclaredGroup::of, group -> "group " + group.group());
+        if (groups != null) {
+            refuseNamesakes(groups);
+        }
         var streams =
                 read(values, STREAMS, DeclarationFile::stream, each -> "stream " + each.name());
         var acl = read(values, ACL, SecuritySettings::runtimeRule, DeclarationFile::describe);
@@ -83,6 +86,22 @@ public record DeclarationFile(
             warnOfLostOrder(values, groups, streams);
         }
         return new DeclarationFile(groups, streams, acl, values.warnings());
+    }
+
+    /** A second group of one name is mostly a copied entry whose name was forgotten. */
+    private static void refuseNamesakes(List<Declaration<DeclaredGroup>> groups)
+            throws ConfigurationException {
+        Map<String, Declaration<DeclaredGroup>> byName = new HashMap<>();
+        for (Declaration<DeclaredGroup> group : groups) {
+            Declaration<DeclaredGroup> first = byName.putIfAbsent(group.value().name(), group);
+            if (first != null
+                    && (first.value().stream() == null || group.value().stream() == null)) {
+                throw group.error(
+                        "group %s is declared twice, first at %s; if you mean two groups of that name, write the stream of each"
+                                .formatted(
+                                        group.value().name(), first.entry().origin().describe()));
+            }
+        }
     }
 
     private static void warnOfLostOrder(

@@ -94,6 +94,7 @@ class DeclarationFileTest {
                     groups:~- name: a/b~  filter: t                | g.yaml:2: groups[1].name: "a/b" is not a share name
                     groups:~- name: a                              | g.yaml:2: groups[1]: filter is required
                     groups:~- {name: a, filter: t}~- {name: a, filter: u} | g.yaml:3: groups[2]: group a is declared twice
+                    groups:~- {name: a, filter: t, stream: s}~- {name: a, filter: t, stream: u} | g.yaml:3: groups[2]: group $share/a/t is declared twice
                     streams:~- name: s~  topics: t~  subscriptions: [{share: a, filter: t}] | g.yaml:4: streams[1].subscriptions: in this file, list them under groups
                     acl:~- user: a                                 | g.yaml:2: acl[1]: has no topic
                     group: []                                      | g.yaml:1: group: unknown setting; did you mean groups

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Plans the access rules, which the broker checks and changes as one list. */
@@ -25,7 +26,8 @@ final class AclPlanner {
 
     private AclPlanner() {}
 
-    static void plan(
+    /** Returns the runtime rules after the change; null if there is none. */
+    static @Nullable List<AclRule> plan(
             Plan plan,
             List<Declaration<AclRule>> declared,
             Plan.Consent consent,
@@ -55,15 +57,17 @@ final class AclPlanner {
         List<AclRule> before = rules(answer.path("before").values());
         List<AclRule> after = rules(answer.path("after").values());
         without(after, listed).forEach(rule -> plan.keep(DeclarationFile.describe(rule)));
-        if (!before.equals(after)) {
-            plan.add(
-                    new Change(
-                            "change",
-                            "access rules",
-                            details(before, after),
-                            List.of(AdminRequest.patch(PATH, Map.of(), request)),
-                            null));
+        if (before.equals(after)) {
+            return null;
         }
+        plan.add(
+                new Change(
+                        "change",
+                        "access rules",
+                        details(before, after),
+                        List.of(AdminRequest.patch(PATH, Map.of(), request)),
+                        null));
+        return after;
     }
 
     private static List<String> details(List<AclRule> before, List<AclRule> after) {

@@ -56,8 +56,8 @@ public final class ApplyCommand extends JsonApiCommand {
     @Option(
             names = "--force",
             description =
-                    "Add the first access rules although sessions lose the subscriptions and queued"
-                            + " messages that they do not allow.")
+                    "Change the access rules although sessions lose what the first rules do not"
+                        + " allow, or workers may not finish the jobs from before a new filter.")
     private boolean force;
 
     private @Nullable DeclarationFile file;
@@ -97,7 +97,7 @@ public final class ApplyCommand extends JsonApiCommand {
         List<Change> changes = plan.changes();
         for (Change change : changes) {
             if (!dryRun) {
-                make(change, broker, made.size(), changes.size());
+                make(plan, change, broker, made.size(), changes.size());
             }
             ObjectNode view =
                     made.addObject()
@@ -113,12 +113,10 @@ public final class ApplyCommand extends JsonApiCommand {
         print(report);
     }
 
-    private static void make(Change change, AdminClient broker, int made, int all)
+    private static void make(Plan plan, Change change, AdminClient broker, int made, int all)
             throws AdminClient.Failed {
         try {
-            for (AdminRequest request : change.requests()) {
-                request.send(broker);
-            }
+            plan.make(change, broker);
         } catch (AdminClient.Failed e) {
             throw new AdminClient.Failed(
                     "cannot %s %s: %s. %d of %d changes were made; apply the file again for the rest"

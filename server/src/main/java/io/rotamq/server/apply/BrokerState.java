@@ -13,12 +13,17 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
@@ -30,37 +35,66 @@ import tools.jackson.databind.node.MissingNode;
 public final class BrokerState {
     static final String STREAMS = "/api/v1/streams";
     static final String GROUP = "/api/v1/group";
+    private static final int MAX_READS = 5;
 
     private final Map<String, StreamDefinition> streams = new TreeMap<>();
     private final Map<String, JsonNode> views = new HashMap<>();
     private final Map<SubscriptionFilter, Group> groups = new LinkedHashMap<>();
     private final Map<String, JsonNode> rules = new HashMap<>();
 
+    /** By each stream of later jobs, the name that its group will have there. */
+    private final Map<String, SubscriptionFilter> laterNames = new HashMap<>();
+
     /**
+     * @param stream the one that it reads once its change has ended
+     * @param reads the one that it reads now
      * @param unfinished its backlog; negative if that cannot be counted now
      * @param configured whether the broker's configuration file declares it
+     * @param formerStreams the streams that it has left, or is leaving
+     * @param namesWithJobs its share name with each filter under which it has unfinished jobs
      */
     record Group(
             SubscriptionDefinition subscription,
             String stream,
+            String reads,
             long unfinished,
             boolean configured,
-            boolean changing) {}
+            Set<String> formerStreams,
+            List<SubscriptionFilter> namesWithJobs,
+            boolean hasWorkers) {
+        boolean changing() {
+            return !stream.equals(reads);
+        }
+    }
 
     private BrokerState() {}
 
+    /** A change has taken a step between two of the requests. */
+    private static final class Outdated extends Exception {
+        private static final long serialVersionUID = 1L;
+    }
+
     public static BrokerState read(AdminClient broker) throws AdminClient.Failed {
+        for (int i = 1; ; i++) {
+            try {
+                return readOnce(broker);
+            } catch (Outdated e) {
+                if (i == MAX_READS) {
+                    throw new AdminClient.Failed(
+                            "the groups keep changing; try again", ExitStatus.FAILED);
+                }
+            }
+        }
+    }
+
+    private static BrokerState readOnce(AdminClient broker) throws AdminClient.Failed, Outdated {
         BrokerState state = new BrokerState();
         JsonNode streams = broker.get(STREAMS, Map.of()).path("streams");
         try {
             for (JsonNode view : streams) {
                 state.add(view);
             }
-            for (JsonNode view : streams) {
-                if (view.hasNonNull("reserved-for")) {
-                    state.finishChange(view, broker);
-                }
-            }
+            state.finishChanges(streams, broker);
         } catch (StreamException e) {
             throw new AdminClient.Failed(
                     "this version of rotamq cannot read the broker's streams: " + e.getMessage(),
@@ -93,7 +127,21 @@ public final class BrokerState {
             long unfinished = counted ? each.path("lag").asLong(0) : -1;
             groups.put(
                     subscription.group(),
-                    new Group(subscription, stream.name(), unfinished, isConfigured(each), false));
+                    new Group(
+                            subscription,
+                            stream.name(),
+                            stream.name(),
+                            unfinished,
+                            isConfigured(each),
+                            each.path("former-streams")
+                                    .valueStream()
+                                    .map(JsonNode::asString)
+                                    .collect(Collectors.toSet()),
+                            unfinished == 0 ? List.of() : List.of(subscription.group()),
+                            !each.path("consumers").isEmpty()));
+            for (JsonNode later : each.path("later-streams")) {
+                laterNames.put(later.path("name").asString(), name(subscription.share(), later));
+            }
         }
         streams.put(stream.name(), stream);
         views.put(stream.name(), view);
@@ -113,42 +161,81 @@ public final class BrokerState {
         return fields;
     }
 
-    /** Moves a group into the stream that is reserved for it, as the broker will. */
-    private void finishChange(JsonNode reserved, AdminClient broker)
-            throws AdminClient.Failed, StreamException {
-        String share = reserved.path("reserved-for").asString().split("/", 3)[1];
-        String filter = reserved.path("reserved-for").asString().split("/", 3)[2];
-        JsonNode view = broker.get(GROUP, Map.of("share", share, "filter", filter));
-        JsonNode change = view.path("change");
-        Group old =
-                groups.remove(
-                        SubscriptionFilter.parse(
-                                "$share/" + share + "/" + view.path("filter").asString("")));
-        if (old == null || !change.isObject()) {
-            throw new AdminClient.Failed(
-                    "the group " + share + " has changed meanwhile; try again", ExitStatus.FAILED);
+    private void finishChanges(JsonNode all, AdminClient broker)
+            throws AdminClient.Failed, StreamException, Outdated {
+        Map<String, List<String>> reserved = new LinkedHashMap<>();
+        for (JsonNode view : all) {
+            if (view.hasNonNull("reserved-for")) {
+                reserved.computeIfAbsent(
+                                view.path("reserved-for").asString(), _ -> new ArrayList<>())
+                        .add(view.path("name").asString());
+            }
         }
+        for (Map.Entry<String, List<String>> each : reserved.entrySet()) {
+            String[] name = each.getKey().split("/", 3);
+            JsonNode view = broker.get(GROUP, Map.of("share", name[1], "filter", name[2]));
+            Group old = groups.remove(name(name[1], view));
+            if (old == null || !each.getValue().contains(view.at("/change/stream").asString(""))) {
+                throw new Outdated();
+            }
+            finishChange(old, view.path("change"), each.getValue());
+        }
+    }
+
+    private static SubscriptionFilter name(String share, JsonNode withFilter) {
+        return Objects.requireNonNull(
+                SubscriptionFilter.parse(
+                        "$share/" + share + "/" + withFilter.path("filter").asString("")));
+    }
+
+    /** Moves a group into the last of the streams that are reserved for it, as the broker will. */
+    private void finishChange(Group old, JsonNode change, List<String> reserved)
+            throws StreamException {
         SubscriptionDefinition next =
                 StreamOptions.subscription(
                                 StreamOptions.describe(old.subscription()),
                                 fields(change, Stream.of("filter", DeclaredGroup.TYPE)))
                         .withoutUnusedAffinity()
                         .withPaused(old.subscription().paused());
-        String name = reserved.path("name").asString();
-        // It gets the retention of the former stream when the change ends.
+        String name = change.path("stream").asString();
+        StreamDefinition left = Objects.requireNonNull(streams.get(old.reads()));
+        // It gets the retention and the gate of the former stream when the change ends.
         Map<String, Object> fields = StreamFields.of(Objects.requireNonNull(streams.get(name)));
-        JsonNode retention = view(old.stream()).path("retention");
+        JsonNode retention = view(old.reads()).path("retention");
         retention.forEachEntry((key, value) -> fields.put("retention." + key, value.asString("")));
-        streams.put(name, StreamOptions.stream(Map.of(), fields).with(next));
-        streams.computeIfPresent(
-                old.stream(),
-                (_, stream) -> {
-                    StreamDefinition rest = stream.without(old.subscription().group());
-                    return endsWithItsGroups(rest) ? null : rest;
-                });
-        long unfinished =
-                old.unfinished() < 0 || messages(name) < 0 ? -1 : old.unfinished() + messages(name);
-        groups.put(next.group(), new Group(next, name, unfinished, false, true));
+        streams.keySet().removeAll(reserved);
+        streams.put(name, StreamOptions.stream(Map.of(), fields).with(left.gate()).with(next));
+        StreamDefinition rest = left.without(old.subscription().group());
+        streams.compute(rest.name(), (_, _) -> endsWithItsGroups(rest) ? null : rest);
+
+        long unfinished = old.unfinished();
+        Set<String> former = new HashSet<>(old.formerStreams());
+        former.add(old.reads());
+        List<SubscriptionFilter> names = new ArrayList<>(old.namesWithJobs());
+        for (String later : reserved) {
+            unfinished = unfinished < 0 || messages(later) < 0 ? -1 : unfinished + messages(later);
+            former.add(later);
+            if (messages(later) != 0) {
+                names.add(laterNames.getOrDefault(later, next.group()));
+            }
+        }
+        former.remove(name);
+        groups.put(
+                next.group(),
+                new Group(
+                        next,
+                        name,
+                        old.reads(),
+                        unfinished,
+                        false,
+                        former,
+                        names,
+                        old.hasWorkers()));
+    }
+
+    /** Whether the broker has a stream of this name now, also one that a change will delete. */
+    boolean has(String stream) {
+        return views.containsKey(stream);
     }
 
     /** Whether the broker deletes a stream that has lost its last group. */

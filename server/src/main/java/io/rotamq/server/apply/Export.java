@@ -34,7 +34,10 @@ record Export(BrokerState state, List<AclRule> acl) {
         List<Map<String, ?>> groups = new ArrayList<>();
         state.groups().stream()
                 .filter(each -> !each.configured())
-                .sorted(Comparator.comparing(each -> each.subscription().share()))
+                .sorted(
+                        Comparator.comparing(
+                                        (BrokerState.Group each) -> each.subscription().share())
+                                .thenComparing(each -> each.subscription().filter().toString()))
                 .forEach(each -> groups.add(group(each, catalog)));
         yaml.append(groups.isEmpty() ? "groups: []\n" : "");
         section("groups", groups, yaml);
@@ -70,7 +73,7 @@ record Export(BrokerState state, List<AclRule> acl) {
         fields.put("name", subscription.share());
         fields.put("filter", subscription.filter().toString());
         // Otherwise a new group might be given one of the other streams.
-        if (!own || catalog.allCovering(subscription.filter()).size() > 1) {
+        if (!own || catalog.allCovering(subscription.filter()).size() > 1 || hasNamesake(group)) {
             fields.put("stream", stream.name());
         }
         Map<String, String> ofStream = own ? ofStream(stream, subscription.type()) : Map.of();
@@ -86,6 +89,14 @@ record Export(BrokerState state, List<AclRule> acl) {
         admission.entrySet().removeAll(BrokerState.defaultAdmission().entrySet());
         fields.putAll(admission);
         return fields;
+    }
+
+    private boolean hasNamesake(BrokerState.Group group) {
+        String name = group.subscription().share();
+        return state.groups().stream()
+                        .filter(each -> each.subscription().share().equals(name))
+                        .count()
+                > 1;
     }
 
     private static Map<String, String> ofStream(StreamDefinition stream, SubscriptionType type) {

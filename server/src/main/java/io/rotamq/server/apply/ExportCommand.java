@@ -5,10 +5,8 @@ import io.rotamq.commands.remote.ApiCommand;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.config.parser.ConfigurationException;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import picocli.CommandLine.Command;
 import tools.jackson.databind.JsonNode;
 
@@ -41,17 +39,6 @@ public final class ExportCommand extends ApiCommand {
             context.out().flush();
         } catch (ConfigurationException e) {
             throw new AdminClient.Failed(String.valueOf(e.getMessage()), ExitStatus.FAILED);
-        }
-        Set<String> names = new HashSet<>();
-        for (BrokerState.Group group : state.groups()) {
-            String name = group.subscription().share();
-            if (!group.configured() && !names.add(name)) {
-                context.warn(
-                        "several groups are named "
-                                + name
-                                + ", and rotamq apply takes only one of a name; remove the others"
-                                + " from the file");
-            }
         }
     }
 }

@@ -7,7 +7,6 @@ import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.config.settings.StreamOption;
 import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.core.port.GroupOption;
-import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
@@ -16,16 +15,22 @@ import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.stream.conversion.GroupConversion;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Plans how the file's groups are created and changed. A group is identified by its name. */
+/**
+ * Plans how the file's groups are created and changed. A group is identified by its name, and among
+ * several of one name by its filter.
+ */
 final class GroupPlanner {
-    private static final String CREATE = "/api/v1/groups";
+
     private static final String FILTER = "filter";
 
     /** With another value of one of these, a group goes on in a new stream. */
@@ -37,7 +42,16 @@ final class GroupPlanner {
     private final List<Declaration<DeclaredGroup>> missing = new ArrayList<>();
     private final List<Existing> existing = new ArrayList<>();
 
-    private record Existing(Declaration<DeclaredGroup> declared, BrokerState.Group present) {
+    /** The streams after the new groups, and before any change. */
+    private final Set<String> streams = new HashSet<>();
+
+    private final Set<String> namedStreams = new HashSet<>();
+
+    /**
+     * @param isNew whether this plan creates it, in a stream that exists
+     */
+    private record Existing(
+            Declaration<DeclaredGroup> declared, BrokerState.Group present, boolean isNew) {
         DeclaredGroup wanted() {
             return declared.value();
         }
@@ -51,29 +65,49 @@ final class GroupPlanner {
             throws ConfigurationException {
         this.plan = plan;
         this.broker = broker;
+        Set<SubscriptionFilter> listed =
+                groups.stream().map(each -> each.value().group()).collect(Collectors.toSet());
+        Map<String, Long> entries =
+                groups.stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        each -> each.value().name(), Collectors.counting()));
         Map<String, List<BrokerState.Group>> byName =
                 plan.state().groups().stream()
                         .collect(Collectors.groupingBy(each -> each.subscription().share()));
         for (Declaration<DeclaredGroup> declared : groups) {
-            List<BrokerState.Group> named = byName.get(declared.value().name());
-            if (named == null) {
+            DeclaredGroup wanted = declared.value();
+            Optional.ofNullable(wanted.stream()).ifPresent(namedStreams::add);
+            List<BrokerState.Group> named = byName.getOrDefault(wanted.name(), List.of());
+            // Those that another entry has by their filter are out of the question.
+            List<BrokerState.Group> candidates =
+                    named.stream()
+                            .filter(
+                                    each ->
+                                            each.subscription().group().equals(wanted.group())
+                                                    || !listed.contains(
+                                                            each.subscription().group()))
+                            .toList();
+            if (candidates.isEmpty()) {
                 missing.add(declared);
             } else {
-                existing.add(new Existing(declared, choose(declared, named)));
+                boolean alone = entries.getOrDefault(wanted.name(), 0L) == 1;
+                existing.add(new Existing(declared, choose(declared, candidates, alone), false));
             }
         }
     }
 
     private static BrokerState.Group choose(
-            Declaration<DeclaredGroup> declared, List<BrokerState.Group> named)
+            Declaration<DeclaredGroup> declared, List<BrokerState.Group> named, boolean alone)
             throws ConfigurationException {
         for (BrokerState.Group each : named) {
-            if (named.size() == 1 || each.subscription().group().equals(declared.value().group())) {
+            if ((alone && named.size() == 1)
+                    || each.subscription().group().equals(declared.value().group())) {
                 return each;
             }
         }
         throw declared.error(
-                "filter: the broker has several groups of this name, with the filters %s; write one of them, or delete the others first"
+                "filter: several groups have this name, so each is known by its filter, and the broker has %s; write such a filter, or change or delete that group by a command first"
                         .formatted(
                                 named.stream().map(each -> each.subscription().filter()).toList()));
     }
@@ -88,91 +122,32 @@ final class GroupPlanner {
     }
 
     void createMissing() throws ConfigurationException, AdminClient.Failed {
+        GroupCreation creation = new GroupCreation(plan, broker, namedStreams);
         for (Declaration<DeclaredGroup> declared : missing) {
-            create(declared);
-        }
-    }
-
-    private void create(Declaration<DeclaredGroup> declared)
-            throws ConfigurationException, AdminClient.Failed {
-        DeclaredGroup wanted = declared.value();
-        Map<String, String> request = new LinkedHashMap<>(wanted.ofStream());
-        request.putAll(wanted.options());
-        if (wanted.stream() != null) {
-            request.put("stream", wanted.stream());
-        }
-        GroupConversion.Outcome outcome;
-        try {
-            outcome =
-                    GroupConversion.ofPool(wanted.group(), GroupSettings.DEFAULTS, request)
-                            .plan(plan.catalog());
-        } catch (StreamException e) {
-            throw declared.error(e.getMessage().replace("--stream NAME", "stream: NAME"));
-        }
-        StreamDefinition stream = outcome.stream();
-        if (outcome.streamCreated() && wanted.stream() != null) {
-            refuseMisspelt(declared, wanted.stream());
-        }
-        plan.tryOut(declared, plan.catalog().with(stream));
-
-        Map<String, String> shown =
-                new LinkedHashMap<>(Map.of(FILTER, wanted.group().filter().toString()));
-        shown.putAll(Export.withoutDefaults(wanted.ofStream(), wanted.options()));
-        shown.putAll(wanted.ofRule());
-        shown.put("stream", stream.name() + (outcome.streamCreated() ? " (new)" : ""));
-
-        // With everything stated, a plain group of that name passes none of its options on.
-        request.put("stream", stream.name());
-        request.put(StreamOption.KEY.key(), StreamOptions.describe(stream.key()));
-        request.putAll(wanted.ofRule());
-        request.putAll(query(wanted.group()));
-        // An earlier release would refuse the field, and no plain group has an affinity.
-        request.remove(GroupOption.AFFINITY.key(), "hash");
-        if (wanted.start() != null && !isPlain(wanted.group())) {
-            request.put("start", wanted.start());
-            shown.put("start", wanted.start());
-        }
-        plan.add(
-                new Change(
-                        "create",
-                        "group " + wanted.name(),
-                        Change.lines(shown),
-                        List.of(
-                                AdminRequest.post(
-                                        CREATE, Map.of("defaults", "recommended"), request)),
-                        declared));
-    }
-
-    private void refuseMisspelt(Declaration<DeclaredGroup> declared, String name)
-            throws ConfigurationException {
-        for (StreamDefinition other :
-                plan.catalog().allCovering(declared.value().group().filter())) {
-            if (letters(other.name()).equalsIgnoreCase(letters(name))) {
-                throw declared.error(
-                        "stream: there is no stream %s; did you mean %s?"
-                                .formatted(name, other.name()));
+            GroupConversion.Outcome made = creation.create(declared);
+            String stream = made.stream().name();
+            // It may turn out to be the group's own, and then gets what the file says of that.
+            if (!made.streamCreated()) {
+                existing.add(
+                        new Existing(
+                                declared,
+                                new BrokerState.Group(
+                                        made.subscription(),
+                                        stream,
+                                        stream,
+                                        0,
+                                        false,
+                                        Set.of(),
+                                        List.of(),
+                                        false),
+                                true));
             }
-        }
-    }
-
-    private static String letters(String name) {
-        return name.replaceAll("[._-]", "");
-    }
-
-    /** A plain group goes on where it is. */
-    private boolean isPlain(SubscriptionFilter group) throws AdminClient.Failed {
-        try {
-            return !broker.get(BrokerState.GROUP, query(group)).path("members").isEmpty();
-        } catch (AdminClient.Failed e) {
-            if (e.isRefusal()) {
-                return false;
-            }
-            throw e;
         }
     }
 
     /** Those that leave a shared stream come first, because it may then be the last one's own. */
     void changeExisting() throws ConfigurationException, AdminClient.Failed {
+        plan.catalog().streams().forEach(each -> streams.add(each.name()));
         List<Existing> staying = new ArrayList<>();
         for (Existing each : existing) {
             Map<String, Object> present = ofStream(each, streamOf(each));
@@ -233,28 +208,20 @@ final class GroupPlanner {
     private void change(Existing group) throws ConfigurationException, AdminClient.Failed {
         StreamDefinition stream = streamOf(group);
         boolean own =
-                !plan.isDeclared(stream.name())
-                        && !plan.state().isConfigured(stream.name())
-                        && StreamFields.isOwnedByItsGroup(stream);
+                isFree(stream.name())
+                        && StreamFields.isOwnedByItsGroup(stream)
+                        && !plan.isDeclared(String.valueOf(group.wanted().stream()));
         Map<String, Object> present = ofStream(group, stream);
-        Map<String, @Nullable Object> ofGate = Change.differences(present, wanted(group, own));
-        Map<String, @Nullable Object> ofGroup = new LinkedHashMap<>(ofGate);
-        ofGroup.keySet().retainAll(MOVING);
-        ofGate.keySet().removeAll(MOVING);
+        Map<String, @Nullable Object> ofGroup = differences(group, own, true);
         boolean moves = !ofGroup.isEmpty();
-        if (moves && !own && StreamFields.keepsOnlyJobs(stream)) {
+        checkStream(group, own, moves);
+        Map<String, @Nullable Object> ofGate = differentGate(group, own, moves);
+        if (moves && StreamFields.keepsOnlyJobs(stream)) {
             // Its next stream is its own.
-            ofGroup = Change.differences(present, wanted(group, true));
-            ofGroup.keySet().retainAll(MOVING);
+            ofGroup = differences(group, true, true);
         }
-        ofGroup.putAll(differentOptions(group, present));
-        checkStream(group, own, moves, ofGate.keySet());
-        if (group.present().changing()
-                && (moves || !ofGate.isEmpty() || ofGroup.containsKey(DeclaredGroup.TYPE))) {
-            throw group.declared()
-                    .error(
-                            "it has yet to finish the jobs from before its last change; see rotamq"
-                                    + " groups show, and apply the file after that");
+        if (!group.isNew()) {
+            ofGroup.putAll(differentOptions(group, present));
         }
         if (ofGroup.isEmpty() && ofGate.isEmpty()) {
             return;
@@ -263,12 +230,12 @@ final class GroupPlanner {
         if (group.present().configured() && !ofGroup.isEmpty()) {
             throw group.declared().error(Plan.configured(subject, ofGroup.keySet()));
         }
-
         tryOut(group, ofGate, moves);
         List<String> details = new ArrayList<>(Change.lines(present, ofGroup));
         details.addAll(Change.lines(present, ofGate));
         if (moves) {
             ofGroup.put(DeclaredGroup.TYPE, group.wanted().options().get(DeclaredGroup.TYPE));
+            plan.move(group.group(), group.wanted().group());
         }
         plan.add(
                 new Change(
@@ -279,6 +246,70 @@ final class GroupPlanner {
                         group.declared()));
     }
 
+    /** Whether neither this file nor the broker's says what the stream is like. */
+    private boolean isFree(String stream) {
+        return !plan.isDeclared(stream) && !plan.state().isConfigured(stream);
+    }
+
+    /** Those of the options that move a group, or else those of the gate. */
+    private Map<String, @Nullable Object> differences(Existing group, boolean own, boolean moving)
+            throws ConfigurationException {
+        Map<String, @Nullable Object> all =
+                Change.differences(ofStream(group, streamOf(group)), wanted(group, own));
+        all.keySet().removeIf(key -> MOVING.contains(key) != moving);
+        return all;
+    }
+
+    /**
+     * A group takes the gate of the stream that it leaves along. So the gate is a group's own only
+     * if no other group still has jobs in the stream that it reads.
+     */
+    private Map<String, @Nullable Object> differentGate(Existing group, boolean own, boolean moves)
+            throws ConfigurationException {
+        String reads = group.present().reads();
+        boolean ownGate =
+                own
+                        && isFree(reads)
+                        && plan.readers(reads)
+                                .allMatch(
+                                        each ->
+                                                each.equals(group.present())
+                                                        || (each.unfinished() == 0
+                                                                && !staysIn(each, reads)));
+        if (ownGate) {
+            return differences(group, true, false);
+        }
+        Set<String> stated = differences(group, false, false).keySet();
+        if (!stated.isEmpty()) {
+            throw group.declared()
+                    .error(
+                            (own
+                                            ? "%s: the group shares stream %s until a change has"
+                                                  + " ended; see rotamq groups list, and apply the"
+                                                  + " file after that"
+                                            : "%s: stream %s is not this group's own; set the"
+                                                    + " option for that stream, under streams")
+                                    .formatted(
+                                            stated.iterator().next(),
+                                            own ? reads : group.present().stream()));
+        }
+        Set<String> inherited = differences(group, true, false).keySet();
+        if (moves && !inherited.isEmpty() && StreamFields.keepsOnlyJobs(streamOf(group))) {
+            throw group.declared()
+                    .error(
+                            "its new stream takes %s over from stream %s; write that here too, at least until the change has ended"
+                                    .formatted(String.join(" and ", inherited), reads));
+        }
+        return new HashMap<>();
+    }
+
+    private boolean staysIn(BrokerState.Group group, String stream) {
+        return plan.catalog()
+                .find(stream)
+                .flatMap(each -> each.subscription(group.subscription().group()))
+                .isPresent();
+    }
+
     private static List<AdminRequest> patches(
             Existing group,
             Map<String, @Nullable Object> ofGate,
@@ -286,7 +317,7 @@ final class GroupPlanner {
         List<AdminRequest> requests = new ArrayList<>();
         // First, because a new stream takes these over.
         if (!ofGate.isEmpty()) {
-            requests.add(AdminRequest.patch(Plan.path(group.present().stream()), Map.of(), ofGate));
+            requests.add(AdminRequest.patch(Plan.path(group.present().reads()), Map.of(), ofGate));
         }
         if (!ofGroup.isEmpty()) {
             requests.add(AdminRequest.patch(BrokerState.GROUP, query(group.group()), ofGroup));
@@ -310,27 +341,28 @@ final class GroupPlanner {
         return Change.differences(before, after);
     }
 
-    private void checkStream(Existing group, boolean own, boolean moves, Set<String> ofGate)
+    /** The file may go on naming a stream that the group has left by a change. */
+    private void checkStream(Existing group, boolean own, boolean moves)
             throws ConfigurationException, AdminClient.Failed {
         String present = group.present().stream();
         String named = group.wanted().stream();
         Declaration<DeclaredGroup> declared = group.declared();
-        if (named != null && !named.equals(present) && plan.catalog().find(named).isPresent()) {
+        if (named != null
+                && !named.equals(present)
+                && !group.present().formerStreams().contains(named)
+                && streams.contains(named)) {
             throw declared.error(
                     "stream: the group reads stream %s, and cannot move to one that exists; remove this line, or give the group another name"
                             .formatted(present));
         }
-        if (!own && !ofGate.isEmpty()) {
-            throw declared.error(
-                    "%s: stream %s is not this group's own; set the option for that stream, under streams"
-                            .formatted(ofGate.iterator().next(), present));
-        }
-        if (moves && !own && named != null) {
+        if (moves && !own && named != null && (named.equals(present) || plan.isDeclared(named))) {
             throw declared.error(
                     "stream: with another filter, key or number of partitions, the group leaves stream %s for one of its own; remove this line"
                             .formatted(present));
         }
-        if (moves && !broker.get(BrokerState.GROUP, query(group.group())).has("change")) {
+        if (moves
+                && !group.isNew()
+                && !broker.get(BrokerState.GROUP, query(group.group())).has("change")) {
             throw declared.error(
                     "this broker cannot change the filter, key or partitions of a group; upgrade"
                             + " it, or give the group another name");
@@ -364,12 +396,19 @@ final class GroupPlanner {
                                 .formatted(rest.name()));
             }
             plan.tryOut(group.declared(), catalog);
+            if (plan.state().endsWithItsGroups(rest)) {
+                plan.reduceTo(
+                        new Catalog(
+                                plan.catalog().streams().stream()
+                                        .filter(each -> !each.name().equals(rest.name()))
+                                        .toList()));
+            }
         } catch (StreamException e) {
             throw group.declared().error(e.getMessage());
         }
     }
 
-    private static Map<String, String> query(SubscriptionFilter group) {
+    static Map<String, String> query(SubscriptionFilter group) {
         return Map.of(
                 "share", String.valueOf(group.shareName()), FILTER, group.filter().toString());
     }

@@ -5,12 +5,15 @@ import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.config.declaration.Declaration;
 import io.rotamq.config.declaration.DeclarationFile;
 import io.rotamq.config.parser.ConfigurationException;
+import io.rotamq.config.settings.SecuritySettings.AclRule;
 import io.rotamq.config.settings.StreamOption;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +37,14 @@ final class Plan {
 
     /** The changes that lower a limit of a stream which is not empty. */
     private final List<Change> lowering = new ArrayList<>();
+
+    /** By their present names, the names of the groups that get a new stream. */
+    private final Map<SubscriptionFilter, SubscriptionFilter> moves = new HashMap<>();
+
+    private final Set<SubscriptionFilter> pruned = new HashSet<>();
+
+    /** Null unless the access rules change, and must let the groups finish their earlier jobs. */
+    private @Nullable EarlierJobsAccess access;
 
     private Catalog catalog;
 
@@ -62,15 +73,17 @@ final class Plan {
         if (file.groups() != null) {
             groups.unlisted().forEach(pruning::group);
         }
-        if (file.streams() != null) {
-            plan.catalog.streams().forEach(pruning::stream);
-        }
-        // Last, since a stream becomes a group's own when the other groups have left it.
+        // After that, since a stream becomes a group's own when the other groups have left it.
         groups.changeExisting();
-        if (file.acl() != null) {
-            AclPlanner.plan(plan, file.acl(), consent, broker);
+        if (file.streams() != null) {
+            pruning.streams();
         }
+        List<AclRule> rules =
+                file.acl() == null ? null : AclPlanner.plan(plan, file.acl(), consent, broker);
         BrokerCheck.run(plan, broker);
+        if (!consent.force()) {
+            plan.checkAccess(rules, broker);
+        }
         if (!plan.losses.isEmpty() && !consent.discard()) {
             throw new AdminClient.Failed(
                     "nothing was changed: "
@@ -81,11 +94,55 @@ final class Plan {
         return plan;
     }
 
+    private void checkAccess(@Nullable List<AclRule> rules, AdminClient broker)
+            throws ConfigurationException, AdminClient.Failed {
+        if (rules == null && moves.isEmpty()) {
+            return;
+        }
+        EarlierJobsAccess planned = new EarlierJobsAccess(broker, rules);
+        for (BrokerState.Group group : state.groups()) {
+            SubscriptionFilter present = group.subscription().group();
+            SubscriptionFilter next = moves.getOrDefault(present, present);
+            if (!pruned.contains(present) && (rules != null || !next.equals(present))) {
+                planned.check(group, next, "nothing was changed: ");
+                planned.warning(present, next).ifPresent(warnings::add);
+            }
+        }
+        access = rules == null ? null : planned;
+    }
+
+    /** Sends the requests of one of its changes. */
+    void make(Change change, AdminClient broker) throws AdminClient.Failed {
+        for (AdminRequest request : change.requests()) {
+            if (access != null && !moves.isEmpty() && request.path().equals(AclPlanner.PATH)) {
+                // Jobs may have arrived between the plan and the change of their group.
+                for (BrokerState.Group group : BrokerState.read(broker).groups()) {
+                    checkAgain(group, access);
+                }
+            }
+            request.send(broker);
+        }
+    }
+
+    private void checkAgain(BrokerState.Group group, EarlierJobsAccess planned)
+            throws AdminClient.Failed {
+        if (moves.containsValue(group.subscription().group())) {
+            planned.check(group, group.subscription().group(), "");
+        }
+    }
+
     private void stream(Declaration<StreamDefinition> declared) throws ConfigurationException {
         StreamDefinition wanted = declared.value();
         String subject = "stream " + wanted.name();
         declaredStreams.add(wanted.name());
         StreamDefinition present = catalog.find(wanted.name()).orElse(null);
+        if (present == null && state.has(wanted.name())) {
+            warn(
+                    subject
+                            + " ends when its groups have left it; remove it from the file, or a"
+                            + " later run creates it again");
+            return;
+        }
         if (present == null) {
             Map<String, Object> fields = StreamFields.withoutDefaults(wanted);
             tryOut(declared, catalog.with(wanted));
@@ -182,6 +239,25 @@ final class Plan {
 
     void add(Change change) {
         (change.action().equals("delete") ? deletions : changes).add(change);
+    }
+
+    void warn(String text) {
+        warnings.add(text);
+    }
+
+    void move(SubscriptionFilter present, SubscriptionFilter next) {
+        moves.put(present, next);
+    }
+
+    void prune(SubscriptionFilter group) {
+        pruned.add(group);
+    }
+
+    /** The groups that stay, and read this stream now, even if they are leaving it. */
+    Stream<BrokerState.Group> readers(String stream) {
+        return state.groups().stream()
+                .filter(each -> each.reads().equals(stream))
+                .filter(each -> !pruned.contains(each.subscription().group()));
     }
 
     /** Notes a loss that needs consent. */

@@ -26,6 +26,7 @@ final class Pruning {
             plan.keep(subject);
             return;
         }
+        plan.prune(group);
         List<String> details = new ArrayList<>(List.of("filter: " + group.filter()));
         details.addAll(loss(subject, present.unfinished(), "unfinished job"));
         StreamDefinition rest = plan.catalog().find(present.stream()).orElseThrow().without(group);
@@ -57,27 +58,51 @@ final class Pruning {
         return URLEncoder.encode(segment, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    void stream(StreamDefinition stream) {
-        String name = stream.name();
-        String subject = "stream " + name;
-        if (plan.isDeclared(name)
-                || plan.state().isConfigured(name)
-                || StreamFields.isTheBrokers(stream)
-                || !stream.subscriptions().isEmpty()) {
+    void streams() {
+        List<StreamDefinition> unlisted =
+                new ArrayList<>(
+                        plan.catalog().streams().stream().filter(this::isUnlisted).toList());
+        if (!consent.prune()) {
+            unlisted.forEach(each -> plan.keep("stream " + each.name()));
             return;
         }
-        if (!consent.prune()) {
-            plan.keep(subject);
-        } else if (remove(stream)) {
-            List<String> details = loss(subject, plan.state().messages(name), "message");
-            plan.add(
-                    new Change(
-                            "delete",
-                            subject,
-                            details,
-                            List.of(AdminRequest.delete(Plan.path(name), Map.of())),
-                            null));
+        // One can go only after another whose rejected messages it keeps.
+        for (int left = Integer.MAX_VALUE; unlisted.size() < left; ) {
+            left = unlisted.size();
+            unlisted.removeIf(this::delete);
         }
+    }
+
+    private boolean isUnlisted(StreamDefinition stream) {
+        return !plan.isDeclared(stream.name())
+                && !plan.state().isConfigured(stream.name())
+                && !StreamFields.isTheBrokers(stream)
+                && stream.subscriptions().isEmpty();
+    }
+
+    /** False if something else has to go first. */
+    private boolean delete(StreamDefinition stream) {
+        String name = stream.name();
+        String subject = "stream " + name;
+        BrokerState.Group reader = plan.readers(name).findFirst().orElse(null);
+        if (reader != null) {
+            plan.warn(
+                    "%s is not pruned while group %s is leaving it; apply the file again after that"
+                            .formatted(subject, reader.subscription().share()));
+            return true;
+        }
+        if (!remove(stream)) {
+            return false;
+        }
+        List<String> details = loss(subject, plan.state().messages(name), "message");
+        plan.add(
+                new Change(
+                        "delete",
+                        subject,
+                        details,
+                        List.of(AdminRequest.delete(Plan.path(name), Map.of())),
+                        null));
+        return true;
     }
 
     /** False if it has to stay, because it keeps the dead letters of another stream. */

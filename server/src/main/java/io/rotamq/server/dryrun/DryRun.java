@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiJson;
 import io.rotamq.api.Refusals;
-import io.rotamq.core.Node;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.group.GroupChanges;
@@ -33,10 +32,10 @@ final class DryRun {
     private final StreamService streams;
     private final GroupChanges groups;
 
-    DryRun(Node node, NodeSharing sharing, StreamService real) {
+    DryRun(GroupDirectory directory, NodeSharing sharing, StreamService real) {
         this.real = real;
         this.streams = real.dryRun();
-        this.groups = new GroupChanges(new GroupDirectory(node, sharing.dryRun(), streams));
+        this.groups = new GroupChanges(directory.with(sharing.dryRun(), streams));
     }
 
     /** Throws the refusal that the request would get; otherwise returns what it would remove. */
@@ -53,7 +52,7 @@ final class DryRun {
                                 ApiJson.flat(body, false),
                                 query.path("defaults").asString("").equals("recommended"));
                 case "PATCH /api/v1/group" -> groups.set(group(query), ApiJson.flat(body, true));
-                case "DELETE /api/v1/group" -> groups.pools().delete(group(query), true);
+                case "DELETE /api/v1/group" -> groups.discard(group(query));
                 default -> {
                     return ofStream(route, query, body);
                 }

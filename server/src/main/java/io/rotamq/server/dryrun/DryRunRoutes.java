@@ -4,7 +4,7 @@ import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiModule;
 import io.rotamq.api.ApiRequest;
 import io.rotamq.api.Route;
-import io.rotamq.core.Node;
+import io.rotamq.server.group.GroupDirectory;
 import io.rotamq.server.sharing.NodeSharing;
 import io.rotamq.server.stream.RetentionLoss;
 import io.rotamq.server.stream.StreamService;
@@ -15,7 +15,7 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
 /** {@code POST /api/v1/dry-run}. */
-public record DryRunRoutes(Node node, NodeSharing sharing, StreamService streams)
+public record DryRunRoutes(GroupDirectory directory, NodeSharing sharing, StreamService streams)
         implements ApiModule {
     private static final int MAX_BODY = 8 << 20;
     private static final int UNAVAILABLE = 503;
@@ -41,7 +41,7 @@ public record DryRunRoutes(Node node, NodeSharing sharing, StreamService streams
         if (body.size() != 1 || !body.path("requests").isArray()) {
             throw ApiException.badRequest("the body needs the list requests, and nothing else");
         }
-        DryRun run = new DryRun(node, sharing, streams);
+        DryRun run = new DryRun(directory, sharing, streams);
         List<Accepted> accepted = new ArrayList<>();
         for (JsonNode each : body.path("requests")) {
             try {

@@ -5,9 +5,12 @@ import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.server.security.acl.WorkerAccess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -23,7 +26,8 @@ record ChangeProgress(
         StreamDefinition stream,
         long earlierJobs,
         long laterJobs,
-        List<String> nodes) {
+        List<String> nodes,
+        Supplier<WorkerAccess> access) {
 
     /** Null unless the group is changing. */
     static @Nullable ChangeProgress of(
@@ -38,7 +42,8 @@ record ChangeProgress(
                 later.getLast(),
                 statuses.of(group).lag(),
                 later.stream().mapToLong(statuses::messages).sum(),
-                streams.changes().awaited(group.subscription()));
+                streams.changes().awaited(group.subscription()),
+                groups::access);
     }
 
     private enum Obstacle {
@@ -95,7 +100,8 @@ record ChangeProgress(
                     case RESUME -> "It waits until you run rotamq groups resume " + argument;
                     case WORKERS ->
                             "It waits for a worker that was started with --group, or subscribes to "
-                                    + argument;
+                                    + argument
+                                    + missingRule(group.name());
                     case FAILING_JOBS ->
                             "It also waits for the jobs that are failing. List, retry or skip them"
                                     + " with rotamq groups jobs "
@@ -103,6 +109,29 @@ record ChangeProgress(
                                     + " --state failing";
                     case JOBS -> "It goes on by itself when the workers have finished those";
                 });
+    }
+
+    /** The earlier jobs are delivered under the old filter, which a worker's rule may not cover. */
+    private String missingRule(GroupName name) {
+        if (change.filter().toString().equals(name.filter())) {
+            return "";
+        }
+        return access.get()
+                .lacking(new SubscriptionFilter(name.share(), change.filter()), name.subscription())
+                .map(
+                        worker ->
+                                ". The access rules allow only the new filter for %s; until the change has ended, workers also need: rotamq acl add %s%s"
+                                        .formatted(
+                                                worker.describe(), name.argument(), flags(worker)))
+                .orElse("");
+    }
+
+    private static String flags(WorkerAccess.Client worker) {
+        String user = worker.user();
+        return (user == null
+                        ? " --anonymous"
+                        : user.equals("*") ? "" : " --user " + WorkerCommand.word(user))
+                + (worker.id().equals("*") ? "" : " --client " + WorkerCommand.word(worker.id()));
     }
 
     private String differences(GroupState group) {

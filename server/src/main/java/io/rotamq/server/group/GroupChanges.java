@@ -45,7 +45,7 @@ public record GroupChanges(GroupDirectory groups) {
      */
     record Outcome(SharingRule rule, int groups, List<String> warnings) {}
 
-    public Pools pools() {
+    Pools pools() {
         return new Pools(groups.streams().streams(), groups.streams());
     }
 
@@ -90,6 +90,11 @@ public record GroupChanges(GroupDirectory groups) {
     public List<String> set(SubscriptionFilter group, Map<String, String> options)
             throws ApiException, IOException {
         return set(groups.current(GroupName.of(group)), options);
+    }
+
+    /** Deletes a durable group with its unfinished jobs. */
+    public void discard(SubscriptionFilter group) throws StreamException {
+        pools().delete(groups.current(GroupName.of(group)).subscription(), true);
     }
 
     /** Changes one group, which need not exist yet; returns the warnings. */

@@ -13,8 +13,11 @@ import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.formats.text.Tokens;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
+import io.rotamq.server.security.acl.Acl;
+import io.rotamq.server.security.acl.WorkerAccess;
 import io.rotamq.server.sharing.Sharing;
 import io.rotamq.server.stream.StreamService;
 import java.util.Collection;
@@ -23,6 +26,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +37,7 @@ public final class GroupDirectory {
     private final Node node;
     private final Sharing sharing;
     private final StreamService streams;
+    private final Supplier<Acl> acl;
     private volatile Index index = new Index(new Catalog(List.of()), Map.of(), Map.of());
 
     /** A durable group's definition. */
@@ -44,10 +49,22 @@ public final class GroupDirectory {
     private record Index(
             Catalog catalog, Map<GroupName, Durable> groups, Map<GroupName, GroupName> current) {}
 
-    public GroupDirectory(Node node, Sharing sharing, StreamService streams) {
+    public GroupDirectory(Node node, Sharing sharing, StreamService streams, Supplier<Acl> acl) {
+        this.acl = acl;
         this.node = node;
         this.sharing = sharing;
         this.streams = streams;
+    }
+
+    /** The same broker with other definitions, for a dry run. */
+    @Internal
+    public GroupDirectory with(Sharing rules, StreamService service) {
+        return new GroupDirectory(node, rules, service, acl);
+    }
+
+    WorkerAccess access() {
+        Acl now = acl.get();
+        return new WorkerAccess(now.rules(), now.denies());
     }
 
     Node node() {

@@ -49,7 +49,7 @@ public record Pools(Streams streams, StreamService service) {
             List<String> warnings) {}
 
     /** The name of the stream if that was deleted too, and the jobs that were unfinished. */
-    public record Deletion(@Nullable String stream, long dropped) {}
+    record Deletion(@Nullable String stream, long dropped) {}
 
     /**
      * Repeating it changes nothing. A plain group of that name is converted, and keeps its backlog,
@@ -279,7 +279,7 @@ public record Pools(Streams streams, StreamService service) {
      *
      * @param discard whether unfinished jobs may be given up
      */
-    public Deletion delete(SubscriptionFilter group, boolean discard) throws StreamException {
+    Deletion delete(SubscriptionFilter group, boolean discard) throws StreamException {
         StreamDefinition stream = serving(group);
         String name = stream.name();
         service.refuseIfInFile(name, group);

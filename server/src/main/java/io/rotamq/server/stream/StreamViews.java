@@ -6,6 +6,8 @@ import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.model.SubscriptionDefinition.FormerStream;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.UserProperties;
 import io.rotamq.server.stream.conversion.GroupConversion;
@@ -34,6 +36,25 @@ public final class StreamViews {
     public static Map<String, Object> of(SubscriptionStatus subscription) {
         Map<String, Object> view = StreamOptions.describe(subscription.definition());
         view.put("paused", subscription.definition().paused());
+        SubscriptionDefinition definition = subscription.definition();
+        if (!definition.formerStreams().isEmpty()) {
+            view.put(
+                    "former-streams",
+                    definition.formerStreams().stream().map(FormerStream::name).toList());
+        }
+        if (definition.change() != null) {
+            view.put(
+                    "later-streams",
+                    definition.changes().stream()
+                            .map(
+                                    each ->
+                                            Map.of(
+                                                    "name",
+                                                    each.stream(),
+                                                    "filter",
+                                                    each.filter().toString()))
+                            .toList());
+        }
         view.put("consumers", subscription.consumers());
         view.put("lag", subscription.lag());
         view.put("in-flight", subscription.inFlight());

@@ -108,8 +108,7 @@ class ApplyIT extends ApplyingBroker {
                         "filter: mail/# -> post/#");
 
         assertThat(api.get("/group?share=billing").at("/change/earlier-jobs").asInt()).isOne();
-        assertThat(rotamq(apply(FILE)).err())
-                .contains("groups.yaml:6: groups[2]: it has yet to finish the jobs");
+        assertThat(output(apply(FILE) + " --dry-run")).contains("filter: orders/+ -> orders/#");
         converge(edited.replace("retry-for: 3d", "retry-for: 4d"), "");
         api.worker("w", "$share/billing/orders/#").receive();
         api.awaitValue("/group?share=billing", "/filter", "orders/+");

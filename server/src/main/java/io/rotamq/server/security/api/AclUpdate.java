@@ -73,6 +73,10 @@ record AclUpdate(AccessChanges changes, ReloadableSecurity security) implements 
     }
 
     private List<AclRule> parse(JsonNode rules) throws ApiException {
+        Set<AclRule> present =
+                security.acl().runtime().stream()
+                        .map(RuntimeRule::rule)
+                        .collect(Collectors.toSet());
         Set<AclRule> parsed = new LinkedHashSet<>();
         for (JsonNode each : rules) {
             String name = "rules[" + (parsed.size() + 1) + "]: ";
@@ -80,7 +84,9 @@ record AclUpdate(AccessChanges changes, ReloadableSecurity security) implements 
                 Map<String, String> fields = new LinkedHashMap<>();
                 each.forEachEntry((key, value) -> fields.put(key, value.asString("")));
                 AclRule rule = AclRoutes.parse(fields);
-                AclRoutes.requireUsers(rule, security);
+                if (!present.contains(rule)) {
+                    AclRoutes.requireUsers(rule, security);
+                }
                 if (!parsed.add(rule)) {
                     throw ApiException.badRequest("is listed twice");
                 }
