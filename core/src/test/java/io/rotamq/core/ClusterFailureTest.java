@@ -78,9 +78,9 @@ class ClusterFailureTest {
         assertThat(stayer.news()).hasSize(2);
         leaver.unsubscribe(GROUP);
         world.settle();
-        assertThat(leaver.answers()).containsExactly("UNSUBACK");
         world.links.release("n1", "n2");
         world.settle();
+        assertThat(leaver.answers()).containsExactly("UNSUBACK");
         assertThat(leaver.news()).isEmpty();
         assertThat(stayer.news()).hasSize(2);
         assertThat(publisher.answers()).hasSize(4);

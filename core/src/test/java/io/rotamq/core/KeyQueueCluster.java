@@ -55,7 +55,13 @@ final class KeyQueueCluster {
         members.put(id, member);
         places.put(id, node);
         settle();
-        assertThat(member.answers()).containsExactly("SUBACK 1");
+        List<String> answers = member.answers();
+        if (answers.isEmpty()) {
+            // A new node cannot tell a registered node that has gone from one that is starting.
+            pass(ClusterWorld.SETTINGS.agreementWait());
+            answers = member.answers();
+        }
+        assertThat(answers).containsExactly("SUBACK 1");
         return member;
     }
 

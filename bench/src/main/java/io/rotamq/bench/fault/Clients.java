@@ -69,8 +69,6 @@ final class Clients implements AutoCloseable {
         subscriptions.stream()
                 .filter(each -> !each.equals(FaultWorkload.REPLAY))
                 .forEach(this::subscribe);
-        // SUBACK means that etcd has the subscription; the other nodes learn of it shortly after.
-        Wait.pause(Duration.ofSeconds(1));
         Map<String, Integer> qosByTopic = new TreeMap<>();
         subscriptions.forEach(each -> qosByTopic.put(each.topic(), each.qos()));
         Duration interval =

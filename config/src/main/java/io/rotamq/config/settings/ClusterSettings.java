@@ -159,7 +159,8 @@ public record ClusterSettings(
             timeout(
                     "cluster.agreement-wait",
                     "2s",
-                    "How long SUBACK waits for the subscription to become visible to other nodes.");
+                    "How long a SUBACK, an UNSUBACK or a change of a sharing rule waits for the"
+                            + " other nodes to apply it.");
     static final Setting<Duration> TAKEOVER_WAIT =
             timeout(
                     "cluster.takeover-wait",

@@ -57,6 +57,7 @@ public final class Cluster {
     private final RemoteRoutes remoteRoutes;
     private final MembershipIndex index;
     private final RegistryAnnouncer announcer;
+    private final RevisionBarrier barrier;
     private final RegistryWatcher watcher;
     private final ReplicatedNodes replicated;
     private final RetainedReplication retained;
@@ -92,6 +93,7 @@ public final class Cluster {
                         ports.node(), ports.registry(), ports.settings().replicated());
         this.knownNodes = new KnownNodes(membership, grace);
         this.transfers = new TransferLedger(membership, knownNodes, channels);
+        this.barrier = new RevisionBarrier(node, membership, channels);
         this.watcher = new RegistryWatcher(this, index, announcer);
         this.replicated = new ReplicatedNodes(this, node, peers, announcer);
         node.routes().keyOwnerResolver(this::manageKeyQueues);
@@ -204,6 +206,17 @@ public final class Cluster {
     public boolean await(
             String clientId, Collection<SubscriptionFilter> subscriptions, Runnable action) {
         return announcer.await(clientId, subscriptions, action);
+    }
+
+    /** The revision from which a node knows the confirmed state of these subscriptions. */
+    @Internal
+    public long revisionOf(String clientId, Collection<SubscriptionFilter> subscriptions) {
+        return announcer.revision(clientId, subscriptions);
+    }
+
+    @Internal
+    public RevisionBarrier barrier() {
+        return barrier;
     }
 
     /** Why the registry refuses to record a subscription; null if it is recorded or pending. */
@@ -337,6 +350,7 @@ public final class Cluster {
         }
         watcher.checkCompleteness();
         announcer.tick(now);
+        barrier.tick(now);
         index.tick(now, !membership.isComplete() || isOutdated() || knownNodes.awaitsRestoration());
         watcher.ruleListener.tick(now);
         peers.all().forEach(peer -> peer.retryAnswers(ports.link()));

@@ -253,6 +253,7 @@ final class FrameDispatcher implements Link.Listener {
                     target.linkUp(peer, incarnation, stream);
                     if (left.decrementAndGet() == 0) {
                         index.streamReady(peer, stream);
+                        cluster.barrier().linkUp(to);
                     }
                 });
         cluster.channels().up(to, incarnation);

@@ -16,6 +16,8 @@ import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.core.share.Member;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +62,7 @@ final class RegistryWatcher implements Registry.Watcher {
         index.snapshot(entries, wiped);
         if (wiped) {
             cluster.knownNodes().registryWiped();
+            cluster.barrier().forgetRevisions();
             cluster.onEveryShard(ClusterShard::registryWiped);
         }
         streamListener.snapshot(entries, revision);
@@ -95,6 +98,7 @@ final class RegistryWatcher implements Registry.Watcher {
         own.forEach(this::noteRegistration);
         checkCompleteness();
         cluster.reassignKeyQueues(false);
+        cluster.barrier().report(membership.liveNodes());
         membership.changed();
     }
 
@@ -135,17 +139,21 @@ final class RegistryWatcher implements Registry.Watcher {
         }
         membership.applied(revision);
         List<Change> rules = new ArrayList<>(0);
+        Set<String> changedNodes = new TreeSet<>();
         for (Change change : changes) {
             RegistryKey key = RegistryKey.parse(change.key());
+            String node = MembershipIndex.node(key);
+            if (node != null) {
+                changedNodes.add(node);
+            }
             if (key instanceof RegistryKey.OfOwner && ownerListener != null) {
                 ownerListener.changed(change, revision);
             } else if (isRuleKey(key)) {
                 rules.add(change);
-            } else if (change instanceof Change.Removed
-                    && membership.self().equals(MembershipIndex.node(key))) {
+            } else if (change instanceof Change.Removed && membership.self().equals(node)) {
                 announcer.removed(change.key(), revision);
             } else if (change instanceof Change.Written(Entry entry)
-                    && membership.self().equals(MembershipIndex.node(key))) {
+                    && membership.self().equals(node)) {
                 noteRegistration(entry);
                 Member member = announcer.observed(entry);
                 if (member != null) {
@@ -159,6 +167,9 @@ final class RegistryWatcher implements Registry.Watcher {
         // Last, because a marker vouches for the records before it.
         changes.forEach(completeness()::changed);
         checkCompleteness();
+        if (!changedNodes.isEmpty()) {
+            cluster.barrier().report(changedNodes);
+        }
         membership.changed();
     }
 

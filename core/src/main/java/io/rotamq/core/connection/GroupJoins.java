@@ -67,10 +67,6 @@ final class GroupJoins {
                                 .noneMatch(filter -> filter != null && filter.isShared());
     }
 
-    StreamSubscribe durable() {
-        return durable;
-    }
-
     AdmissionRace race() {
         return race;
     }

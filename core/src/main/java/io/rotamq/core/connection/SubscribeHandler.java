@@ -21,7 +21,6 @@ import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Suback;
 import io.rotamq.mqtt.Subscribe;
 import io.rotamq.mqtt.SubscribeRequest;
-import io.rotamq.mqtt.Unsuback;
 import io.rotamq.mqtt.Unsubscribe;
 import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -146,13 +145,17 @@ public final class SubscribeHandler {
         SubscriptionFilter group = described;
         Supplier<Suback> suback =
                 () -> describe(rollback.apply(decided, client, loop.meter()), group);
-        if (peer.session().isDurable()) {
+        Runnable reply = () -> client.send(suback.get(), since);
+        Session session = peer.session();
+        if (cluster != null) {
+            acknowledgeLater(cluster, granted(subscribe, codes), replays, session, joins, reply);
+        } else if (session.isDurable()) {
             // The retained replay is committed before the SUBACK.
-            replay(replays, peer.session());
-            acknowledge(granted(subscribe, codes), suback, since, client, peer, joins);
+            replay(replays, session);
+            acknowledge(client, durable, reply);
         } else {
-            acknowledge(granted(subscribe, codes), suback, since, client, peer, joins);
-            replay(replays, peer.session());
+            acknowledge(client, durable, reply);
+            replay(replays, session);
         }
     }
 
@@ -253,29 +256,33 @@ public final class SubscribeHandler {
         return new Suback(suback.packetId(), suback.reasonCodes(), details);
     }
 
-    /** In a cluster, waits until the subscriptions are registered. */
-    private void acknowledge(
+    private static void acknowledge(
+            ClientConnection client, StreamSubscribe durable, Runnable reply) {
+        durable.afterCommit(
+                stored -> {
+                    if (stored) {
+                        reply.run();
+                    } else {
+                        client.disconnect(ReasonCode.UNSPECIFIED_ERROR, NOT_STORED);
+                    }
+                });
+    }
+
+    /** Retained messages wait too, or one that another node accepts meanwhile would be missed. */
+    private void acknowledgeLater(
+            Cluster cluster,
             List<SubscriptionFilter> granted,
-            Supplier<Suback> suback,
-            long since,
-            ClientConnection client,
-            ConnectionState peer,
-            GroupJoins joins) {
-        if (cluster == null) {
-            joins.durable()
-                    .afterCommit(
-                            stored -> {
-                                if (stored) {
-                                    client.send(suback.get(), since);
-                                } else {
-                                    client.disconnect(ReasonCode.UNSPECIFIED_ERROR, NOT_STORED);
-                                }
-                            });
-            return;
-        }
-        String clientId = peer.session().clientId();
-        Runnable reply = () -> client.send(suback.get(), since);
-        DeferredSuback.send(loop, cluster, clientId, granted, joins.race(), reply);
+            List<Subscription> replays,
+            Session session,
+            GroupJoins joins,
+            Runnable reply) {
+        Runnable resumeReplays = session.subscriptionEditor().holdRetained(replays);
+        Runnable both =
+                () -> {
+                    reply.run();
+                    resumeReplays.run();
+                };
+        new DeferredAck(loop, cluster, session.clientId(), granted, both).subscribed(joins.race());
     }
 
     private void replay(List<Subscription> subscriptions, Session session) {
@@ -297,29 +304,10 @@ public final class SubscribeHandler {
         return granted;
     }
 
-    /** Several filters act like consecutive UNSUBSCRIBEs with one UNSUBACK [MQTT-3.10.4-6]. */
     void unsubscribe(Unsubscribe unsubscribe, ConnectionState peer, ClientConnection client) {
-        if (postpones(client, () -> unsubscribe(unsubscribe, peer, client))) {
-            return;
+        if (!postpones(client, () -> unsubscribe(unsubscribe, peer, client))) {
+            new UnsubscribeHandler(loop, cluster).unsubscribe(unsubscribe, peer.session(), client);
         }
-        // Deliveries already assigned to this client are sent, not redispatched.
-        loop.catchUp();
-        if (client.isClosed()) {
-            return;
-        }
-        List<ReasonCode> codes = new ArrayList<>(unsubscribe.filters().size());
-        for (String text : unsubscribe.filters()) {
-            SubscriptionFilter filter = SubscriptionFilter.parse(text);
-            if (filter == null) {
-                codes.add(ReasonCode.TOPIC_FILTER_INVALID);
-            } else if (peer.session().subscriptionEditor().unsubscribe(filter)) {
-                codes.add(ReasonCode.SUCCESS);
-            } else {
-                codes.add(ReasonCode.NO_SUBSCRIPTION_EXISTED);
-            }
-        }
-        Unsuback unsuback = new Unsuback(unsubscribe.packetId(), codes, Details.NONE);
-        client.confirm(unsuback, peer.session());
     }
 
     /** The SUBACK result for one filter. */

@@ -16,6 +16,7 @@ public final class Channels {
     public static final int REPLICATION = 4;
     public static final int ATTEMPTS = 5;
     public static final int ACCESS = 6;
+    public static final int REVISIONS = 7;
 
     /** Called on one link thread at a time for each peer; must not block. */
     public interface Listener {

@@ -91,6 +91,17 @@ public final class RegistryAnnouncer implements Announcer {
         return latest;
     }
 
+    /** The revision that includes the node's registration and these changes of a client. */
+    public synchronized long revision(String clientId, Collection<SubscriptionFilter> filters) {
+        long revision = registration == null ? 0 : registration.revision;
+        for (SubscriptionFilter filter : filters) {
+            AnnouncedRecord announced = records.get(key(clientId, filter).text());
+            revision = Math.max(revision, announced == null ? lastWrite : announced.revision);
+        }
+        // A record keeps its revision when the registry is restored to an earlier one.
+        return Math.min(revision, lastWrite);
+    }
+
     /** The revision that includes all changes, removals too; 0 while one is pending. */
     public synchronized long settledRevision() {
         return unconfirmed() == 0 ? lastWrite : 0;
@@ -368,6 +379,7 @@ public final class RegistryAnnouncer implements Announcer {
         boolean first = watched == 0;
         if (revision < watched) {
             latest = Math.min(latest, revision);
+            lastWrite = Math.min(lastWrite, revision);
         }
         watched = revision;
         List<Member> changed = new ArrayList<>(0);

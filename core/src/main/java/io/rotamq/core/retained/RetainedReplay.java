@@ -3,9 +3,12 @@ package io.rotamq.core.retained;
 import io.rotamq.core.index.Replay;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RetainedReplay {
     private final SubscriptionFilter filter;
-    private final Replay<Message> messages;
+    private Replay<Message> messages;
     private final Grant grant;
 
     /** Whether it continues after a restart, or on another node. */
@@ -28,6 +31,11 @@ public final class RetainedReplay {
 
     /** The topics that a persistent session was sent. */
     private final Set<TopicName> sentTopics = new LinkedHashSet<>();
+
+    private boolean held;
+
+    /** The identities of the messages that the session got live while this was held, by topic. */
+    private Map<TopicName, Long> live = Map.of();
 
     public RetainedReplay(
             SubscriptionFilter filter, Replay<Message> messages, Grant grant, boolean resumed) {
@@ -59,7 +67,36 @@ public final class RetainedReplay {
     }
 
     private boolean wasSent(Message message) {
-        return resumed && sentTopics.contains(message.topic());
+        Long identity = live.get(message.topic());
+        return (resumed && sentTopics.contains(message.topic()))
+                || (identity != null && identity == message.identity());
+    }
+
+    /** Keeps it from starting until {@link #release}. That is not stored. */
+    @Internal
+    public void hold() {
+        held = true;
+    }
+
+    /** Starts it with a new cursor, because an older one may miss the topics added since. */
+    @Internal
+    public void release(Replay<Message> current) {
+        messages = current;
+        held = false;
+    }
+
+    @Internal
+    public boolean isHeld() {
+        return held;
+    }
+
+    /** Notes a message that the session got as it was published, so that it does not come twice. */
+    @Internal
+    public void deliveredLive(Message message) {
+        if (held && filter.filter().matches(message.topic())) {
+            live = live.isEmpty() ? new HashMap<>() : live;
+            live.put(message.topic(), message.identity());
+        }
     }
 
     public void advance() {

@@ -282,6 +282,9 @@ final class Outbox {
         if (state.isTraced(message)) {
             state.trace(message, grant, null).matched();
         }
+        if (replays != null && message.publish().retain()) {
+            replays.deliveredLive(message);
+        }
         Connection to = sender.connection();
         if (grant.qosOf(message) == 0) {
             deliverPlainQos0(to, message, grant);

@@ -47,12 +47,30 @@ final class RetainedReplayQueue {
     }
 
     /** Queues the retained messages for a subscription. */
-    void add(SubscriptionFilter filter, Replay<Message> retained, Grant grant) {
+    RetainedReplay add(SubscriptionFilter filter, Replay<Message> retained, Grant grant) {
         if (replays.size() >= MANY_REPLAYS) {
             // A client that keeps subscribing without reading must not accumulate replays.
             stop(filter);
         }
         replays.add(new RetainedReplay(filter, retained, grant, false));
+        return replays.getLast();
+    }
+
+    /** Queues them to be read later. */
+    RetainedReplay hold(Subscription subscription) {
+        SubscriptionFilter filter = subscription.filter();
+        RetainedReplay replay = add(filter, port.retained(filter.filter()), subscription.grant());
+        replay.hold();
+        return replay;
+    }
+
+    void release(RetainedReplay replay) {
+        replay.release(port.retained(replay.filter().filter()));
+    }
+
+    /** The session gets a message with RETAIN as it is published. */
+    void deliveredLive(Message message) {
+        replays.forEach(replay -> replay.deliveredLive(message));
     }
 
     /** Cancels the replays of a removed subscription [MQTT-3.10.4-2]. */
@@ -126,6 +144,9 @@ final class RetainedReplayQueue {
     /** Sends one message or removes a finished replay; false if the client can take no more now. */
     boolean sendNext(Connection to) {
         RetainedReplay replay = replays.getFirst();
+        if (replay.isHeld()) {
+            return false;
+        }
         Message message = replay.peek(port.now());
         if (message == null) {
             replays.removeFirst();

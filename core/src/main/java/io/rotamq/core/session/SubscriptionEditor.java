@@ -2,6 +2,7 @@ package io.rotamq.core.session;
 
 import io.rotamq.core.choice.Enrollment;
 import io.rotamq.core.index.Replay;
+import io.rotamq.core.retained.RetainedReplay;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.DispatchFence;
 import io.rotamq.core.share.Group;
@@ -118,6 +119,23 @@ public final class SubscriptionEditor {
     /** Sends the retained messages that match a new subscription, subject to flow control. */
     public void sendRetained(Subscription subscription, Replay<Message> retained) {
         outbox.replay(subscription.filter(), retained, subscription.grant());
+    }
+
+    /**
+     * Queues and stores the retained replays of new subscriptions without reading any message yet.
+     *
+     * @return starts them
+     */
+    public Runnable holdRetained(List<Subscription> subscriptions) {
+        if (subscriptions.isEmpty()) {
+            return () -> {};
+        }
+        List<RetainedReplay> held = subscriptions.stream().map(outbox.replays()::hold).toList();
+        outbox.replays().record();
+        return () -> {
+            held.forEach(outbox.replays()::release);
+            outbox.sendQueued();
+        };
     }
 
     /**
