@@ -39,6 +39,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
@@ -282,8 +283,21 @@ public final class Node {
 
     /** Checks all sessions against the current users and rules; any thread. */
     public void reauthorize() {
+        reauthorize(() -> {});
+    }
+
+    /** The same; {@code then} runs on a shard once every session is checked. */
+    @Internal
+    public void reauthorize(Runnable then) {
+        AtomicInteger left = new AtomicInteger(shards());
+        Runnable countDown =
+                () -> {
+                    if (left.decrementAndGet() == 0) {
+                        then.run();
+                    }
+                };
         for (Shard shard : shards) {
-            shard.execute(shard.lifecycle()::reauthorize);
+            shard.execute(() -> shard.lifecycle().reauthorize(countDown));
         }
     }
 

@@ -56,6 +56,11 @@ record AccessWiring(
         }
     }
 
+    /** From now on, checks the sessions whenever access may have been revoked. */
+    void enforce(Node node) {
+        security.watch(() -> node.reauthorize(store.checkingSessions()));
+    }
+
     /** Call once the node has joined its cluster. */
     void warnIfNobodyCanLogIn() {
         if (configuration.security().runtimeUsers() && !store.records().isUsed(AccessRecord.USER)) {

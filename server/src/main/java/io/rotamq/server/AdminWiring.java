@@ -145,9 +145,11 @@ final class AdminWiring {
         down = monitor::down;
         Supplier<String> health = AdminServer.health(phase, sources, services);
         sources.add(new StatusMetrics(monitor, health));
+        Nodes nodes = nodes(services.membership());
+        sharing.connect(nodes);
         modules =
                 modules(
-                        nodes(services.membership()),
+                        nodes,
                         services,
                         groups,
                         new WorkerCommand(configuration, security),

@@ -234,7 +234,7 @@ public final class Broker implements RunningBroker {
         }
         awaitRecoveryTasks();
         if (access != null) {
-            access.security().watch(node::reauthorize);
+            access.enforce(node);
         }
     }
 

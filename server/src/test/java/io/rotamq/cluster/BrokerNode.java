@@ -70,11 +70,8 @@ final class BrokerNode extends ClusterNode {
         await(share, filter, count, member -> member.path("connected").asBoolean());
     }
 
-    /**
-     * Until this node knows what the client has subscribed to at another one: what it subscribes to
-     * after that is told after that.
-     */
-    void awaitSubscriptions(RawClient client) {
+    /** Until this node sees a new group of the client, which shows that both use etcd again. */
+    void awaitNewGroupOf(RawClient client) {
         String filter = Fresh.topic();
         client.subscribe("$share/seen/" + filter, 0);
         awaitMembers("seen", filter, 1);

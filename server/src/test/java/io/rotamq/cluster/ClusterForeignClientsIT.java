@@ -70,7 +70,6 @@ class ClusterForeignClientsIT {
                 member.subscribe("$share/all/" + topic, 1);
             }
             int size = members.size();
-            nodes.all().forEach(each -> each.awaitMembers("all", topic, size));
             int turns = 3;
             for (int place = 0; place < 3; place++) {
                 int from = place * turns * size;
@@ -108,7 +107,6 @@ class ClusterForeignClientsIT {
         try (ForeignClient first = kind.resume(node(0).port(), id)) {
             assertThat(first.sessionPresent().orElse(false)).isFalse();
             subscribe(first, qos);
-            nodes.all().forEach(node -> node.awaitMembers(share(), topic, 1));
         }
         int sent = 0;
         for (int place = 1; place <= 3; place++) {

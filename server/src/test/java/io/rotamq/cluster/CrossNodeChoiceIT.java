@@ -77,10 +77,6 @@ class CrossNodeChoiceIT {
                         crew.consumer(
                                 node.v5(),
                                 SubscribePacket.id(1).filter("$share/" + share + "/" + filter, 1)));
-        for (BrokerNode node : nodes.all()) {
-            node.awaitMembers(share, filter, places.size());
-            await().until(() -> node.admin().rules().contains(share));
-        }
         return crew.consumers();
     }
 

@@ -77,7 +77,6 @@ class CrossNodeKeyOrderIT {
         KeyWorker first = worker(nodes.n1);
         KeyWorker second = worker(nodes.n2);
         KeyWorker third = worker(nodes.n3);
-        nodes.all().forEach(node -> node.awaitMembers("g", filter, 3));
         CompletableFuture<Void> feed =
                 CompletableFuture.runAsync(this::feed, Thread.ofPlatform().daemon()::start);
         awaitProgress();
@@ -108,7 +107,6 @@ class CrossNodeKeyOrderIT {
     void goesOnWithoutTheKeeperAndLosesNothing() {
         RawClient member = nodes.n1.client(ConnectPacket.v5(Fresh.id()).lasting(600));
         member.subscribe(group, 1);
-        nodes.all().forEach(node -> node.awaitMembers("g", filter, 1));
         RawClient atKeeper = nodes.n3.v5();
         publish(atKeeper, "held", 1);
         publish(atKeeper, "held", 2);

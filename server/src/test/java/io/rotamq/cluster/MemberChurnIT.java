@@ -73,7 +73,6 @@ class MemberChurnIT {
         RawClient keeper = nodes.n2.v5();
         keeper.subscribe(SubscribePacket.id(1).filter(crew.topic, 1).identifier(2));
         Consumer plain = crew.take(keeper);
-        nodes.n1.awaitMembers("g", crew.topic, present.size());
         AtomicBoolean going = new AtomicBoolean(true);
         Feed feed = crew.feed(nodes.n1, "p");
         CompletableFuture<Void> publishing =

@@ -64,7 +64,6 @@ class NetworkPartitionIT {
         Consumer own = crew.member(nodes.n1, "g");
         Consumer far = crew.member(nodes.n2, "g");
         Consumer farther = crew.member(nodes.n3, "g");
-        nodes.all().forEach(node -> node.awaitMembers("g", crew.topic, 3));
         RawClient publisher = nodes.n1.v5();
         nodes.isolate(nodes.n1);
         long start = System.nanoTime();
@@ -109,7 +108,6 @@ class NetworkPartitionIT {
     @Tag("full") // waits for the lease; simulated in SeveralNodesTest
     void losesNothingOfAGroupUnderLoad() {
         List<Consumer> members = nodes.all().stream().map(node -> crew.member(node, "g")).toList();
-        nodes.all().forEach(node -> node.awaitMembers("g", crew.topic, 3));
         List<Feed> feeds = nodes.all().stream().map(node -> crew.feed(node, node.name)).toList();
         long uncertain = uncertain();
         AtomicBoolean going = new AtomicBoolean(true);
@@ -148,7 +146,7 @@ class NetworkPartitionIT {
         // Links may be back by what was known before, while nodes have yet to register again.
         awaitService();
         for (BrokerNode node : nodes.all()) {
-            nodes.all().forEach(other -> node.awaitSubscriptions(other.v5()));
+            nodes.all().forEach(other -> node.awaitNewGroupOf(other.v5()));
         }
         nodes.awaitWhole();
         nodes.all().forEach(node -> node.awaitMembers("g", crew.topic, 3));
@@ -172,7 +170,6 @@ class NetworkPartitionIT {
     void goesOnWithoutEtcd() {
         List<Consumer> members = new ArrayList<>();
         nodes.all().forEach(node -> members.add(crew.member(node, "g")));
-        nodes.all().forEach(node -> node.awaitMembers("g", crew.topic, 3));
         Feed feed = crew.feed(nodes.n1, "p");
         nodes.etcd.suspend();
         try {

@@ -105,7 +105,6 @@ class NodeFailureIT {
         List<Consumer> present = places.stream().map(node -> crew.member(node, "g")).toList();
         List<Consumer> lost =
                 Stream.of(nodes.n3, nodes.n3).map(node -> crew.member(node, "g")).toList();
-        nodes.n1.awaitMembers("g", crew.topic, 6);
         try (Load load = new Load(crew.feed(nodes.n1, "p"));
                 Load light = new Load(crew.feed(nodes.n1, "light", 0))) {
             load.more(RATE);
@@ -151,7 +150,6 @@ class NodeFailureIT {
             connects.add(ConnectPacket.v5(Fresh.id()).lasting(3_600));
         }
         connects.forEach(connect -> crew.member(nodes.n3, "g", connect));
-        nodes.n1.awaitMembers("g", crew.topic, connects.size());
         nodes.n3.kill();
         List<Consumer> again =
                 connects.stream()
@@ -185,7 +183,6 @@ class NodeFailureIT {
         ConnectPacket connect = ConnectPacket.v5(Fresh.id()).lasting(3_600);
         RawClient client = nodes.n3.client(connect);
         client.subscribe(crew.topic, 1);
-        nodes.n1.awaitSubscriptions(client);
         Feed feed = crew.feed(nodes.n1, "p");
         feed.publish(1);
         assertThat(client.delivery().text()).isEqualTo("p:0"); // in flight
@@ -210,7 +207,6 @@ class NodeFailureIT {
     void takesPartAgainAfterARestart() {
         Consumer present = crew.member(nodes.n1, "g");
         crew.member(nodes.n3, "g");
-        nodes.n1.awaitMembers("g", crew.topic, 2);
         nodes.n3.kill();
         nodes.n1.awaitMembers("g", crew.topic, 1);
         nodes.n3.start();
@@ -281,7 +277,6 @@ class NodeFailureIT {
                     .until(() -> !nodes.n1.peer(nodes.n3).path("registered").asBoolean());
             client = nodes.n2.client(connect);
             client.subscribe(crew.topic, 1);
-            nodes.n1.awaitSubscriptions(client);
             feed.publish(20);
         } finally {
             nodes.n3.unsuspend();

@@ -56,7 +56,6 @@ class PagedMigrationIT {
             awaitReplicas(nodes);
             RawClient paused = resume(nodes.n3, "paused");
             paused.subscribe("t", 1);
-            nodes.n2.awaitSubscriptions(paused);
             Numbered.publish(nodes.n2.port(), _ -> "t", 0, COUNT, PAYLOAD);
             nodes.n3.kill();
             AtomicInteger stopAt = new AtomicInteger(Integer.MAX_VALUE);

@@ -62,7 +62,6 @@ class RejoinIT {
     void losesNothingWhileItHops() {
         RawClient first = nodes.n1.client(ConnectPacket.v5(id).lasting(3_600));
         first.subscribe(crew.topic, 1);
-        nodes.n3.awaitSubscriptions(first);
         List<Consumer> stays = new ArrayList<>(List.of(crew.take(first)));
         Feed feed = crew.feed(nodes.n3, "p");
         CompletableFuture<Void> publishing =

@@ -55,7 +55,6 @@ class ReplicatedMakeDurableIT {
         rotamq(nodes.n2, "groups set --share=pool --key=topic");
         RawClient old = nodes.n2.client(ConnectPacket.v5("old").lasting(3_600));
         old.subscribe(GROUP, 1);
-        nodes.all().forEach(node -> node.awaitMembers("pool", "jobs/#", 1));
         old.leave();
         publish(nodes.n2, jobs);
     }

@@ -64,7 +64,6 @@ class ReplicatedNodeLossIT {
     private void subscribeAndLeave(String clientId, String filter) {
         RawClient client = nodes.n1.client(persistent(clientId));
         client.subscribe(filter, 2);
-        nodes.n2.awaitSubscriptions(client);
         client.leave();
     }
 

@@ -109,7 +109,6 @@ class RollingRestartIT {
         List<ConnectPacket> devices =
                 Stream.generate(RollingRestartIT::lasting).limit(SESSIONS).toList();
         devices.forEach(device -> leaveSubscribed(nodes.n1, device, topic + "/all"));
-        nodes.n1.awaitSubscriptions(nodes.n2.v5());
         Feed jobs = new Feed(nodes.n1.v5(), "job", topic, 1);
         jobs.publish(900);
         new Feed(nodes.n1.v5(), "news", topic + "/all", 1).publish(1);

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.Fresh;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -41,14 +40,8 @@ class RulesEverywhereIT {
         nodes.awaitWhole();
     }
 
-    private static void awaitStrategy(BrokerNode node, String share, String filter, String name) {
-        await().atMost(PATIENCE)
-                .ignoreExceptions()
-                .untilAsserted(() -> assertThat(strategy(node, share, filter)).isEqualTo(name));
-    }
-
-    private static String strategy(BrokerNode node, String share, String filter) {
-        return JSON.readTree(node.admin().group(share, filter)).path("strategy").asString();
+    private String strategy(BrokerNode node) {
+        return JSON.readTree(node.admin().group(share, crew.topic)).path("strategy").asString();
     }
 
     private static void set(BrokerNode node, String share, String strategy) {
@@ -68,16 +61,15 @@ class RulesEverywhereIT {
     @DisplayName("a rule that is set on one node holds on all, for groups that run too")
     void holdsOnAllNodes() {
         Stream.of(nodes.n1, nodes.n2, nodes.n3).forEach(node -> crew.member(node, share));
-        nodes.all().forEach(node -> node.awaitMembers(share, crew.topic, 3));
         set(nodes.n1, share, "failover");
-        nodes.all().forEach(node -> awaitStrategy(node, share, crew.topic, "failover"));
+        assertThat(nodes.all()).map(this::strategy).containsOnly("failover");
         Feed feed = crew.feed(nodes.n3, "p");
         feed.publish(30);
         Balance.eachOnce(feed.sent(), crew.consumers());
         assertThat(crew.consumers().stream().map(Consumer::count))
                 .containsExactlyInAnyOrder(30, 0, 0);
         nodes.n2.admin().reset(share, "*");
-        nodes.all().forEach(n -> awaitStrategy(n, share, crew.topic, "round_robin_per_group"));
+        assertThat(nodes.all()).map(this::strategy).containsOnly("round_robin_per_group");
     }
 
     @Test
@@ -89,14 +81,7 @@ class RulesEverywhereIT {
         }
         List<String> newestFirst = patterns.subList(1, 4).reversed();
         for (BrokerNode node : nodes.all()) {
-            await().atMost(PATIENCE)
-                    .untilAsserted(
-                            () ->
-                                    assertThat(
-                                                    Collections.indexOfSubList(
-                                                            shares(node), newestFirst))
-                                            .as("%s: %s", node.name, shares(node))
-                                            .isNotNegative());
+            assertThat(shares(node)).as(node.name).containsSequence(newestFirst);
         }
         patterns.stream().distinct().forEach(each -> nodes.n3.admin().reset(each, "*"));
     }
@@ -108,7 +93,6 @@ class RulesEverywhereIT {
     @Tag("full") // simulated in ClusterRulesTest
     void holdAfterARestartWithoutEtcd() {
         set(nodes.n1, share, "sticky");
-        await().atMost(PATIENCE).until(() -> shares(nodes.n2).contains(share));
         nodes.n2.stop();
         nodes.n2.etcd.hold(true);
         nodes.n2.start();

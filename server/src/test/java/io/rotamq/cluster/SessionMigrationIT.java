@@ -78,7 +78,6 @@ class SessionMigrationIT {
                         .filter(crew.topic, 2 | SubscribePacket.RETAIN_AS_PUBLISHED)
                         .identifier(7));
         client.subscribe(SubscribePacket.id(2).filter(crew.filter(share), 2).identifier(8));
-        nodes.all().forEach(node -> node.awaitMembers(share, crew.topic, 1));
         publish(nodes.n1, crew.topic, List.of("one"), 1);
         publish(nodes.n2, crew.topic, List.of("two"), 2);
         List<Received> held = hold(client, 4);
@@ -131,7 +130,6 @@ class SessionMigrationIT {
     void replacesTheConnectionElsewhere() {
         RawClient old = nodes.n1.client(lasting());
         old.subscribe(crew.topic, 1);
-        nodes.n3.awaitSubscriptions(old);
         publish(nodes.n3, crew.topic, List.of("held"), 1);
         Received held = old.delivery();
         RawClient client = nodes.n2.open();
@@ -190,7 +188,6 @@ class SessionMigrationIT {
             RawClient winner = racing.stream().filter(RawClient::isOpen).findFirst().orElseThrow();
             winner.expect(Type.CONNACK);
             winner.subscribe(crew.topic, 1);
-            nodes.n3.awaitSubscriptions(winner);
             publish(nodes.n3, crew.topic, List.of("to the winner"), 1);
             assertThat(winner.receive().text()).isEqualTo("to the winner");
         }

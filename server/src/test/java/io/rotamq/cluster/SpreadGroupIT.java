@@ -46,10 +46,6 @@ class SpreadGroupIT {
         nodes = shared;
     }
 
-    private void awaitMembersEverywhere(String share, int count) {
-        nodes.all().forEach(node -> node.awaitMembers(share, crew.topic, count));
-    }
-
     /** What of these came to the member. */
     private static List<String> of(String publisher, Consumer member) {
         return member.texts().stream().filter(text -> text.startsWith(publisher + ":")).toList();
@@ -69,7 +65,6 @@ class SpreadGroupIT {
         Consumer c = member(nodes.n1, topic + "c".repeat(65_000 - topic.length()));
         Consumer e = member(nodes.n3, "e/+/#/" + topic);
         Consumer d = member(nodes.n2, topic + "d".repeat(65_000 - topic.length()));
-        awaitMembersEverywhere("g", 5);
         Feed atFirst = crew.feed(nodes.n1, "p");
         atFirst.publish(5 * rounds);
         Feed elsewhere = crew.feed(nodes.n2, "q");
@@ -95,7 +90,6 @@ class SpreadGroupIT {
         int count = 100 * PERCENT;
         Consumer one = crew.member(nodes.n2, "g");
         Consumer two = crew.member(nodes.n3, "g");
-        awaitMembersEverywhere("g", 2);
         Feed feed = crew.feed(nodes.n1, "p");
         long frames = nodes.n1.framesSent();
         long asked = nodes.all().stream().mapToLong(BrokerNode::etcdRequests).sum();
@@ -118,7 +112,6 @@ class SpreadGroupIT {
         int count = 10 * PERCENT;
         Consumer one = crew.member(nodes.n2, "g");
         Consumer two = crew.member(nodes.n3, "g");
-        awaitMembersEverywhere("g", 2);
         long frames = nodes.n1.framesSent();
         long asked = nodes.all().stream().mapToLong(BrokerNode::etcdRequests).sum();
         List<String> sent = new ArrayList<>(publishByWebSocket(count));
@@ -175,8 +168,6 @@ class SpreadGroupIT {
         Consumer there = crew.member(nodes.n3, "g");
         List<Consumer> others = nodes.all().stream().map(node -> crew.member(node, "h")).toList();
         Consumer plain = crew.plain(nodes.n2);
-        awaitMembersEverywhere("g", 2);
-        awaitMembersEverywhere("h", 3);
         Feed feed = crew.feed(nodes.n1, "p");
         feed.publish(count);
         eachOnce(feed.sent(), plain);
@@ -191,7 +182,6 @@ class SpreadGroupIT {
         int unit = 25 * PERCENT;
         Stream.of(nodes.n1, nodes.n1, nodes.n1, nodes.n2, nodes.n3)
                 .forEach(n -> crew.member(n, "g"));
-        awaitMembersEverywhere("g", 5);
         List<Feed> feeds =
                 List.of(
                         crew.feed(nodes.n1, "p"),
@@ -202,7 +192,6 @@ class SpreadGroupIT {
         assertShares(IntStream.generate(() -> 0).limit(5).boxed().toList(), 14 * unit);
         List<Integer> before = crew.consumers().stream().map(Consumer::count).toList();
         IntStream.range(0, 3).forEach(i -> crew.member(nodes.n3, "g"));
-        awaitMembersEverywhere("g", 8);
         publish(feeds, unit);
         eachOnce(sent(feeds), crew.consumers());
         List<Integer> all = new ArrayList<>(before);
@@ -247,7 +236,6 @@ class SpreadGroupIT {
         for (int i = 0; i < 9; i++) {
             members.add(member(places.get(i / 3), i % 3, 100 + i));
         }
-        awaitMembersEverywhere("g", 9);
         Feed feed = crew.feed(nodes.n1, "p", 2);
         feed.publish(18);
         eachOnce(feed.sent(), members);
@@ -281,7 +269,6 @@ class SpreadGroupIT {
             places.put(id, node.name);
             crew.member(node, "g", ConnectPacket.v5(id));
         }
-        awaitMembersEverywhere("g", 3);
         assertThat(nodes.all())
                 .allSatisfy(n -> assertThat(n.places("g", crew.topic)).isEqualTo(places));
     }
@@ -306,7 +293,6 @@ class SpreadGroupIT {
         crew.member(nodes.n1, "g");
         Consumer leaver = crew.member(nodes.n2, "g");
         crew.member(nodes.n3, "g");
-        awaitMembersEverywhere("g", 3);
         Feed feed = crew.feed(nodes.n1, "p");
         CompletableFuture<Void> publishing =
                 CompletableFuture.runAsync(

@@ -39,8 +39,6 @@ class ThreeNodeConformanceIT {
     void concurrentPublishersKeepTheirOrderAcrossNodes() {
         RawClient client = nodes.n2.v5();
         client.subscribe(SubscribePacket.id(1).filter(crew.topic, 2));
-        nodes.n1.awaitSubscriptions(client);
-        nodes.n3.awaitSubscriptions(client);
         Consumer subscriber = crew.take(client);
         List<Feed> feeds =
                 List.of(

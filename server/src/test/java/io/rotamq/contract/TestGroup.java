@@ -143,18 +143,25 @@ final class TestGroup implements AutoCloseable {
     void change(Object... options) {
         String path = "/api/v1/group?share=" + name;
         JsonNode settings = brokers.call(0, "PATCH", path, map(options)).required("settings");
-        awaitOnEveryNode(path, view -> view.path("settings").equals(settings));
+        assertOnEveryNode(path, view -> view.path("settings").equals(settings));
     }
 
-    /** Pauses or resumes it, and waits until every node knows. */
+    /** Pauses or resumes it, which every node must know at once. */
     void paused(boolean paused) {
         brokers.call(
                 0,
                 "POST",
                 "/api/v1/group/" + (paused ? "pause" : "resume") + "?share=" + name,
                 Map.of());
-        awaitOnEveryNode(
+        assertOnEveryNode(
                 "/api/v1/group?share=" + name, view -> view.path("paused").asBoolean() == paused);
+    }
+
+    private void assertOnEveryNode(String path, Predicate<JsonNode> condition) {
+        for (int node = 0; node < brokers.size(); node++) {
+            JsonNode view = brokers.call(node, "GET", path, null);
+            assertThat(condition.test(view)).as("node %d: %s", node, view).isTrue();
+        }
     }
 
     private void awaitOnEveryNode(String path, Predicate<JsonNode> condition) {
@@ -210,12 +217,14 @@ final class TestGroup implements AutoCloseable {
 
     /** A member that does only what the test says, once every node knows it. */
     RawClient member(int node, ConnectPacket connect, String... keyFilters) {
-        RawClient client = join(node, connect, keyFilters);
-        awaitMember(connect.clientId());
-        return client;
+        Connected connected = join(node, connect, keyFilters);
+        if (connected.connack().sessionPresent()) {
+            awaitMember(connect.clientId()); // no SUBACK has said so
+        }
+        return connected.client();
     }
 
-    private RawClient join(int node, ConnectPacket connect, String... keyFilters) {
+    private Connected join(int node, ConnectPacket connect, String... keyFilters) {
         Connected connected = connect(node, connect);
         RawClient client = connected.client();
         if (!connected.connack().sessionPresent()) {
@@ -225,10 +234,12 @@ final class TestGroup implements AutoCloseable {
             }
             subscribe(client, subscribe);
         }
-        return client;
+        return connected;
     }
 
-    /** An exclusive group is free on another node only once the departure has reached that node. */
+    /**
+     * Nothing confirms a closed connection, so another node may learn later that the group is free.
+     */
     private void subscribe(RawClient client, SubscribePacket packet) {
         boolean mayLag = brokers.size() > 1 && !type.allowsSeveralMembers();
         Received suback =
@@ -259,7 +270,7 @@ final class TestGroup implements AutoCloseable {
             ConnectPacket connect,
             Function<String, Worker.Answer> handler,
             String... keyFilters) {
-        Worker worker = new Worker(() -> join(node, connect, keyFilters), handler);
+        Worker worker = new Worker(() -> join(node, connect, keyFilters).client(), handler);
         cleanUp.add(worker::close);
         awaitMember(connect.clientId());
         return worker.start();

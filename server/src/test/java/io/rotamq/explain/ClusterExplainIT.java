@@ -65,14 +65,8 @@ class ClusterExplainIT {
         RawClient client = node.client(ConnectPacket.v5(name));
         client.subscribe("$share/" + id + "/" + topic + "/#", 1);
         for (Operator each : List.of(atOne, atTwo)) {
-            eventually(
-                    () ->
-                            assertThat(
-                                            rows(
-                                                    each.group(topic, "").path("candidates"),
-                                                    "client",
-                                                    "reason"))
-                                    .contains(name));
+            assertThat(rows(each.group(topic, "").path("candidates"), "client", "reason"))
+                    .contains(name);
         }
         return client;
     }

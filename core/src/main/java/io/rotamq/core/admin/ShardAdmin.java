@@ -202,6 +202,12 @@ public final class ShardAdmin {
                 });
     }
 
+    /** Answers once the shard has handled what is in its mailbox. */
+    @Internal
+    public void catchUp(Consumer<Boolean> then) {
+        loop.execute(() -> then.accept(true));
+    }
+
     /** On the shard: answers when all that it has written so far is committed. */
     public void afterCommit(Consumer<Outcome> then) {
         loop.storage()

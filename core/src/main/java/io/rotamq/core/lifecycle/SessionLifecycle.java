@@ -347,11 +347,11 @@ public final class SessionLifecycle {
     }
 
     /** Checks all sessions after the users or rules have changed. */
-    public void reauthorize() {
-        reauthorize(List.copyOf(entries.keySet()).iterator());
+    public void reauthorize(Runnable then) {
+        reauthorize(List.copyOf(entries.keySet()).iterator(), then);
     }
 
-    private void reauthorize(Iterator<String> clientIds) {
+    private void reauthorize(Iterator<String> clientIds, Runnable then) {
         for (int work = 0; work < REAUTHORIZE_BATCH && clientIds.hasNext(); work++) {
             SessionEntry entry = entries.get(clientIds.next());
             // A session offered to another node is checked where it resumes.
@@ -362,7 +362,9 @@ public final class SessionLifecycle {
             }
         }
         if (clientIds.hasNext()) {
-            loop.execute(() -> reauthorize(clientIds));
+            loop.execute(() -> reauthorize(clientIds, then));
+        } else {
+            then.run();
         }
     }
 

@@ -94,6 +94,18 @@ public final class RuleStore implements RecordListener {
         return isSynchronized() ? current() : null;
     }
 
+    /** The revision of the latest change that {@link #rules} include. */
+    public synchronized long revision() {
+        return versions.values().stream()
+                .mapToLong(Version::revision)
+                .reduce(watchRevision, Math::max);
+    }
+
+    /** Whether {@link #rules} include all changes up to that revision of a rule. */
+    public synchronized boolean hasWatched(long revision) {
+        return watchRevision >= revision;
+    }
+
     private boolean isSynchronized() {
         return hasSnapshot && seeding == null;
     }

@@ -3,9 +3,11 @@ package io.rotamq.server.sharing;
 import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.config.parser.Glob;
 import io.rotamq.config.sharing.SharingRule;
+import io.rotamq.core.cluster.membership.Membership;
 import io.rotamq.core.rule.Rule;
 import io.rotamq.core.rule.RuleStore;
 import io.rotamq.server.sharing.Sharing.UnconfirmedChangeException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,11 +27,13 @@ final class ClusterRules {
     private static final long TIMEOUT_SECONDS = 20;
 
     private final RuleStore ruleStore;
+    private final Membership membership;
     private final String node;
 
-    ClusterRules(RuleStore ruleStore, String node) {
+    ClusterRules(RuleStore ruleStore, Membership membership) {
         this.ruleStore = ruleStore;
-        this.node = node;
+        this.membership = membership;
+        this.node = membership.self();
     }
 
     /**
@@ -53,6 +57,27 @@ final class ClusterRules {
                                                 RuleRecord.encode(rule)))
                         .toList(),
                 onChange);
+    }
+
+    /** The revision of the latest change that this node knows. */
+    long revision() {
+        return ruleStore.revision();
+    }
+
+    /** Waits until the watch has shown another node's change; false if it takes too long. */
+    boolean await(long revision, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        long seen = membership.changes();
+        while (!ruleStore.hasWatched(revision)) {
+            CompletableFuture<Boolean> changed = new CompletableFuture<>();
+            membership.afterChange(seen, () -> changed.complete(true));
+            long left = deadline - System.nanoTime();
+            if (left <= 0 || !changed.completeOnTimeout(false, left, TimeUnit.NANOSECONDS).join()) {
+                return false;
+            }
+            seen = membership.changes();
+        }
+        return true;
     }
 
     /** Null until etcd has answered. */

@@ -1,5 +1,8 @@
 package io.rotamq.server.sharing;
 
+import io.rotamq.api.ApiException;
+import io.rotamq.api.NodeQuery;
+import io.rotamq.api.Nodes;
 import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.config.parser.Glob;
 import io.rotamq.config.parser.Origin;
@@ -10,9 +13,11 @@ import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.rule.RuleStore;
 import io.rotamq.mqtt.Internal;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +42,9 @@ public final class NodeSharing implements Sharing {
 
     private boolean synced;
 
+    /** Has all nodes apply the rules of a revision; does nothing before {@link #connect}. */
+    private volatile LongConsumer applyEverywhere = _ -> {};
+
     private NodeSharing(Node node, SharingRules configured, StoredRules stored) {
         this.node = node;
         this.configured = configured;
@@ -47,7 +55,7 @@ public final class NodeSharing implements Sharing {
         this.clusterRules =
                 ruleStore == null || cluster == null
                         ? null
-                        : new ClusterRules(ruleStore, cluster.ports().node());
+                        : new ClusterRules(ruleStore, cluster.membership());
     }
 
     /** Applies the configured rules and the stored runtime rules. Call before the shards start. */
@@ -66,6 +74,35 @@ public final class NodeSharing implements Sharing {
                     persisted,
                     () -> Thread.ofVirtual().name("rotamq-rules").start(this::applyClusterRules));
         }
+    }
+
+    /** From now on a change returns only when the other nodes apply it too. */
+    @Internal
+    public void connect(Nodes nodes) {
+        ClusterRules shared = clusterRules;
+        Cluster cluster = node.cluster();
+        if (shared == null || cluster == null) {
+            return;
+        }
+        Duration limit = Duration.ofMillis(cluster.settings().agreementWait());
+        NodeQuery<Long, Boolean> query =
+                nodes.register(
+                        "apply-sharing-rules",
+                        Long.class,
+                        Boolean.class,
+                        revision -> {
+                            boolean current = shared.await(revision, limit);
+                            applyClusterRules();
+                            return current;
+                        });
+        applyEverywhere =
+                revision -> {
+                    try {
+                        var _ = query.askAll(revision, limit);
+                    } catch (ApiException e) {
+                        LOG.warn("Not every node has confirmed the rules: {}", e.getMessage());
+                    }
+                };
     }
 
     /** Applies the defaults and rules of a reloaded file, and keeps the runtime rules. */
@@ -194,7 +231,15 @@ public final class NodeSharing implements Sharing {
             setStandalone(rule, merged);
         } else {
             clusterRules.set(rule, merged);
+            applyChange();
+        }
+    }
+
+    /** A node that does not answer in time applies the change as soon as its watch shows it. */
+    private void applyChange() {
+        if (clusterRules != null) {
             applyClusterRules();
+            applyEverywhere.accept(clusterRules.revision());
         }
     }
 
@@ -212,7 +257,7 @@ public final class NodeSharing implements Sharing {
                 : !clusterRules.reset(share, filter)) {
             return false;
         }
-        applyClusterRules();
+        applyChange();
         LOG.info("Rule for share {} and filter {} reset", share.pattern(), filter.pattern());
         return true;
     }

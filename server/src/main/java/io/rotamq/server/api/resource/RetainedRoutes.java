@@ -13,6 +13,7 @@ import io.rotamq.api.paging.Page;
 import io.rotamq.api.paging.PageCollector;
 import io.rotamq.api.paging.PageRequest;
 import io.rotamq.core.admin.NodeAdmin;
+import io.rotamq.core.admin.ShardAdmin;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -26,7 +27,7 @@ public final class RetainedRoutes implements ApiModule {
     private static final int PREVIEW_LENGTH = 120;
     private final NodeAdmin admin;
 
-    /** Finds the nodes whose copy may differ. */
+    /** The question and its answer each follow the changes that their node has sent. */
     private final NodeQuery<Boolean, Boolean> ping;
 
     record Summary(String topic, int qos, int bytes, @Nullable String preview) {}
@@ -35,7 +36,21 @@ public final class RetainedRoutes implements ApiModule {
 
     public RetainedRoutes(NodeAdmin admin, Nodes nodes) {
         this.admin = admin;
-        this.ping = nodes.register("ping", Boolean.class, Boolean.class, _ -> true);
+        this.ping = nodes.register("ping", Boolean.class, Boolean.class, _ -> applyReceived());
+    }
+
+    private boolean applyReceived() throws ApiException {
+        for (ShardAdmin shard : admin.shards()) {
+            var _ = Futures.<Boolean>call(shard::catchUp);
+        }
+        return true;
+    }
+
+    /** Exchanges the latest changes with all nodes; returns those whose copy may differ. */
+    private List<String> synchronize() throws ApiException {
+        List<String> unreachable = ping.askAll(true).unreachable();
+        var _ = applyReceived();
+        return unreachable;
     }
 
     @Override
@@ -57,6 +72,7 @@ public final class RetainedRoutes implements ApiModule {
                 Refusals.parseFilter(
                         request.query("filter").filter(text -> !text.isEmpty()).orElse("#"));
         PageCollector<Message> page = new PageCollector<>(paging);
+        List<String> unreachable = synchronize();
         admin.forEachRetained(
                 filter,
                 message -> {
@@ -69,7 +85,7 @@ public final class RetainedRoutes implements ApiModule {
                 page.items().stream().map(RetainedRoutes::summary).toList(),
                 page.total(),
                 page.nextCursor(),
-                ping.askAll(true).unreachable());
+                unreachable);
     }
 
     private static Summary summary(Message message) {
@@ -82,6 +98,7 @@ public final class RetainedRoutes implements ApiModule {
     }
 
     private Map<String, Object> show(TopicName topic) throws ApiException {
+        var _ = synchronize();
         Message message =
                 admin.retained(topic)
                         .orElseThrow(() -> Refusals.missing(subject(topic), List.of()));
@@ -94,8 +111,9 @@ public final class RetainedRoutes implements ApiModule {
         if (topic.toString().startsWith("$SYS/")) {
             throw ApiException.conflict("the broker maintains $SYS topics; see sys.interval");
         }
+        var _ = synchronize();
         Refusals.check(Futures.call(then -> admin.deleteRetained(topic, then)), subject(topic));
-        return new Deleted(topic.toString(), ping.askAll(true).unreachable());
+        return new Deleted(topic.toString(), synchronize());
     }
 
     private static String subject(TopicName topic) {

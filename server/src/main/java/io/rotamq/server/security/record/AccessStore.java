@@ -1,10 +1,12 @@
 package io.rotamq.server.security.record;
 
 import io.rotamq.api.ApiException;
+import io.rotamq.api.Futures;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.link.Channels;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Store;
+import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -48,6 +50,7 @@ public final class AccessStore implements AutoCloseable {
     private @Nullable EtcdMirror mirror;
 
     private volatile boolean changing;
+    private volatile CompletableFuture<Boolean> sessionsChecked = DONE;
     private volatile Supplier<List<String>> downNodes = List::of;
 
     /** Confined to the timer. */
@@ -75,7 +78,7 @@ public final class AccessStore implements AutoCloseable {
         cluster = joining;
         if (joining != null) {
             mirror = new EtcdMirror(records, joining.ports().registry(), clock::millis);
-            peers = new PeerExchange(records, joining, this::awaitSaved, clock::millis);
+            peers = new PeerExchange(records, joining, this::awaitInForce, clock::millis);
             joining.accessListener(mirror);
             joining.channels().listen(Channels.ACCESS, peers);
         }
@@ -145,13 +148,31 @@ public final class AccessStore implements AutoCloseable {
             mirror.write(changes);
         }
         if (peers == null) {
-            awaitSaved();
+            awaitInForce();
             return List.of();
         }
         boolean hasRule = changes.stream().anyMatch(each -> each.kind().equals(AccessRecord.RULE));
         // A node that lacks earlier rules must not apply this one without them.
         return withDownNodes(
                 peers.push(hasRule ? new ArrayList<>(records.all(AccessRecord.RULE)) : changes));
+    }
+
+    /**
+     * Notes that the sessions are being checked against the records merged so far.
+     *
+     * @return to be run when they all are
+     */
+    @Internal
+    public Runnable checkingSessions() {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        sessionsChecked = done;
+        return () -> done.complete(true);
+    }
+
+    /** Returns once all that was merged is stored, and no session has what that revokes. */
+    private void awaitInForce() throws ApiException {
+        awaitSaved();
+        var _ = Futures.await(sessionsChecked);
     }
 
     /** Returns once all that was merged is stored. */

@@ -49,13 +49,13 @@ final class PeerExchange implements Channels.Listener {
 
     record Records(List<AccessRecord> records) {}
 
-    /** Returns once the merged records are stored. */
-    interface Saver {
-        void awaitSaved() throws ApiException;
+    /** Returns once the merged records are stored, and apply to the connected clients. */
+    interface Enforcer {
+        void awaitInForce() throws ApiException;
     }
 
     /** Before the node joins the cluster. */
-    PeerExchange(AccessRecords records, Cluster cluster, Saver saver, LongSupplier millis) {
+    PeerExchange(AccessRecords records, Cluster cluster, Enforcer enforcer, LongSupplier millis) {
         this.records = records;
         this.cluster = cluster;
         this.first = new FirstCatchUp(this::participants, millis);
@@ -74,7 +74,7 @@ final class PeerExchange implements Channels.Listener {
                         Boolean.class,
                         pushed -> {
                             records.merge(pushed.records());
-                            saver.awaitSaved();
+                            enforcer.awaitInForce();
                             return true;
                         });
     }
