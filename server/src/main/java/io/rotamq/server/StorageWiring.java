@@ -1,5 +1,6 @@
 package io.rotamq.server;
 
+import io.rotamq.formats.jni.UnpackedLibraries;
 import io.rotamq.api.ApiModule;
 import io.rotamq.api.Nodes;
 import io.rotamq.config.settings.Configuration;
@@ -60,6 +61,7 @@ record StorageWiring(
         }
         try {
             DataStore data = DataStore.open(configuration, opener, replication);
+            UnpackedLibraries.delete(); // RocksDB is among them if the data directory is noexec
             return new StorageWiring(configuration, data, membership);
         } catch (StartException e) {
             if (membership != null) {

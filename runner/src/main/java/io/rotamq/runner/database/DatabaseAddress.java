@@ -2,6 +2,7 @@ package io.rotamq.runner.database;
 
 import static io.rotamq.tools.client.OptionValues.require;
 
+import io.rotamq.formats.jni.UnpackedLibraries;
 import io.rotamq.runner.postgres.PostgresConnector;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -100,6 +101,10 @@ public final class DatabaseAddress {
         Properties sqlite = new Properties();
         // Read and write, but do not create: a mistyped path must not become a new database.
         sqlite.setProperty("open_mode", "66");
-        return DriverManager.getConnection(url, sqlite);
+        try {
+            return DriverManager.getConnection(url, sqlite);
+        } finally {
+            UnpackedLibraries.delete();
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.rotamq.runner.handler;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.ArrayList;
 import io.netty.channel.EventLoop;
 import java.io.File;
 import java.io.IOException;
@@ -103,8 +104,7 @@ public final class CommandHandler implements JobHandler {
         }
         addTrace(job.trace(), builder.environment());
         try (JobFiles files = new JobFiles(job, builder)) {
-            Process process = start(builder, errors);
-            files.unlink();
+            Process process = start(builder, files, errors);
             int status = awaitExit(process, errors);
             return status == 0 ? files.done() : failure(status);
         } catch (IOException e) {
@@ -112,17 +112,20 @@ public final class CommandHandler implements JobHandler {
         }
     }
 
-    private Process start(ProcessBuilder builder, ErrorOutput errors) throws IOException {
-        File input = builder.redirectInput().file();
-        Process process = null;
-        Watchdog.INSTANCE.expect(input);
+    private Process start(ProcessBuilder builder, JobFiles files, ErrorOutput errors)
+            throws IOException {
+        List<File> temporary = new ArrayList<>(files.linked());
+        temporary.add(errors.file());
+        Watchdog.INSTANCE.expect(temporary);
         try {
             errors.capture(builder);
-            process = reaper.start(builder);
+            Process process = reaper.start(builder);
+            Watchdog.INSTANCE.started(process);
             return process;
         } finally {
-            Watchdog.INSTANCE.started(input, process);
             errors.unlink();
+            files.unlink();
+            Watchdog.INSTANCE.forget(temporary);
         }
     }
 

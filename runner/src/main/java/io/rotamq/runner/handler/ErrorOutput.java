@@ -38,6 +38,8 @@ final class ErrorOutput {
                     Thread.ofPlatform().name("job-stderr").daemon().factory());
     private static final MethodHandle MKFIFO = mkfifo();
 
+    private final File file =
+            new File(System.getProperty("java.io.tmpdir"), "rotamq-" + UUID.randomUUID());
     private final byte[] last = new byte[KEPT_BYTES];
     private final CountDownLatch ended = new CountDownLatch(1);
     private int length;
@@ -46,9 +48,13 @@ final class ErrorOutput {
     /** Keeps the pipe from ending before the command has it. */
     private @Nullable RandomAccessFile writer;
 
+    /** Where {@link #capture} makes the pipe. */
+    File file() {
+        return file;
+    }
+
     /** Where no pipe can be made, the command keeps the runner's standard error. */
     void capture(ProcessBuilder builder) throws IOException {
-        File file = new File(System.getProperty("java.io.tmpdir"), "rotamq-" + UUID.randomUUID());
         if (!create(file)) {
             ended.countDown();
             return;

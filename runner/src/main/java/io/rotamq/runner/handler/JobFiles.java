@@ -42,6 +42,10 @@ final class JobFiles implements AutoCloseable {
         }
     }
 
+    List<File> linked() {
+        return List.copyOf(linked);
+    }
+
     /** Once the command has opened them, so that a killed runner leaves none behind. */
     void unlink() {
         for (File file : linked) {

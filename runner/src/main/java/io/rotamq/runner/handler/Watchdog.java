@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Ends the running commands if the runner is killed, since the broker then hands their jobs out
  * again. It is a shell that is told their sessions, and acts when its input ends. A session is
  * known only after its start, so until then the shell knows the command by the file of its input.
- * Any thread.
+ * It also deletes the files of a command that was starting. Any thread.
  */
 final class Watchdog {
     /** One for the whole process, whose end it waits for. */
@@ -73,16 +73,18 @@ final class Watchdog {
     private final Set<String> items = new HashSet<>();
     private @Nullable Process shell;
 
-    /** Before the start of the command that gets this temporary file as its input. */
-    synchronized void expect(File input) {
-        tell(add(input.getName()));
+    /** Before the start of the command that gets these temporary files, its input among them. */
+    synchronized void expect(List<File> files) {
+        tell(files.stream().map(file -> add(file.getName())).collect(Collectors.joining()));
     }
 
-    /**
-     * @param command null if it could not be started
-     */
-    synchronized void started(File input, @Nullable Process command) {
-        tell((command == null ? "" : add(Long.toString(command.pid()))) + remove(input.getName()));
+    synchronized void started(Process command) {
+        tell(add(Long.toString(command.pid())));
+    }
+
+    /** Once the files have been deleted. */
+    synchronized void forget(List<File> files) {
+        tell(files.stream().map(file -> remove(file.getName())).collect(Collectors.joining()));
     }
 
     synchronized void forget(Process command) {

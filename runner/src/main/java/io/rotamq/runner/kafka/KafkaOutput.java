@@ -1,5 +1,6 @@
 package io.rotamq.runner.kafka;
 
+import io.rotamq.formats.jni.UnpackedLibraries;
 import io.rotamq.runner.handler.Job;
 import io.rotamq.runner.handler.JobGroup;
 import io.rotamq.runner.handler.Outcome;
@@ -32,6 +33,9 @@ final class KafkaOutput implements Output {
 
     /** Once Kafka's client has accepted the settings, a fault in them is a file being replaced. */
     private volatile boolean accepted;
+
+    /** A batch has reached Kafka, so its compression has loaded what it needs. */
+    private volatile boolean sent;
 
     private boolean warned;
 
@@ -84,6 +88,10 @@ final class KafkaOutput implements Output {
             producer = producer == null ? open() : producer;
             KafkaBatch records = new KafkaBatch(producer, topic, stampsWhenSent, errors);
             Outcome outcome = records.send(batch);
+            if (!sent) {
+                UnpackedLibraries.delete();
+                sent = outcome instanceof Outcome.Each && !records.hasFailed();
+            }
             if (!records.hasFailed()) {
                 idle.push(producer);
                 producer = null;

@@ -17,7 +17,8 @@ class WatchdogIT {
         File input = Files.createTempFile("rotamq-job", null).toFile();
         List<String> sleep = List.of("sleep", "600");
         Watchdog watchdog = new Watchdog();
-        watchdog.expect(input);
+        File output = Files.createTempFile("rotamq-job", null).toFile();
+        watchdog.expect(List.of(input, output));
         Process unrelated = new ProcessBuilder(sleep).start();
         Process command =
                 new ProcessBuilder(hasSession ? JobProcesses.inOwnSession(sleep) : sleep)
@@ -28,7 +29,7 @@ class WatchdogIT {
 
             assertThat(command.waitFor(60, TimeUnit.SECONDS)).isTrue();
             assertThat(unrelated.isAlive()).isTrue();
-            assertThat(input).doesNotExist();
+            assertThat(List.of(input, output)).noneMatch(File::exists);
         } finally {
             command.destroyForcibly();
             unrelated.destroyForcibly();

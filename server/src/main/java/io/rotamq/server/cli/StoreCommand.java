@@ -1,5 +1,6 @@
 package io.rotamq.server.cli;
 
+import io.rotamq.formats.jni.UnpackedLibraries;
 import io.rotamq.commands.terminal.Figures;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
@@ -93,6 +94,7 @@ final class StoreCommand implements Callable<Integer> {
 
         private void inspect(Path where) {
             try (StoreView store = StoreView.open(where)) {
+                UnpackedLibraries.delete();
                 Table table = new Table("KIND", "ENTRIES", "SIZE", "FILES");
                 for (Kind kind : Kind.values()) {
                     Count count = new Count();

@@ -1,5 +1,6 @@
 package io.rotamq.server.doctor;
 
+import io.rotamq.formats.jni.UnpackedLibraries;
 import io.rotamq.config.settings.Configuration;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
@@ -36,6 +37,7 @@ public final class StreamChecks {
             return List.of();
         }
         try (StoreView store = StoreView.open(configuration.storeDirectory())) {
+            UnpackedLibraries.delete();
             List<Finding> findings = compare(declared, stored(store));
             return findings.isEmpty()
                     ? List.of(Finding.ok(CHECK, "those of the configuration fit the stored ones"))

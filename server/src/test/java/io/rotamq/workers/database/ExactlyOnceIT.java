@@ -4,6 +4,7 @@ import static io.rotamq.workers.database.DatabasePool.INSERT;
 import static io.rotamq.workers.database.DatabasePool.TABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.testkit.process.Child;
 import io.rotamq.testkit.TestBroker;
 import io.rotamq.testkit.process.Commands;
 import io.rotamq.worker.testkit.Fixtures;
@@ -247,6 +248,25 @@ class ExactlyOnceIT {
 
         assertThat(first.jobs()).containsExactlyInAnyOrder("a1", "b1", "a2");
         assertThat(second.jobs()).containsExactly("b2");
+    }
+
+    @Test
+    void aKilledRunnerLeavesNoCopyOfSqliteInTheTemporaryFolder() throws Exception {
+        String url = "jdbc:sqlite:" + directory.resolve("a.db").toUri();
+        DatabasePool pool =
+                new DatabasePool(broker, url)
+                        .execute("CREATE TABLE job (key TEXT)")
+                        .create("failover");
+        pool.publish("a1");
+        try (var processes = new RunnerProcesses(directory)) {
+            String insert = "INSERT INTO job VALUES (:key)";
+            Child runner =
+                    processes.start(pool.arguments(url, "--sql", insert, "--status-interval=50ms"));
+            runner.awaitOutput("1 done");
+            runner.kill();
+
+            assertThat(processes.temporary()).isEmptyDirectory();
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.rotamq.workers.database;
 
+import java.nio.file.Files;
 import io.rotamq.server.cli.Main;
 import io.rotamq.testkit.process.BrokerLauncher;
 import io.rotamq.testkit.process.Child;
@@ -23,11 +24,18 @@ public final class RunnerProcesses implements AutoCloseable {
         Child runner =
                 new Child(
                         Commands.builder(
-                                BrokerLauncher.forTests(Main.class).command("work", arguments)),
+                                BrokerLauncher.forTests(Main.class)
+                                        .withJavaOptions(List.of("-Djava.io.tmpdir=" + temporary()))
+                                        .command("work", arguments)),
                         directory.resolve("runner-" + started.size() + ".log"));
         started.add(runner);
         runner.awaitOutput("working on");
         return runner;
+    }
+
+    /** The temporary folder of all of them. */
+    public Path temporary() throws IOException {
+        return Files.createDirectories(directory.resolve("runner-tmp"));
     }
 
     /** What all of them have printed. */

@@ -91,6 +91,29 @@ class KafkaOutputIT {
         assertInOrder(kafka, 1_000);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"snappy", "lz4"})
+    void aKilledRunnerLeavesNoCopyOfItsCompressionInTheTemporaryFolder(String type)
+            throws Exception {
+        create("failover", Map.of());
+        Path config = Files.writeString(directory.resolve("producer"), "compression.type=" + type);
+        pool.publishInTurn(1, Pool.jobs(0, 1));
+        try (var processes = new RunnerProcesses(directory)) {
+            Child runner =
+                    processes.start(
+                            Commands.of(
+                                    pool.filter,
+                                    "--broker=localhost:" + broker.port(),
+                                    "--kafka-config=" + config,
+                                    "--status-interval=50ms",
+                                    to(kafka)));
+            runner.awaitOutput("1 done");
+            runner.kill();
+
+            assertThat(processes.temporary()).isEmptyDirectory();
+        }
+    }
+
     @Test
     void aRecordHasTheJobsKeyTimeAndProperties() throws Exception {
         create("failover", Map.of());
