@@ -2,6 +2,9 @@ package io.rotamq.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.stream.Stream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,34 +18,58 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The real dpkg runs the package's scripts through the sequences of Debian Policy 6.6, in a scratch
- * root. The system's tools are replaced by scripts, one of which records the service's state.
+ * root. Debian's own deb-systemd-invoke drives a stand-in for systemctl; the other tools do
+ * nothing.
  */
 @Timeout(120)
 class MaintainerScriptsIT {
     private static final Map<String, String> FAILING_PREINST = Map.of("preinst", "exit 1");
+
+    private static final String BROKER = "rotamq.service";
+    private static final String RUNNER = "rotamq-work@a.service";
+    private static final String OTHER_RUNNER = "rotamq-work@b\\x2dc.service";
+
+    /** A unit is active or enabled if the folder of that name has a file for it. */
+    private static final String SYSTEMCTL =
+            """
+            cd "$(dirname "$0")/.."
+            verb=
+            for word; do
+              case $verb:$word in
+                *:-*) ;;
+                :*) verb=$word ;;
+                list-units:*) find active -name "$word" -printf '%f loaded active running\\n' | sort ;;
+                is-enabled:*) [ -e "enabled/$word" ] && echo enabled || { echo disabled; exit 1; } ;;
+                is-active:*) [ -e "active/$word" ] || exit 3 ;;
+                stop:*) rm -f "active/$word"; printf 'stop %s\\n' "$word" >>actions ;;
+                start:* | restart:*)
+                  [ $verb = start ] && [ -e "active/$word" ] && continue
+                  : >"active/$word"; printf 'start %s\\n' "$word" >>actions ;;
+              esac
+            done
+            """;
 
     @TempDir Path directory;
     private Path root;
 
     @BeforeEach
     void installVersionOne() throws Exception {
-        assertThat(Shell.run(directory, "command -v dpkg dpkg-deb").status())
+        assertThat(Shell.run(directory, "type dpkg dpkg-deb deb-systemd-invoke").status())
                 .as("needs dpkg")
                 .isZero();
         root = directory.resolve("root");
         for (String each : List.of("var/lib/dpkg", "etc/rotamq", "run/systemd/system")) {
             Files.createDirectories(root.resolve(each));
         }
-        for (String tool :
-                List.of("getent", "adduser", "install", "systemctl", "deb-systemd-helper")) {
+        for (String tool : List.of("getent", "adduser", "install", "deb-systemd-helper")) {
             writeScript(directory.resolve("bin/" + tool), "exit 0");
         }
-        writeScript(
-                directory.resolve("bin/deb-systemd-invoke"),
-                "echo $1 >>'%s'".formatted(directory.resolve("actions")));
+        writeScript(directory.resolve("bin/systemctl"), SYSTEMCTL);
+        mark("enabled", BROKER);
+        mark("active");
 
         assertThat(dpkg("-i " + rotamq(1, Map.of())).status()).isZero();
-        assertThat(takeActions()).containsExactly("restart");
+        assertThat(takeActions()).containsExactly("start " + BROKER);
     }
 
     /** apt installs what is recommended, and Debian starts every service that it installs. */
@@ -56,27 +83,69 @@ class MaintainerScriptsIT {
     void anUpgradeStopsTheOldVersionAndStartsTheNew() throws Exception {
         assertThat(dpkg("-i " + rotamq(2, Map.of())).status()).isZero();
 
-        assertThat(takeActions()).containsExactly("stop", "restart");
+        assertThat(takeActions()).containsExactly("stop " + BROKER, "start " + BROKER);
     }
 
     @Test
     void anUpgradeStopsTheRunnersBeforeTheBrokerAndStartsThemAgain() throws Exception {
-        writeScript(
-                directory.resolve("bin/systemctl"),
-                "[ $1 != list-units ] || printf 'rotamq-work@%s.service loaded active\\n' a b");
-        writeScript(
-                directory.resolve("bin/deb-systemd-invoke"),
-                "echo $* >>'%s'".formatted(directory.resolve("actions")));
+        mark("active", RUNNER, OTHER_RUNNER);
+        mark("enabled", RUNNER, OTHER_RUNNER);
 
         assertThat(dpkg("-i " + rotamq(2, Map.of())).status()).isZero();
 
         assertThat(takeActions())
                 .containsExactly(
-                        "stop rotamq-work@a.service rotamq-work@b.service",
-                        "stop rotamq.service",
-                        "restart rotamq.service",
-                        "start rotamq-work@a.service rotamq-work@b.service");
+                        "stop " + RUNNER,
+                        "stop " + OTHER_RUNNER,
+                        "stop " + BROKER,
+                        "start " + BROKER,
+                        "start " + RUNNER,
+                        "start " + OTHER_RUNNER);
         assertThat(root.resolve("run/rotamq-work.stopped")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void whatRanBeforeAnUpgradeRunsAfterItAlthoughItIsNotEnabled(boolean fails) throws Exception {
+        Files.delete(directory.resolve("enabled/" + BROKER));
+        mark("active", RUNNER);
+        mark("enabled", OTHER_RUNNER);
+
+        Shell upgrade = dpkg("-i " + rotamq(2, fails ? FAILING_PREINST : Map.of()));
+
+        assertThat(upgrade.status()).as(upgrade.output()).isEqualTo(fails ? 1 : 0);
+        assertThat(active()).containsExactlyInAnyOrder(BROKER, RUNNER);
+    }
+
+    @Test
+    void anUpgradeStartsNoBrokerOnAMachineForRunners() throws Exception {
+        Files.delete(directory.resolve("enabled/" + BROKER));
+        Files.delete(directory.resolve("active/" + BROKER));
+        mark("active", RUNNER);
+
+        assertThat(dpkg("-i " + rotamq(2, Map.of())).status()).isZero();
+
+        assertThat(active()).containsExactly(RUNNER);
+    }
+
+    @Test
+    void anUpgradeStartsNothingThatTheMachinesPolicyForbids() throws Exception {
+        mark("active", RUNNER);
+        writeScript(root.resolve("usr/sbin/policy-rc.d"), "[ $2 = stop ] || exit 101");
+
+        assertThat(dpkg("-i " + rotamq(2, Map.of())).status()).isZero();
+
+        assertThat(active()).isEmpty();
+    }
+
+    @Test
+    void anInstallationDoesNotStartWhatRanBeforeARemoval() throws Exception {
+        mark("active", RUNNER);
+        assertThat(dpkg("--remove rotamq").status()).isZero();
+
+        assertThat(dpkg("-i " + rotamq(2, Map.of())).status()).isZero();
+
+        assertThat(active()).containsExactly(BROKER);
     }
 
     @Test
@@ -110,14 +179,16 @@ class MaintainerScriptsIT {
     void aRemovalLeavesTheServiceStopped() throws Exception {
         assertThat(dpkg("--purge rotamq").status()).isZero();
 
-        assertThat(takeActions()).containsExactly("stop");
+        assertThat(takeActions()).containsExactly("stop " + BROKER);
     }
 
     private void assertRestartedAfterFailure(String arguments) throws Exception {
         Shell failed = dpkg(arguments);
 
         assertThat(failed.status()).as(failed.output()).isEqualTo(1);
-        assertThat(takeActions()).as(failed.output()).containsExactly("stop", "start");
+        assertThat(takeActions())
+                .as(failed.output())
+                .containsExactly("stop " + BROKER, "start " + BROKER);
         assertThat(dpkg("--status rotamq").output()).contains("ok installed", "Version: 1");
     }
 
@@ -158,6 +229,19 @@ class MaintainerScriptsIT {
                 "PATH=$PWD/bin:$PATH dpkg --root=$PWD/root --log=$PWD/dpkg.log"
                         + " --force-script-chrootless,not-root,bad-path,unsafe-io "
                         + arguments);
+    }
+
+    private void mark(String state, String... units) throws IOException {
+        Path folder = Files.createDirectories(directory.resolve(state));
+        for (String unit : units) {
+            Files.createFile(folder.resolve(unit));
+        }
+    }
+
+    private List<String> active() throws IOException {
+        try (Stream<Path> files = Files.list(directory.resolve("active"))) {
+            return files.map(file -> file.getFileName().toString()).toList();
+        }
     }
 
     private List<String> takeActions() throws IOException {
