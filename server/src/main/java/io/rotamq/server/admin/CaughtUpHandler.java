@@ -1,5 +1,7 @@
 package io.rotamq.server.admin;
 
+import io.rotamq.cluster.supervisor.SupervisorStatus;
+import java.util.ArrayList;
 import io.helidon.http.Status;
 import io.helidon.webserver.http.Handler;
 import io.helidon.webserver.http.ServerRequest;
@@ -9,9 +11,9 @@ import io.rotamq.server.status.Phase;
 import java.util.List;
 
 /**
- * The probe for rolling restarts: 503 until this node's replicas have been in sync once, then as
- * {@link ReadyHandler}. It ignores other nodes' replicas and later elections, so that the loss of
- * one node does not take the others out of service. Thread-safe.
+ * The probe for rolling restarts: 503 until this node's replicas have been in sync and its etcd has
+ * served, then as {@link ReadyHandler}. It ignores other nodes' replicas and later elections, so
+ * that the loss of one node does not take the others out of service. Thread-safe.
  */
 final class CaughtUpHandler implements Handler {
     private final ReadyHandler ready;
@@ -36,10 +38,20 @@ final class CaughtUpHandler implements Handler {
     }
 
     private static List<String> behind(Membership membership) {
-        return membership
+        List<String> behind = new ArrayList<>();
+        membership
                 .replicationStatus()
                 .filter(status -> status.replicas() > 1)
-                .map(status -> status.behindOn(membership.node()))
-                .orElse(List.of());
+                .ifPresent(status -> behind.addAll(status.behindOn(membership.node())));
+        // The node also works through its peers' members, but the next restart needs its vote.
+        if (membership.supervisedEtcd().stream()
+                .flatMap(etcd -> etcd.members().stream())
+                .anyMatch(
+                        member ->
+                                member.peer().name().equals(membership.node())
+                                        && member.state() != SupervisorStatus.State.SERVING)) {
+            behind.add("etcd");
+        }
+        return behind;
     }
 }

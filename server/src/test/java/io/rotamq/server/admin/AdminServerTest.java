@@ -3,6 +3,8 @@ package io.rotamq.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rotamq.formats.address.Peer;
+import io.rotamq.cluster.supervisor.SupervisorStatus;
 import io.rotamq.api.MetricsSource;
 import io.rotamq.config.settings.AdminAccess;
 import io.rotamq.config.settings.Listener;
@@ -43,12 +45,18 @@ class AdminServerTest {
     private final List<MetricsSource> sources = new ArrayList<>();
     private volatile Phase phase = Phase.STARTING;
     private volatile List<Member> replicas = List.of();
+    private volatile List<SupervisorStatus.Member> etcd = List.of();
     private AdminServer server;
 
     private final class Replicated implements Membership {
         @Override
         public Optional<Status> status() {
             return Optional.empty();
+        }
+
+        @Override
+        public Optional<SupervisorStatus> supervisedEtcd() {
+            return Optional.of(new SupervisorStatus("", etcd, 0, 0));
         }
 
         @Override
@@ -90,6 +98,23 @@ class AdminServerTest {
         assertThat(get("/health/ready").statusCode()).isEqualTo(status);
         assertThat(get("/health/ready").body()).isEqualTo(text + "\n");
         assertThat(get("/health/live").statusCode()).isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"WAITING", "ABSENT"})
+    void hasNotCaughtUpBeforeItsOwnEtcdServes(SupervisorStatus.State state) throws Exception {
+        phase = Phase.READY;
+        replicas = List.of(new Member("local", ReplicaState.IN_SYNC, 0));
+        etcd = List.of(etcdOf("local", state), etcdOf("third", SupervisorStatus.State.SERVING));
+        assertThat(get("/health/caught-up").statusCode()).isEqualTo(503);
+        assertThat(get("/health/caught-up").body()).isEqualTo("catching up: etcd\n");
+
+        etcd = List.of(etcdOf("local", SupervisorStatus.State.SERVING), etcdOf("third", state));
+        assertThat(get("/health/caught-up").statusCode()).isEqualTo(200);
+    }
+
+    private static SupervisorStatus.Member etcdOf(String node, SupervisorStatus.State state) {
+        return new SupervisorStatus.Member(new Peer(node, "localhost", Peer.DEFAULT_PORT), state);
     }
 
     @Test
