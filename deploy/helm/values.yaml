@@ -110,7 +110,8 @@ workers:
   # The group, such as $share/billing/orders/#.
   group: ""
   # What follows the options: [--http, URL], or [--, COMMAND, ...]. With `database` or `kafka`,
-  # further options such as --at-least-once.
+  # further options such as --at-least-once. For long jobs, begin with one such as --drain-timeout=30m:
+  # a pod that is stopped then has that long to finish its jobs.
   args: []
   # Runs a statement for each job. The URL is such as postgresql://app@db/meters.
   database:

@@ -69,7 +69,7 @@ spec:
   serviceName: rotamq-nodes
   replicas: 3
   podManagementPolicy: Parallel # a pod gets ready only when a majority runs
-  minReadySeconds: 30
+  minReadySeconds: 30 # lets clients settle; the readiness probe alone keeps a rollout safe
   selector:
     matchLabels: {app: rotamq}
   template:

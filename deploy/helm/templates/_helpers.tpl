@@ -69,6 +69,27 @@ securityContext:
 {{- end }}
 {{- end }}
 
+{{/*
+The --drain-timeout of a runner with these arguments, in seconds. If it is in a file, in a variable or in a
+rare notation, this is the most that a runner accepts: a pod that is done earlier ends earlier.
+*/}}
+{{- define "rotamq.drainSeconds" -}}
+{{- $options := print "\n" (join "\n" .) "\n" | splitList "\n--\n" | first }}
+{{- $time := regexFindAll "\n--drain-timeout[=\n].*" $options -1 | last | default "" | trimPrefix "\n--drain-timeout" | trimAll "=\n" | lower }}
+{{- if regexMatch "^([0-9]+[hms]?)+$" $time }}
+{{- $seconds := 0 }}
+{{- range regexFindAll "[0-9]+[hms]?" $time -1 }}
+{{- $unit := get (dict "h" 3600 "m" 60) (trunc -1 .) | default 1 }}
+{{- $seconds = regexFind "[0-9]+" . | atoi | mul $unit | add $seconds }}
+{{- end }}
+{{- $seconds }}
+{{- else if or $time (regexMatch "\n--config[=\n]" $options) }}
+{{- 86400 }}
+{{- else }}
+{{- 20 }}
+{{- end }}
+{{- end }}
+
 {{- define "rotamq.dataClaim" -}}
 accessModes: [ReadWriteOnce]
 {{- with .Values.storage.className }}

@@ -22,7 +22,7 @@ spec:
   serviceName: {{ $name }}-nodes
   replicas: {{ .Values.nodes }}
   podManagementPolicy: Parallel # a pod gets ready only when a majority runs
-  minReadySeconds: 30
+  minReadySeconds: 30 # lets clients settle; the readiness probe alone keeps a rollout safe
   selector:
     matchLabels: {app: {{ $name }}}
   template:

@@ -39,6 +39,8 @@ spec:
       labels: {app: {{ $name }}}
     spec:
       {{- include "rotamq.pod" . | nindent 6 }}
+      # The runner ends by itself within a minute of its --drain-timeout.
+      terminationGracePeriodSeconds: {{ add (include "rotamq.drainSeconds" $workers.args) 70 }}
       {{- include "rotamq.ownPlacement" (list . $workers) | trim | nindent 6 }}
       containers:
         - name: worker

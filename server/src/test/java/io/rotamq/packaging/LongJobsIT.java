@@ -1,0 +1,115 @@
+package io.rotamq.packaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.formats.Numbers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The chart, the units and the Compose file kill nothing that would still end in order. */
+class LongJobsIT {
+    /** What a process allows itself after SIGTERM, besides a runner's drain time-out. */
+    private static final Duration OWN_LIMIT = Duration.ofMinutes(1);
+
+    private static final Duration LONGEST_DRAIN = Duration.ofHours(24);
+
+    @TempDir private static Path directory;
+    private static String helm;
+
+    @BeforeAll
+    static void findHelm() throws Exception {
+        // The installer's cache is in the home directory, which a Shell does not pass on.
+        Process installer =
+                new ProcessBuilder(Shell.SOURCES + "/scripts/install/kubernetes-tools", "helm")
+                        .redirectError(ProcessBuilder.Redirect.INHERIT)
+                        .start();
+        helm = installer.inputReader().readLine() + "/helm";
+        assertThat(installer.waitFor()).as("needs Helm").isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    --http, http://localhost/                  | 20s
+                    --drain-timeout=30m, --, ./job             | 30m
+                    --drain-timeout, 1H05m30s, --, ./job       | 3930s
+                    --at-least-once, --drain-timeout=600       | 10m
+                    --drain-timeout=0, --, ./job               | 0s
+                    --, ./job, --drain-timeout=1h, --config=x  | 20s
+                    --drain-timeout=1.5h, --, ./job            | 24h
+                    --drain-timeout=$(DRAIN), --, ./job        | 24h
+                    --config, /etc/work.yaml                   | 24h
+                    """)
+    void aWorkersPodMayTakeItsDrainTimeoutToStop(String arguments, String drain) throws Exception {
+        String workers =
+                render(
+                        "workers",
+                        "workers: {enabled: true, group: $share/a/b, loginSecret: login, args: ['%s']}"
+                                .formatted(arguments.replace(", ", "', '")));
+
+        Duration needed = Numbers.duration(drain).plus(OWN_LIMIT);
+        assertThat(time(workers, "terminationGracePeriodSeconds: "))
+                .isBetween(needed.plusSeconds(1), needed.plusSeconds(30));
+    }
+
+    @Test
+    void aRolloutWaitsForEachNodeToCatchUpAndToStop() throws Exception {
+        String nodes = render("nodes", "{}");
+
+        assertThat(nodes)
+                .containsPattern("readinessProbe:\\s+httpGet: \\{path: /health/caught-up,");
+        assertThat(time(nodes, "terminationGracePeriodSeconds: ")).isGreaterThan(OWN_LIMIT);
+    }
+
+    @Test
+    void systemdAndComposeWaitUntilAProcessHasEndedByItself() throws Exception {
+        assertThat(time(source("packaging/debian/rotamq-work@.service"), "TimeoutStopSec="))
+                .isGreaterThan(LONGEST_DRAIN.plus(OWN_LIMIT));
+        assertThat(time(source("packaging/debian/rotamq.service"), "TimeoutStopSec="))
+                .isGreaterThan(OWN_LIMIT);
+        assertThat(time(source("deploy/compose.yaml"), "stop_grace_period: "))
+                .isGreaterThan(OWN_LIMIT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rotamq.service", "rotamq-work@.service"})
+    void systemdLeavesAJobOrEtcdToItsParent(String unit) throws IOException {
+        String text = source("packaging/debian/" + unit);
+        String service = text.substring(text.indexOf("[Service]"), text.indexOf("[Install]"));
+
+        assertThat(service.lines()).contains("OOMPolicy=continue", "KillMode=mixed");
+    }
+
+    private static String render(String template, String values) throws Exception {
+        Files.writeString(directory.resolve("values.yaml"), values);
+        Shell rendered =
+                Shell.run(
+                        directory,
+                        "HOME=$PWD '%s' template mq '%s/deploy/helm' -f values.yaml -s templates/%s.yaml"
+                                .formatted(helm, Shell.SOURCES, template));
+        assertThat(rendered.status()).as(rendered.output()).isZero();
+        return rendered.output();
+    }
+
+    private static String source(String file) throws IOException {
+        return Files.readString(Shell.SOURCES.resolve(file));
+    }
+
+    private static Duration time(String text, String key) throws Numbers.Malformed {
+        List<String> lines =
+                text.lines().map(String::strip).filter(line -> line.startsWith(key)).toList();
+        assertThat(lines).as(key).hasSize(1);
+        return Numbers.duration(lines.getFirst().substring(key.length()));
+    }
+}
