@@ -168,6 +168,18 @@ class ExplainIT {
                 .isEqualTo("The publish would be refused.");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void namesTheOverlapSettingForACopyWithSeveralIdentifiers(boolean merge) {
+        RawClient client = broker(merge).client(ConnectPacket.v5(id));
+        subscribe(client, root + "/#", 1, 1);
+        subscribe(client, topic, 1, 2);
+
+        String said = operator.cli("explain --topic %s --client %s".formatted(topic, id)).out();
+
+        assertThat(said.contains("subscriptions.overlap: separate")).as(said).isEqualTo(merge);
+    }
+
     @Test
     void namesWhatNoLocalExcludes() {
         RawClient client = merging.client(ConnectPacket.v5(id));

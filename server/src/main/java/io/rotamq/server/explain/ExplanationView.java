@@ -23,6 +23,10 @@ import tools.jackson.databind.node.ObjectNode;
 final class ExplanationView {
     static final String REFUSED = "The publish would be refused.";
 
+    private static final String SEVERAL_IDENTIFIERS =
+            "; Node-RED 4 and libmosquitto 2.0.11 cannot take several identifiers, so they need"
+                    + " subscriptions.overlap: separate";
+
     private final ExplainQuery query;
     private final Answers<NodeExplanation> answers;
 
@@ -279,7 +283,8 @@ final class ExplanationView {
                         + (delivery.retain() ? ", RETAIN" : "")
                         + (delivery.queued() ? ", queued" : "")
                         + " by "
-                        + subscriptions(json));
+                        + subscriptions(json)
+                        + (delivery.identifiers().size() > 1 ? SEVERAL_IDENTIFIERS : ""));
     }
 
     private static String subscriptions(JsonNode delivery) {
