@@ -119,7 +119,7 @@ public final class Shard {
         this.pipeline = newPipeline(dispatcher);
         this.deadLetters = new DeadLetterPublisher(pipeline, node.deadLetterStore(), index, meter);
         SessionAuthorization authorization =
-                new SessionAuthorization(meter, ports.authenticator(), ports.authorizer());
+                new SessionAuthorization(loop, ports.authenticator(), ports.authorizer());
         this.lifecycle =
                 new SessionLifecycle(
                         loop,

@@ -292,7 +292,8 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
                         Packets.property(connAck, MqttProperties.RECEIVE_MAXIMUM, 65_535));
         accepted =
                 new Accepted(
-                        new Subscription(settings, connAck, sessionSeconds > 0, this::send),
+                        new Subscription(
+                                settings, connAck, sessionSeconds > 0, this::send, status::log),
                         publishes,
                         new Settlements(
                                 loop,
@@ -425,8 +426,13 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
     private void checkBroker(long periodMillis) {
         if (reading && keepAlive.isOverdue(periodMillis)) {
             end(Kind.LOST, "no answer to PINGREQ");
-        } else {
-            send(MqttMessage.PINGREQ);
+            return;
+        }
+        send(MqttMessage.PINGREQ);
+        // The broker reports a revoked subscription only after the last job, which may take hours.
+        // A plain group is not asked, because that could found it again without its type.
+        if (terms != null && terms.explicit() && status.running > 0 && leaving == null) {
+            accepted().subscription().refresh();
         }
     }
 

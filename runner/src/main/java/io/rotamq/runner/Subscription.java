@@ -34,6 +34,7 @@ final class Subscription {
 
     private final WorkSettings settings;
     private final Consumer<MqttMessage> out;
+    private final Consumer<String> log;
     private final boolean persistent;
     private final boolean offersExplicit;
 
@@ -44,12 +45,15 @@ final class Subscription {
     private long streamSeenAt = System.nanoTime() - STREAM_SEEN_NANOS;
     private boolean pending;
     private boolean askedForExplicit;
+    private boolean revoked;
 
     Subscription(
             WorkSettings settings,
             MqttMessage connAck,
             boolean persistent,
-            Consumer<MqttMessage> out) {
+            Consumer<MqttMessage> out,
+            Consumer<String> log) {
+        this.log = log;
         this.settings = settings;
         this.out = out;
         this.persistent = persistent;
@@ -95,6 +99,8 @@ final class Subscription {
         if (client.ownId() && source.isShared() && !source.needsDurableGroup()) {
             Packets.properties(connect).add(new UserProperty(KEEP_GROUP, source.text()));
         }
+        // RotaMQ then disconnects a runner whose subscription it has revoked.
+        Packets.properties(connect).add(new UserProperty("rotamq-resubscribe", "always"));
         if (checkpointName != null) {
             // Runners with other key filters may write to other databases.
             String name = client.keyFilters().isEmpty() ? checkpointName : "";
@@ -190,6 +196,9 @@ final class Subscription {
         pending = false;
         int code = Packets.reasonCode(subAck);
         Terms before = terms;
+        if (before != null) {
+            reportAccess(subAck);
+        }
         if (code == NOT_DURABLE && askedForExplicit) {
             notDurable(subAck);
         } else if (code > 0 && code < Packets.FAILURE) {
@@ -199,10 +208,22 @@ final class Subscription {
             terms = Terms.of(subAck, askedForExplicit, persistent);
             fallback = askedForExplicit ? null : fallback;
         } else {
-            // A refused repeat leaves the subscription as it was.
+            // After a refused repeat the running jobs go on; a revoked runner is disconnected
+            // later.
             return before != null;
         }
         return true;
+    }
+
+    private void reportAccess(MqttMessage repeat) {
+        String advice = AccessRule.toSubscribe(settings.source()).advice(repeat);
+        if (!revoked && !advice.isEmpty()) {
+            revoked = true;
+            log.accept("no further jobs: " + Packets.reason(repeat) + advice);
+        } else if (revoked && Packets.reasonCode(repeat) < Packets.FAILURE) {
+            revoked = false;
+            log.accept("working on " + filter + " again");
+        }
     }
 
     /** Why a SUBACK that reports no failure has given no usable subscription. */

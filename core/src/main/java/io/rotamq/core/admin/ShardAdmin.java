@@ -156,7 +156,8 @@ public final class ShardAdmin {
                     } else if (entry.migrationState() != SessionRecord.MigrationState.LOCAL) {
                         then.accept(Outcome.MIGRATING);
                     } else if (entry.client() == null
-                            && entry.session().subscriptionEditor().unsubscribe(filter)) {
+                            && entry.session().subscriptionEditor().expel(filter)) {
+                        sessions.endIfEmptied(entry);
                         afterCommit(then);
                     } else {
                         then.accept(Outcome.NOT_FOUND);

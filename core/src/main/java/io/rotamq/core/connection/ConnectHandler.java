@@ -316,7 +316,7 @@ public final class ConnectHandler {
             return;
         }
         configureTransport(connect, client);
-        sessions.connected(opened.entry(), expiry, connect.will());
+        sessions.connected(opened.entry(), expiry, connect);
         sessions.wills().store(opened.entry(), connect.will());
         AckHandler.settleExplicitly(
                 opened.entry().session(), policy.settlesAll(connect), loop.clock().wallMillis());

@@ -1,5 +1,8 @@
 package io.rotamq.core.lifecycle;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
+import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Operation;
 import io.rotamq.core.access.BridgeSessions;
 import io.rotamq.core.port.Authenticator;
@@ -19,9 +22,7 @@ import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
-import java.util.HashSet;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -35,12 +36,15 @@ import org.jspecify.annotations.Nullable;
 public final class SessionAuthorization {
     private static final EventType REVOKED = EventType.warning("subscription_revoked");
 
+    private final EventLoop loop;
     private final Meter meter;
     private final Authenticator authenticator;
     private final Authorizer authorizer;
 
-    public SessionAuthorization(Meter meter, Authenticator authenticator, Authorizer authorizer) {
-        this.meter = meter;
+    public SessionAuthorization(
+            EventLoop loop, Authenticator authenticator, Authorizer authorizer) {
+        this.loop = loop;
+        this.meter = loop.meter();
         this.authenticator = authenticator;
         this.authorizer = authorizer;
     }
@@ -80,7 +84,7 @@ public final class SessionAuthorization {
                 || (!deleted && authorizer.allowsEverything())) {
             return;
         }
-        Set<SubscriptionFilter> revoked = new HashSet<>();
+        Map<SubscriptionFilter, Subscription> revoked = new LinkedHashMap<>();
         for (Subscription subscription : session.subscriptions()) {
             String reason =
                     deleted && withholdsMessages(subscription.member())
@@ -95,7 +99,7 @@ public final class SessionAuthorization {
                                                     subscription.grant().qos()));
             if (reason != null
                     && !BridgeSessions.isState(client.clientId(), subscription.filter())) {
-                revoked.add(subscription.filter());
+                revoked.put(subscription.filter(), subscription);
                 meter.reject(
                         Operation.SUBSCRIBE,
                         REVOKED,
@@ -106,7 +110,7 @@ public final class SessionAuthorization {
         session.subscriptionEditor()
                 .removeUnauthorized(
                         filter ->
-                                revoked.contains(filter)
+                                revoked.containsKey(filter)
                                         || !BridgeSessions.isState(client.clientId(), filter)
                                                 && denial(
                                                                 client,
@@ -117,6 +121,7 @@ public final class SessionAuthorization {
                                                         != null,
                         topic -> !mayReceive(session, client, topic, previous));
         checkPages(session, client, previous);
+        LostSubscriptions.revoked(loop, entry, revoked.values());
         entry.checkOnDisconnect =
                 session.isOnline() && (entry.checkOnDisconnect || !revoked.isEmpty());
     }

@@ -28,6 +28,9 @@ public final class SessionEntry {
     /** Set during a takeover, when the client identifier must stay with this shard. */
     boolean keepsClientId;
 
+    /** Whether its latest CONNECT had {@link LostSubscriptions#RESUBSCRIBES}. */
+    boolean resubscribes;
+
     /** See {@link Login}. */
     long credentialVersion;
 

@@ -1,5 +1,6 @@
 package io.rotamq.core.lifecycle;
 
+import io.rotamq.mqtt.Connect;
 import io.rotamq.core.client.Disconnection;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.SessionRecord;
@@ -115,6 +116,7 @@ public final class SessionLifecycle {
             previous.keepsClientId = true;
             takeOver(previous, "from " + login.identity().connection().remoteAddress());
             if (cleanStart
+                    || LostSubscriptions.needsNewSession(previous)
                     || Member.isReplaceable(clientId)
                             && ReplaceableSessions.hasLostItsPlace(
                                     previous.session(), factory.routes())) {
@@ -162,8 +164,11 @@ public final class SessionLifecycle {
         loop.meter().count(Counter.SESSIONS_CREATED);
     }
 
-    /** Records the will and the Session Expiry Interval, in seconds, of a new connection. */
-    public void connected(SessionEntry entry, long expiry, @Nullable Will will) {
+    /** Records a new connection, with the granted Session Expiry Interval in seconds. */
+    public void connected(SessionEntry entry, long expiry, Connect connect) {
+        Will will = connect.will();
+        entry.resubscribes =
+                connect.properties().userProperties().contains(LostSubscriptions.RESUBSCRIBES);
         entry.session().state().connected(expiry, will);
         if (cluster != null) {
             cluster.update(entry, will);
@@ -207,7 +212,8 @@ public final class SessionLifecycle {
             session.memory().replaceWill(null);
         }
         entry.pendingWill = will;
-        if (session.expiryInterval() == 0) {
+        if (session.expiryInterval() == 0
+                || !takenOver && LostSubscriptions.needsNewSession(entry)) {
             end(entry);
             return;
         }
@@ -359,12 +365,20 @@ public final class SessionLifecycle {
                 work += entry.session().queued();
                 authorization.checkLogin(entry);
                 authorization.checkSession(entry);
+                endIfEmptied(entry);
             }
         }
         if (clientIds.hasNext()) {
             loop.execute(() -> reauthorize(clientIds, then));
         } else {
             then.run();
+        }
+    }
+
+    /** Ends an offline session that has lost its groups, and holds nothing else. */
+    public void endIfEmptied(SessionEntry entry) {
+        if (entry.client == null && LostSubscriptions.needsNewSession(entry)) {
+            end(entry);
         }
     }
 

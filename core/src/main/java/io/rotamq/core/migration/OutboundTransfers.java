@@ -1,5 +1,6 @@
 package io.rotamq.core.migration;
 
+import io.rotamq.core.lifecycle.LostSubscriptions;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.lifecycle.SessionEntry;
@@ -160,7 +161,9 @@ final class OutboundTransfers {
         if (entry == null) {
             return null;
         }
-        if (take.discard() || entry.session().expiryInterval() == 0) {
+        if (take.discard()
+                || entry.session().expiryInterval() == 0
+                || LostSubscriptions.needsNewSession(entry)) {
             sessions.discard(entry);
             return null;
         }

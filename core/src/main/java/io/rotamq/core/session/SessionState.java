@@ -44,6 +44,9 @@ public final class SessionState {
     /** Null until it is stored. */
     private @Nullable AnsweredPublishes answered;
 
+    /** In memory only; see {@link #wasDeniedGroup}. */
+    boolean deniedGroup;
+
     private final Session session;
     private final SessionPort port;
     private final Tracer tracer;
@@ -181,6 +184,17 @@ public final class SessionState {
             inbound = new BitSet();
         }
         inbound.set(packetId, awaits);
+    }
+
+    @Internal
+    public boolean awaitsAnyPubrel() {
+        return inbound != null && !inbound.isEmpty();
+    }
+
+    /** Whether a shared subscription was ended or refused since the latest one was granted. */
+    @Internal
+    public boolean wasDeniedGroup() {
+        return deniedGroup;
     }
 
     IntStream awaitingPubrel() {

@@ -98,7 +98,7 @@ public final class SourceDeliveries {
 
     /** Ends a membership, and the connection so that the client notices. */
     public void expel(SubscriptionFilter group, String reason) {
-        if (session.isOnline() && session.subscriptionEditor().unsubscribe(group)) {
+        if (session.isOnline() && session.subscriptionEditor().expel(group)) {
             port.disconnect(session, ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, reason);
         }
     }

@@ -77,7 +77,23 @@ public final class SubscriptionEditor {
         if (!filter.isShared() && state.subscriptions.get(filter) == null) {
             outbox.subscribedPlain();
         }
+        state.deniedGroup &= !filter.isShared();
         return state.execute(SessionCommands.subscribe(state, filter, grant, keys));
+    }
+
+    /** Notes that the client wants a subscription that the broker has refused or ended. */
+    @Internal
+    public void denied(String filter) {
+        SubscriptionFilter parsed = SubscriptionFilter.parse(filter);
+        state.deniedGroup |= parsed != null && parsed.isShared();
+    }
+
+    /** Removes a subscription that its client still wants; false if there was none. */
+    @Internal
+    public boolean expel(SubscriptionFilter filter) {
+        boolean existed = unsubscribe(filter);
+        state.deniedGroup |= existed && filter.isShared();
+        return existed;
     }
 
     /**
@@ -156,6 +172,7 @@ public final class SubscriptionEditor {
         DispatchFence fence = outbox.fence(denied.isEmpty() ? List.of() : groups.orderedGroups());
         for (SubscriptionFilter filter : denied) {
             state.execute(new SessionChange.SubscriptionRemoved(filter));
+            state.deniedGroup |= filter.isShared();
             outbox.stopReplay(filter);
         }
         outbox.unfinished().revoke(deniedFilter, deniedTopic);

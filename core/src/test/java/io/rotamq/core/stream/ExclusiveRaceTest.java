@@ -1,5 +1,7 @@
 package io.rotamq.core.stream;
 
+import java.util.ArrayList;
+import io.rotamq.core.client.Refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.stream.model.SubscriptionType;
@@ -43,6 +45,18 @@ class ExclusiveRaceTest {
                         ReasonCode.GRANTED_QOS_1 + " 10",
                         ReasonCode.QUOTA_EXCEEDED + " 0",
                         ReasonCode.QUOTA_EXCEEDED + " 0");
+        List<Refusal> listed = new ArrayList<>();
+        for (String node : List.of("n1", "n2", "n3")) {
+            world.at(node)
+                    .node
+                    .admin()
+                    .shards()
+                    .forEach(each -> each.refusals(null, listed::addAll));
+        }
+        world.settle();
+        assertThat(listed)
+                .extracting(Refusal::reason)
+                .containsExactly("quota_exceeded", "quota_exceeded");
     }
 
     @Test

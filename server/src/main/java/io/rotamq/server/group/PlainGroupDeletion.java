@@ -14,7 +14,7 @@ import java.util.List;
 
 /**
  * Deletes a plain group whose members are all offline, by ending their subscriptions on every node.
- * Their sessions stay.
+ * Sessions that hold anything else stay.
  */
 final class PlainGroupDeletion {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -82,6 +82,7 @@ final class HiveMqConnection implements MqttConnection {
                 client.connectWith()
                         .cleanStart(false)
                         .keepAlive(keepAliveSeconds)
+                        .userProperties(properties(List.of(SessionOptions.RESUBSCRIBES)))
                         .sessionExpiryInterval(options.sessionExpiry().toSeconds())
                         .restrictions()
                         .receiveMaximum(options.receiveMaximum())

@@ -1,5 +1,9 @@
 package io.rotamq.worker.client;
 
+import org.eclipse.paho.mqttv5.common.packet.UserProperty;
+import java.util.Objects;
+import java.util.ArrayList;
+import java.util.List;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
@@ -32,6 +36,11 @@ public final class PahoConnector implements Connector {
         options.setCleanStart(false);
         options.setSessionExpiryInterval(session.sessionExpiry().toSeconds());
         options.setReceiveMaximum(session.receiveMaximum());
+        List<UserProperty> properties =
+                new ArrayList<>(Objects.requireNonNullElse(options.getUserProperties(), List.of()));
+        var resubscribes = SessionOptions.RESUBSCRIBES;
+        properties.add(new UserProperty(resubscribes.getKey(), resubscribes.getValue()));
+        options.setUserProperties(properties);
         return new PahoConnection(uri, session.clientId(), options, listener);
     }
 }

@@ -13,7 +13,7 @@ final class Remedies {
     private static final String ALLOW = "To allow it, add an access rule with rotamq acl add.";
 
     private static final String SUBSCRIBE_AGAIN =
-            " If the client subscribes only in a new session, also run rotamq clients delete.";
+            " Then restart the client. If it does not subscribe, run rotamq clients delete.";
 
     private static final String NO_ALIASES =
             "Set mqtt.topic-alias-maximum: 0, so that clients use no aliases.";
@@ -29,6 +29,7 @@ final class Remedies {
                             "not_authorized",
                             "denied by access rule",
                             "To allow it, change that rule. rotamq acl list shows it."),
+                    new Remedy("not_authorized", "the access rules no longer allow", ALLOW),
                     new Remedy("subscription_revoked", "", ALLOW + SUBSCRIBE_AGAIN),
                     new Remedy(
                             "implementation_specific_error",
@@ -51,14 +52,15 @@ final class Remedies {
                     new Remedy(
                             "protocol_error",
                             "topic alias was never set",
-                            "The client uses an alias of an earlier connection, as Paho Java 1.2.5"
-                                    + " does when it resends. "
-                                    + NO_ALIASES),
+                            "The client resends with an alias of an earlier connection, as Paho"
+                                    + " Java 1.2.5 does. "
+                                    + NO_ALIASES
+                                    + " Then restart it without its stored messages."),
                     new Remedy(
                             "topic_alias_invalid",
                             "",
-                            "The client ignores mqtt.topic-alias-maximum. Raise that, or turn the"
-                                    + " client's aliases off."),
+                            "Raise mqtt.topic-alias-maximum. If you have lowered it, restart the"
+                                    + " client without its stored messages instead."),
                     new Remedy("quota_exceeded", "too many long topics", NO_ALIASES),
                     new Remedy(
                             "packet_too_large",
