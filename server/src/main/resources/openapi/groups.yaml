@@ -115,6 +115,7 @@ paths:
               failing: {type: integer}
               retrying: {type: integer, description: Those that count as both running and failing}
               parked: {type: integer}
+              later: {type: integer, description: "The waiting jobs from after a change of the group, which the list lacks until the earlier ones are finished"}
           unavailable-partitions: {type: array, description: Those whose jobs the list lacks, items: {type: integer}}
   /api/v1/group/job:
     get:
@@ -328,7 +329,7 @@ components:
           type: string
           enum: [no_workers, workers_paused, stuck_job, lagging, paused, disk_quota, dead_letters, dead_letters_unreachable, rejections_discarded,
                  partitions_unavailable, leader_busy, unmatched_rule, dead_letters_expiring, moving_backlog, keys_stopped, stream_limit,
-                 messages_rejected, ids_missing, key_missing, key_constant, keys_unmatched, changing, same_name, failing_jobs]
+                 messages_rejected, ids_missing, key_missing, key_constant, keys_unmatched, changing, stream_unread, same_name, failing_jobs]
         text: {type: string}
         fix: {type: string}
     GroupSettings:

@@ -131,7 +131,7 @@ function figures({ counts, "unavailable-partitions": missing }) {
     missing.length > 0 && notice("bad", `This list omits partitions without a leader: ${missing.join(", ")}.`),
     h(
       "div.stats.brief",
-      stat("Backlog", counts.backlog, "all unfinished jobs"),
+      stat("Backlog", counts.backlog, counts.later ? "later jobs are not listed yet" : "all unfinished jobs"),
       stat("Waiting", counts.waiting, "for a worker or their turn"),
       stat("Running", counts.running - (counts.retrying ?? 0), "without the failing ones"),
       stat("Failing", counts.failing, "until done or given up", counts.failing ? "bad" : "neutral"),

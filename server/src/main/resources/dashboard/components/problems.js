@@ -35,6 +35,7 @@ const KINDS = {
   messages_rejected: ["Messages rejected", "warn"],
   ids_missing: ["No ids", "warn"],
   unmatched_rule: ["Unused sharing rule", "warn"],
+  stream_unread: ["Unread stream", "warn"],
   same_name: ["Same name", "warn"],
 };
 

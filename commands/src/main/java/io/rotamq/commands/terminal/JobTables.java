@@ -48,6 +48,13 @@ public final class JobTables {
                                 counts.path("running").asLong(0) - retrying,
                                 counts.path("failing"),
                                 retrying == 0 ? "" : " (" + retrying + " being tried again)"));
+        long later = counts.path("later").asLong(0);
+        if (later > 0) {
+            out.println(
+                    "The group is changing. Its later jobs ("
+                            + later
+                            + ") are listed once the earlier ones are finished.");
+        }
         if (page.hasNonNull("next-cursor")) {
             out.println("For more, raise --limit.");
         }

@@ -58,6 +58,13 @@ public final class StreamTables {
                                         "key",
                                         "messages",
                                         "client-subscriptions")));
+        if (stream.has("reserved-for")) {
+            out.println(
+                    Table.escapeControls(
+                            "It holds later jobs of the changing group "
+                                    + text(stream, "reserved-for")
+                                    + "."));
+        }
         out.println("Retention: " + text(stream, "retention"));
         gate("Deduplicate", stream, "deduplicate", out);
         gate("Sequence", stream, "sequence", out);

@@ -106,10 +106,7 @@ public final class GroupExplainer {
             List<DispatchPreview> previews) {
         String name = subscription.group().toString();
         String type = subscription.type().label();
-        String affinity =
-                subscription.type() == SubscriptionType.KEY_SHARED
-                        ? TraceEvent.label(subscription.get(GroupOption.AFFINITY))
-                        : null;
+        String affinity = affinity(subscription);
         DispatchPreview preview =
                 previews.stream()
                         .filter(each -> each.subscription().id() == subscription.id())
@@ -132,6 +129,28 @@ public final class GroupExplainer {
                 new Placement(key, stream.name(), Stream.partitionOf(key, stream.partitions())),
                 members.size(),
                 listed(members, decision));
+    }
+
+    /** A group that would get the message in a stream which it does not read yet. */
+    public GroupExplanation changing(
+            StreamDefinition stream, SubscriptionDefinition group, String key) {
+        SubscriptionDefinition next = group.changed();
+        return new GroupExplanation(
+                next.group().toString(),
+                next.type().label(),
+                affinity(next),
+                null,
+                new Decision(Outcome.WAITS, null, "changing"),
+                0,
+                new Placement(key, stream.name(), Stream.partitionOf(key, stream.partitions())),
+                0,
+                List.of());
+    }
+
+    private static @Nullable String affinity(SubscriptionDefinition group) {
+        return group.type() == SubscriptionType.KEY_SHARED
+                ? TraceEvent.label(group.get(GroupOption.AFFINITY))
+                : null;
     }
 
     private static Decision decideDurable(DispatchPreview preview) {

@@ -235,7 +235,8 @@ public final class OwnedPartitions {
                         group.get(),
                         loop,
                         home.host().deadLetters(loop.index()),
-                        home.streams().parking());
+                        home.streams().parking(),
+                        home.streams().changes().counts(added));
         // Known at once, so that retention waits for it.
         loop.execute(() -> subscriptions.put(added.id(), subscription));
         Consumer<Callback<List<Long>>> open =
@@ -379,7 +380,9 @@ public final class OwnedPartitions {
                                         each.index(),
                                         each.start(),
                                         each.end(),
-                                        retention.enforcer.bytes(each)))
+                                        retention.enforcer.bytes(each),
+                                        null,
+                                        each.purged().count(each.start(), each.end())))
                 .toList();
     }
 

@@ -3,6 +3,8 @@ package io.rotamq.core.stream;
 import io.rotamq.core.Node;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.stream.change.NewDefinition;
+import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -28,6 +30,33 @@ final class ChangingGroup {
                                 StreamWorld.subscription(
                                         "billing", SubscriptionType.KEY_SHARED, options)))
                 .with(new SlotMap(Math.min(partitions, 3), List.of()));
+    }
+
+    /** Leaves time for all that needs no worker. */
+    static void change(StreamWorld world, String filter, RoutingKey key, int partitions) {
+        NewDefinition wanted =
+                new NewDefinition(
+                        StreamWorld.filter(filter), key, partitions, SubscriptionType.KEY_SHARED);
+        world.<Catalog>call(
+                then ->
+                        world.node
+                                .streams()
+                                .changes()
+                                .begin(group(world.node).group(), wanted, false, then));
+        world.pass(1_000);
+    }
+
+    static StreamClient subscriber(StreamWorld world, String id, String filter) {
+        StreamClient client = world.connect(id, 32, 0);
+        client.subscribe(filter, 1);
+        world.await(() -> !client.subacks.isEmpty());
+        return client;
+    }
+
+    static List<String> streams(StreamWorld world) {
+        return world.node.streams().catalog().streams().stream()
+                .map(StreamDefinition::name)
+                .toList();
     }
 
     static StreamDefinition stream(Node node) {

@@ -1,5 +1,7 @@
 package io.rotamq.core.stream;
 
+import io.rotamq.core.stream.model.StreamStatus;
+import io.rotamq.core.stream.model.SubscriptionCounter;
 import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,7 +16,6 @@ import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.Position;
-import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
@@ -42,12 +43,7 @@ class GroupChangeTest {
     }
 
     private void change(String filter, RoutingKey key, int partitions) {
-        NewDefinition wanted =
-                new NewDefinition(
-                        StreamWorld.filter(filter), key, partitions, SubscriptionType.KEY_SHARED);
-        world.<Catalog>call(
-                then -> world.node.streams().changes().begin(group().group(), wanted, false, then));
-        world.pass(1_000);
+        ChangingGroup.change(world, filter, key, partitions);
     }
 
     private SubscriptionDefinition group() {
@@ -55,16 +51,11 @@ class GroupChangeTest {
     }
 
     private StreamClient subscriber(String id, String filter) {
-        StreamClient client = world.connect(id, 32, 0);
-        client.subscribe(filter, 1);
-        world.await(() -> !client.subacks.isEmpty());
-        return client;
+        return ChangingGroup.subscriber(world, id, filter);
     }
 
     private List<String> streams() {
-        return world.node.streams().catalog().streams().stream()
-                .map(StreamDefinition::name)
-                .toList();
+        return ChangingGroup.streams(world);
     }
 
     @ParameterizedTest
@@ -143,64 +134,6 @@ class GroupChangeTest {
         assertThat(world.read("orders", 0)).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aMistypedFilterIsUndoneAtOnceAndItsWorkersStay(boolean cluster) {
-        declare(cluster);
-        StreamClient worker = world.consumer("w", 32).work(_ -> Answer.NONE);
-        world.publish(1, "a");
-        change("order/#", new RoutingKey.TopicLevel(2), 2);
-        change("odrers/#", new RoutingKey.TopicLevel(2), 2);
-        change("orders/#", new RoutingKey.TopicLevel(2), 2);
-        world.publish(2, "a");
-        assertThat(streams()).containsExactly("billing-4", "orders", "orders-dead");
-
-        worker.work();
-        world.pass(2_000);
-        assertThat(worker.payloads()).containsExactly("a:0", "a:1", "a:2");
-        assertThat(worker.closed).isFalse();
-        assertThat(streams()).containsExactly("billing-4", "orders-dead");
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void runsTheJobsOfEachCorrectedChangeInTurnAlsoAfterARestart(boolean cluster) {
-        declare(cluster);
-        world.publish(1, "a");
-        change("orders/a", RoutingKey.BY_TOPIC, 1);
-        world.publish(1, "a");
-        change("orders/#", RoutingKey.BY_TOPIC, 3);
-        world.publish(1, "a");
-        world.crash();
-
-        StreamClient first = world.worker("first");
-        world.pass(2_000);
-        assertThat(first.payloads()).containsExactly("a:0");
-        assertThat(first.closed).as("so that a runner looks the filter up").isTrue();
-
-        StreamClient last = subscriber("last", StreamWorld.GROUP).work();
-        StreamClient between = subscriber("between", NARROW).work();
-        world.pass(2_000);
-        assertThat(between.payloads()).containsExactly("a:1");
-        assertThat(last.payloads()).containsExactly("a:2");
-        assertThat(streams()).containsExactly("billing-3", "orders-dead");
-    }
-
-    @Test
-    void aRunnerWhoseLookupIsOutdatedIsToldToTryAgain() {
-        declare(false);
-        StreamClient runner = world.connect("runner", 1, 0);
-        runner.subscribe("$SYS/group", 1, "rotamq-find-group", "billing");
-        world.pass(100);
-        change("orders/a", RoutingKey.BY_TOPIC, 1);
-        world.publish(1, "a");
-        change("orders/#", RoutingKey.BY_TOPIC, 1);
-        runner.subscribe(StreamWorld.GROUP, 1);
-        world.pass(100);
-
-        assertThat(runner.granted()).isEqualTo(ReasonCode.UNSPECIFIED_ERROR);
-    }
-
     @ParameterizedTest(name = "cluster {0}, first to finish {1}")
     @CsvSource({"false,audit", "false,billing", "true,audit", "true,billing"})
     void aSharedStreamGoesWithTheLastOfItsChangingGroups(boolean cluster, String first) {
@@ -224,6 +157,30 @@ class GroupChangeTest {
             assertThat(worker.payloads()).containsExactly("a:0", "a:1");
         }
         assertThat(streams()).containsExactly("audit-2", "billing-2", "orders-dead");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void itsCountsGoOnAndAPurgedLaterJobIsNoPartOfItsBacklog(boolean cluster) {
+        declare(cluster);
+        world.publish(2, "a");
+        change("orders/#", RoutingKey.BY_TOPIC, 1);
+        world.publish(3, "a", "b");
+        world.purge("billing-2", 0, "orders/b");
+        assertThat(status("billing-2").unpurged()).isEqualTo(3);
+
+        world.worker("w");
+        world.pass(2_000);
+        assertThat(
+                        status("billing-2")
+                                .subscriptions()
+                                .getFirst()
+                                .count(SubscriptionCounter.ACKNOWLEDGED))
+                .isEqualTo(5);
+    }
+
+    private StreamStatus status(String stream) {
+        return world.call(then -> world.node.streams().status(stream, then));
     }
 
     @Test

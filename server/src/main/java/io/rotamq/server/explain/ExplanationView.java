@@ -252,6 +252,7 @@ final class ExplanationView {
             case "key_in_flight" -> "an earlier message of its key is unacknowledged";
             case "backlog" -> "earlier messages come first";
             case "paused" -> "the group is paused";
+            case "changing" -> "the group first finishes the jobs from before its change";
             case "owner_unavailable" -> "the node that owns its key is unavailable";
             default -> reason;
         };

@@ -15,16 +15,18 @@ import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.strategy.RoutingKeys;
 import io.rotamq.core.stream.Stream;
 import io.rotamq.core.stream.dispatch.DispatchPreview;
+import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Runs each part of an explanation on the shard that owns its state. Blocks the calling thread. */
@@ -61,13 +63,13 @@ final class NodeExplainer {
                                 .orElse(null);
 
         GroupExplainer explainer = new GroupExplainer(message, client);
-        List<StreamDefinition> captures = node.streams().catalog().allCapturing(message.topic());
+        Catalog catalog = node.streams().catalog();
+        List<StreamDefinition> captures = catalog.allCapturing(message.topic());
         List<GroupExplanation> groups = new ArrayList<>();
         for (StreamDefinition stream : captures) {
             groups.addAll(durable(stream, message, explainer));
         }
-        Set<String> durable =
-                groups.stream().map(GroupExplanation::group).collect(Collectors.toSet());
+        Set<String> durable = durableNames(catalog);
         List<Group> matching =
                 Futures.await(on(0, shard -> shard.groups(message.topic()))).stream()
                         .filter(
@@ -97,6 +99,18 @@ final class NodeExplainer {
                 stored.size() > 1 ? stored : null);
     }
 
+    /** No live message goes to the workers under any filter that a durable group has or had. */
+    private static Set<String> durableNames(Catalog catalog) {
+        Set<String> names = new HashSet<>();
+        for (StreamDefinition stream : catalog.streams()) {
+            for (SubscriptionDefinition group : stream.subscriptions()) {
+                names.add(group.group().toString());
+                group.otherNames().forEach(each -> names.add(each.toString()));
+            }
+        }
+        return names;
+    }
+
     private NodeExplanation.Subscribers subscribers(Message message) throws ApiException {
         List<String> clients = new ArrayList<>();
         for (int shard = 0; shard < node.shards(); shard++) {
@@ -118,10 +132,15 @@ final class NodeExplainer {
             StreamDefinition stream, Message message, GroupExplainer explainer)
             throws ApiException {
         String key = new RoutingKeys(stream.key()).keyOf(message);
+        SubscriptionDefinition coming =
+                node.streams().catalog().reservedStreams().get(stream.name());
+        if (coming != null) {
+            return List.of(explainer.changing(stream, coming, key));
+        }
         List<DispatchPreview> previews =
                 Futures.call(then -> node.streams().preview(stream, key, then));
         return stream.subscriptions().stream()
-                .filter(each -> each.filter().matches(message.topic()))
+                .filter(each -> each.change() == null && each.filter().matches(message.topic()))
                 .map(each -> explainer.durable(stream, each, key, previews))
                 .toList();
     }

@@ -3,10 +3,12 @@ package io.rotamq.server.group;
 import io.rotamq.config.lint.Problem;
 import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.core.stream.Streams;
+import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.security.acl.WorkerAccess;
+import io.rotamq.server.stream.LaterJobs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -25,7 +27,7 @@ record ChangeProgress(
         SubscriptionDefinition.Change change,
         StreamDefinition stream,
         long earlierJobs,
-        long laterJobs,
+        LaterJobs later,
         List<String> nodes,
         Supplier<WorkerAccess> access) {
 
@@ -41,9 +43,13 @@ record ChangeProgress(
                 group.subscription().changes().getLast(),
                 later.getLast(),
                 statuses.of(group).lag(),
-                later.stream().mapToLong(statuses::messages).sum(),
+                statuses.later(group),
                 streams.changes().awaited(group.subscription()),
                 groups::access);
+    }
+
+    long laterJobs() {
+        return later.count();
     }
 
     private enum Obstacle {
@@ -74,7 +80,7 @@ record ChangeProgress(
                 .put("type", change.type().label())
                 .put("stream", stream.name())
                 .put("earlier-jobs", earlierJobs)
-                .put("later-jobs", laterJobs)
+                .put("later-jobs", laterJobs())
                 .put("waits-for", GroupViews.label(obstacle(group, connected)));
     }
 
@@ -82,13 +88,14 @@ record ChangeProgress(
         String argument = group.name().argument();
         return new Problem(
                 "changing",
-                "The group is changing %s. It first finishes %s from before the change; %s"
+                "The group is changing %s. It first finishes %s from before the change; %s%s"
                         .formatted(
                                 differences(group),
                                 earlierJobs == 1 ? "1 job" : earlierJobs + " jobs",
-                                laterJobs == 1
+                                laterJobs() == 1
                                         ? "1 later job waits"
-                                        : laterJobs + " later jobs wait"),
+                                        : laterJobs() + " later jobs wait",
+                                overLimit(group)),
                 switch (obstacle(group, connected)) {
                     case NODES ->
                             nodes.isEmpty()
@@ -132,6 +139,19 @@ record ChangeProgress(
                         ? " --anonymous"
                         : user.equals("*") ? "" : " --user " + WorkerCommand.word(user))
                 + (worker.id().equals("*") ? "" : " --client " + WorkerCommand.word(worker.id()));
+    }
+
+    /** The new stream has no limits until the group reads it. */
+    private String overLimit(GroupState group) {
+        StreamDefinition old = Objects.requireNonNull(group.stream());
+        Retention limits = old.retention();
+        boolean over =
+                (limits.maxMessages() > 0 && later.count() > limits.maxMessages())
+                        || (limits.maxBytes() > 0 && later.bytes() > limits.maxBytes());
+        return over
+                ? ". They exceed the limits of stream %1$s, so the oldest will be dropped when the change ends, unless you raise those with rotamq streams update %1$s"
+                        .formatted(old.name())
+                : "";
     }
 
     private String differences(GroupState group) {

@@ -1,10 +1,14 @@
 package io.rotamq.server.group;
 
 import io.rotamq.config.lint.Problem;
+import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionStatus;
+import io.rotamq.server.stream.LaterJobs;
+import io.rotamq.server.stream.UnreadStreams;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,21 +59,35 @@ final class DurableStatuses {
         if (stream == null) {
             return group.stream().partitions();
         }
-        return local ? 0 : group.stream().partitions() - of(group).partitions().size();
+        return local
+                ? 0
+                : group.stream().partitions()
+                        - of(group).partitions().size()
+                        + later(group).uncounted();
     }
 
-    /** 0 if the stream did not answer. */
-    long messages(StreamDefinition stream) {
-        read(stream.name());
-        StreamStatus status = streams.get(stream.name());
-        return status == null ? 0 : status.messages();
+    /** Without the streams that did not answer. */
+    LaterJobs later(GroupDirectory.Durable group) {
+        return LaterJobs.of(statuses(catalog().laterStreams(group.subscription())));
     }
 
-    /** Those of the group's stream. */
+    /** Those of the group's stream, of the streams that it is going to, and of any that it left. */
     List<Problem> problems(GroupDirectory.Durable group) {
-        read(group.stream().name());
-        StreamStatus stream = streams.get(group.stream().name());
-        return stream == null ? List.of() : groups.streams().problems(stream);
+        List<StreamDefinition> own = new ArrayList<>(List.of(group.stream()));
+        own.addAll(catalog().laterStreams(group.subscription()));
+        List<Problem> found = new ArrayList<>();
+        statuses(own).forEach(each -> found.addAll(groups.streams().problems(each)));
+        found.addAll(UnreadStreams.leftBy(group.subscription(), catalog(), groups.streams()));
+        return found;
+    }
+
+    private List<StreamStatus> statuses(List<StreamDefinition> some) {
+        some.forEach(each -> read(each.name()));
+        return some.stream().flatMap(each -> Stream.ofNullable(streams.get(each.name()))).toList();
+    }
+
+    private Catalog catalog() {
+        return groups.node().streams().catalog();
     }
 
     /** The nodes that did not reply. */

@@ -11,6 +11,7 @@ import io.rotamq.config.sharing.SharingRule;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.formats.text.Tokens;
 import io.rotamq.mqtt.Internal;
@@ -122,6 +123,9 @@ public record GroupChanges(GroupDirectory groups) {
             List<String> warnings = new ArrayList<>(setDurable(name, options));
             if (rule != null) {
                 save(rule, true);
+                for (SubscriptionDefinition.Change each : durable.subscription().changes()) {
+                    copyAdmission(name, new GroupName(name.share(), each.filter().toString()));
+                }
             }
             if (redefinition.isChange()) {
                 copyAdmission(name, redefinition.name());
@@ -149,6 +153,18 @@ public record GroupChanges(GroupDirectory groups) {
         options.keySet().retainAll(ADMISSION);
         if (!options.isEmpty() && !from.equals(to)) {
             save(ruleFor(to, options), true);
+        }
+    }
+
+    /** Removes the rules that a deleted group had under its former and coming filters. */
+    void forgetOtherNames(SubscriptionDefinition deleted) throws ApiException {
+        for (SubscriptionFilter name : deleted.otherNames()) {
+            Glob share = new Glob(deleted.share());
+            Glob filter = new Glob(name.filter().toString());
+            if (!name.toString().contains("*")
+                    && groups.sharing().rules().runtime(share, filter).isPresent()) {
+                resetRule(share, filter);
+            }
         }
     }
 

@@ -60,7 +60,7 @@ record GroupList(GroupDirectory groups, GroupReport report, NodeQuery<Boolean, J
                 page.total(),
                 page.nextCursor(),
                 unreachable,
-                GroupProblems.mistypedRules(groups.sharing().rules(), all));
+                GroupProblems.mistypedRules(groups, all));
     }
 
     private Map<GroupName, ObjectNode> withProblems(List<GroupName> names) throws ApiException {

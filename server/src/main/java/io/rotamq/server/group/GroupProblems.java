@@ -288,10 +288,21 @@ final class GroupProblems {
     }
 
     /** The rules that match no group, while one with nearly their name exists. */
-    static List<Problem> mistypedRules(SharingRules rules, Set<GroupName> groups) {
+    static List<Problem> mistypedRules(GroupDirectory directory, Set<GroupName> groups) {
+        SharingRules rules = directory.sharing().rules();
         Map<String, List<GroupName>> byShare =
                 groups.stream().collect(Collectors.groupingBy(GroupName::share));
-        return Stream.concat(rules.runtime().stream(), rules.file().stream())
+        // A change of the filter copies a runtime rule, which stays for an undo.
+        Stream<SharingRule> runtime =
+                rules.runtime().stream()
+                        .filter(
+                                rule ->
+                                        directory.durable(
+                                                        new GroupName(
+                                                                rule.share().pattern(),
+                                                                rule.filter().pattern()))
+                                                == null);
+        return Stream.concat(runtime, rules.file().stream())
                 .filter(rule -> !rule.share().pattern().contains("*"))
                 .filter(
                         rule ->

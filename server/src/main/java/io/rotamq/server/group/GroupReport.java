@@ -75,7 +75,7 @@ final class GroupReport {
     /** 0 for a plain group. */
     long lag(GroupName name) {
         GroupDirectory.Durable durable = groups.durable().get(name);
-        return durable == null ? 0 : statuses.of(durable).lag();
+        return durable == null ? 0 : statuses.of(durable).lag() + statuses.later(durable).count();
     }
 
     /** The nodes that have failed to reply so far. */

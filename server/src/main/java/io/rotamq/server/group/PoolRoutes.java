@@ -84,7 +84,8 @@ public final class PoolRoutes implements ApiModule {
     }
 
     private Deleted delete(GroupName name, boolean discard) throws ApiException, StreamException {
-        if (groups.durable(name) == null) {
+        GroupDirectory.Durable durable = groups.durable(name);
+        if (durable == null) {
             PlainGroupDeletion.Use last = plain.delete(name, discard);
             return new Deleted(
                     name.toString(),
@@ -96,6 +97,7 @@ public final class PoolRoutes implements ApiModule {
                                     + last.members()));
         }
         Pools.Deletion deletion = pools.delete(name.subscription(), discard);
+        new GroupChanges(groups).forgetOtherNames(durable.subscription());
         return new Deleted(
                 name.toString(),
                 deletion.stream(),

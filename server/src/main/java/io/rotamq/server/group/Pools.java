@@ -12,11 +12,11 @@ import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.server.stream.LaterJobs;
 import io.rotamq.server.stream.StreamService;
 import io.rotamq.server.stream.conversion.GroupConversion;
 import io.rotamq.server.stream.conversion.Namesakes;
@@ -285,12 +285,12 @@ public record Pools(Streams streams, StreamService service) {
         service.refuseIfInFile(name, group);
         SubscriptionStatus status = service.status(name, group);
         // The later jobs of a changing group go with it.
-        List<StreamStatus> later = service.laterJobs(group);
-        long lag = status.lag() + later.stream().mapToLong(StreamStatus::messages).sum();
+        LaterJobs later = LaterJobs.read(streams, service, group);
+        long lag = status.lag() + later.count();
         boolean uncounted =
                 !service.importProgress(group).isDone()
                         || status.partitions().size() < stream.partitions()
-                        || later.stream().anyMatch(each -> !each.unavailablePartitions().isEmpty());
+                        || later.uncounted() > 0;
         if (!discard && (lag > 0 || uncounted)) {
             throw StreamException.conflict(
                     "%s has unfinished jobs (%s); let its workers finish, or give the jobs up with --discard"

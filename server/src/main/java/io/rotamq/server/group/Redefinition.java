@@ -55,6 +55,9 @@ final class Redefinition {
     /** Whether the old stream goes on capturing, although all its groups leave it. */
     private boolean unread;
 
+    /** Counted beforehand, because they are listed under the new filter once the change ends. */
+    private long deadLetters;
+
     /** Takes its options out of the request, and refuses what {@link #begin} would. */
     Redefinition(GroupDirectory groups, GroupDirectory.Durable durable, Map<String, String> options)
             throws ApiException, StreamException {
@@ -189,6 +192,8 @@ final class Redefinition {
                                 group.group(),
                                 wanted,
                                 service.outlastsChanges(stream.name()));
+        deadLetters =
+                service.deadLetters().counts().byGroup().getOrDefault(group.group().toString(), 0L);
         StreamDefinition left = planned.get(stream.name());
         unread =
                 !left.isRetiring()
@@ -234,17 +239,28 @@ final class Redefinition {
                 .isPresent();
     }
 
+    private List<String> ofLostTopics() {
+        List<String> warnings = new ArrayList<>();
+        warnings.add(
+                "From now on, a message on %s is a job of this group only if it matches %s. To undo that: rotamq groups set %s --filter %s"
+                        .formatted(
+                                present.filter(),
+                                wanted.filter(),
+                                name().argument(),
+                                WorkerCommand.word(present.filter().toString())));
+        if (deadLetters > 0) {
+            warnings.add(
+                    "Of its dead letters (%d), only those that match %s can be redriven"
+                            .formatted(deadLetters, wanted.filter()));
+        }
+        return warnings;
+    }
+
     private List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         if (!TopicFilters.covers(wanted.filter(), present.filter())
                 && !wanted.filter().equals(group.filter())) {
-            warnings.add(
-                    "From now on, a message on %s is a job of this group only if it matches %s. To undo that: rotamq groups set %s --filter %s"
-                            .formatted(
-                                    present.filter(),
-                                    wanted.filter(),
-                                    name().argument(),
-                                    WorkerCommand.word(present.filter().toString())));
+            warnings.addAll(ofLostTopics());
         }
         if (!wanted.filter().equals(group.filter())) {
             warnings.add(

@@ -112,7 +112,7 @@ public final class GroupLoad {
         for (StreamStatus stream : streams) {
             SubscriptionDefinition group = reserved.get(stream.definition().name());
             if (group != null) {
-                jobs.merge(Name.of(group), stream.messages(), Long::sum);
+                jobs.merge(Name.of(group), stream.unpurged(), Long::sum);
             }
         }
         return jobs;

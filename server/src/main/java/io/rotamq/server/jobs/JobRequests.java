@@ -12,6 +12,7 @@ import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.server.stream.LaterJobs;
 import io.rotamq.server.stream.StreamService;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -46,7 +47,9 @@ public record JobRequests(Streams streams, StreamService service) {
         Map<String, @Nullable Object> view = new LinkedHashMap<>();
         view.put("items", page.items().stream().map(JobViews::of).toList());
         view.put("next-cursor", page.next());
-        view.put("counts", JobViews.counts(status(jobs)));
+        view.put(
+                "counts",
+                JobViews.counts(status(jobs), LaterJobs.read(streams, service, group).count()));
         view.put(
                 "unavailable-partitions",
                 page.failed().stream().map(jobs.partitions(filter.key())::get).toList());

@@ -103,16 +103,17 @@ final class JobViews {
         keys.stream().filter(from::containsKey).forEach(key -> to.put(key, from.get(key)));
     }
 
-    static Map<String, Long> counts(SubscriptionStatus status) {
+    static Map<String, Long> counts(SubscriptionStatus status, long later) {
         SubscriptionStatus.Failing failing = status.failing();
         long busy = status.inFlight() + failing.count() - failing.running();
         Map<String, Long> counts = new LinkedHashMap<>();
-        counts.put("backlog", status.lag());
-        counts.put("waiting", Math.max(0, status.lag() - busy));
+        counts.put("backlog", status.lag() + later);
+        counts.put("waiting", Math.max(0, status.lag() - busy) + later);
         counts.put("running", (long) status.inFlight());
         counts.put("failing", failing.count());
         counts.put("retrying", failing.running());
         counts.put("parked", failing.parked());
+        counts.put("later", later);
         return counts;
     }
 

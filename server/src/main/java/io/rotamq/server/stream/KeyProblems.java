@@ -19,8 +19,8 @@ public final class KeyProblems {
     private KeyProblems() {}
 
     static List<Problem> of(StreamStatus stream) {
-        if (RetiredStreams.isRetired(stream.definition())) {
-            return List.of(); // its topics are a placeholder, and its key has been replaced
+        if (stream.definition().isRetiring() || RetiredStreams.isRetired(stream.definition())) {
+            return List.of(); // no new message gets its key
         }
         return Stream.concat(missing(stream).stream(), constant(stream.definition()).stream())
                 .toList();

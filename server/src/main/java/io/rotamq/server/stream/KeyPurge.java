@@ -1,21 +1,20 @@
 package io.rotamq.server.stream;
 
-import java.util.TreeMap;
-import java.util.Optional;
-import io.rotamq.core.port.RoutingKey;
-import io.rotamq.core.strategy.RoutingKeys;
-import io.rotamq.core.stream.model.Position;
-import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.api.BlockingCall;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.LogSubject;
+import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.strategy.RoutingKeys;
 import io.rotamq.core.stream.Stream;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.gate.GapRequest;
 import io.rotamq.core.stream.gate.WaitingKey;
+import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
@@ -27,6 +26,8 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -158,6 +159,7 @@ final class KeyPurge {
         }
         jobsByGroup.merge(group.group().toString(), reply.records(), Long::sum);
         if (!dryRun) {
+            streams.changes().counts(group).add(SubscriptionCounter.PURGED, reply.records());
             EventLoop loop = streams.host().loop(0);
             LogSubject subject = LogSubject.of("group", group.group().toString());
             loop.execute(

@@ -48,6 +48,8 @@ public record Seeks(Streams streams, StreamService service) {
         if (!counted && request.dryRun() && !request.replay()) {
             return new Moved(service.status(name, group).lag(), 0, false, List.of());
         }
+        // First, because the seek may end the change.
+        long later = LaterJobs.read(streams, service, group).count();
         SeekResult result =
                 BlockingCall.of(
                         then -> streams.move(stream.name(), group, partition, request, then));
@@ -58,8 +60,8 @@ public record Seeks(Streams streams, StreamService service) {
         if (request.position().equals(Position.LATEST)
                 && stream.subscription(group).map(SubscriptionDefinition::change).isPresent()) {
             warnings.add(
-                    "the group is changing, and keeps the jobs from after the change; to drop those"
-                            + " too, repeat this when the change has ended");
+                    "the group is changing, and keeps the jobs from after the change (%d); to drop those too, repeat this when the change has ended"
+                            .formatted(later));
         }
         if (!counted) {
             warnings.add("the counts lack the partitions that an older RotaMQ leads");

@@ -100,31 +100,6 @@ public final class StreamService {
                 .map(SubscriptionDefinition::group);
     }
 
-    /**
-     * The streams that hold the later jobs of a group, and nothing else; none unless it changes.
-     */
-    @Internal
-    public List<StreamStatus> laterJobs(SubscriptionFilter group) throws StreamException {
-        Catalog catalog = streams.catalog();
-        List<StreamDefinition> later =
-                catalog.serving(group)
-                        .flatMap(stream -> stream.subscription(group))
-                        .map(catalog::laterStreams)
-                        .orElse(List.of());
-        List<StreamStatus> all = new ArrayList<>();
-        for (StreamDefinition each : later) {
-            try {
-                all.add(status(each.name()));
-            } catch (StreamException e) {
-                // One that was corrected before it had a job is deleted at any moment.
-                if (streams.catalog().find(each.name()).isPresent()) {
-                    throw e;
-                }
-            }
-        }
-        return all;
-    }
-
     /** Whether a stream must stay when its groups leave it, whatever its options. */
     @Internal
     public boolean outlastsChanges(String name) {
@@ -286,6 +261,8 @@ public final class StreamService {
         String name = stream.definition().name();
         List<Problem> found = new ArrayList<>(GateViews.problems(stream));
         found.addAll(KeyProblems.of(stream));
+        UnreadStreams.problem(streams.catalog(), stream.definition(), isInFile(name))
+                .ifPresent(found::add);
         found.addAll(SlotViews.problems(name, slotStatus(name)));
         return found;
     }
@@ -328,10 +305,15 @@ public final class StreamService {
             refuseIfDelaying(name);
         }
         StreamStatus last = status(name);
+        Map<SubscriptionFilter, Long> jobs = new LinkedHashMap<>();
+        for (SubscriptionStatus each : last.subscriptions()) {
+            SubscriptionFilter group = each.definition().group();
+            jobs.put(group, each.lag() + LaterJobs.read(streams, this, group).count());
+        }
         change(current -> current.without(name));
         log(LOG).info("Deleted stream {} with {} messages", name, last.messages());
-        return last.subscriptions().stream()
-                .mapToLong(each -> countDeleted(each.definition().group(), each.lag()))
+        return jobs.entrySet().stream()
+                .mapToLong(each -> countDeleted(each.getKey(), each.getValue()))
                 .sum();
     }
 
@@ -387,7 +369,7 @@ public final class StreamService {
     /** Returns its unfinished jobs. */
     public long unsubscribe(String name, SubscriptionFilter group) throws StreamException {
         refuseIfInFile(name, group);
-        long lag = status(name, group).lag();
+        long lag = status(name, group).lag() + LaterJobs.read(streams, this, group).count();
         change(current -> current.with(without(current, name, group)));
         return countDeleted(group, lag);
     }

@@ -149,6 +149,7 @@ class RedefineGroupIT {
         publish("b", "no job");
 
         assertThat(group().at("/change/later-jobs").asInt()).isEqualTo(2);
+        assertThat(succeed("export").out()).doesNotContain("$kept", named("@/#"));
         assertThat(refusal("groups delete @")).contains("unfinished jobs (3)");
         assertThat(drain()).containsExactly("1", "2", "3");
     }
@@ -187,6 +188,106 @@ class RedefineGroupIT {
         assertThat(api.get(named("/streams/@")).path("problems")).isEmpty();
         succeed("groups delete @");
         assertThat(streams()).isEmpty();
+    }
+
+    @Test
+    void theBacklogHasBothKindsOfJobAndWhatWasPurgedStaysCounted() {
+        succeed("groups create @ @/# --key topic-level:2");
+        publish("a", "1", "2", "3", "4", "5", "6");
+        succeed("groups set @ --partitions 2");
+        publish("a", "1", "2", "3", "4", "5");
+        publish("b", "1", "2", "3");
+        assertThat(succeed("groups jobs @").out())
+                .contains("The backlog is 14: 14 waiting", "later jobs (8)");
+
+        succeed("streams purge @-2 --key b");
+        assertThat(group().at("/waiting/messages").asInt()).isEqualTo(11);
+        assertThat(succeed("groups purge @").err()).contains("from after the change (5)");
+        api.awaitValue("/group?share=" + name, "/stream", named("@-2"));
+        assertThat(group().at("/waiting/messages").asInt()).isEqualTo(5);
+        assertThat(group().at("/dropped/purged").asInt()).isEqualTo(9);
+    }
+
+    @Test
+    void deletingItsStreamCountsTheLaterJobsToo() {
+        succeed("groups create @ @/# --key topic");
+        publish("a", "1");
+        succeed("groups set @ --partitions 2");
+        publish("a", "2", "3");
+
+        assertThat(api.call("DELETE", named("/streams/@"), "").path("dropped").asInt())
+                .isEqualTo(3);
+        assertThat(streams()).isEmpty();
+    }
+
+    @Test
+    void theWarningsAreAboutTheKeyThatNewJobsGet() {
+        succeed("groups create @ @/# --key topic");
+        publish("a", "1");
+        succeed("groups set @ --key topic-level:1");
+        assertThat(problems()).contains("key_constant");
+
+        succeed("groups set @ --key topic-level:2");
+        assertThat(problems()).doesNotContain("key_constant");
+    }
+
+    @Test
+    void explainSaysThatALaterJobWaitsAndThatTheOldTopicsAreNoJobs() {
+        succeed("groups create @ @/a --key topic");
+        api.client(name + "-worker").subscribe(named("$share/@/@/a"), 1);
+        publish("a", "1");
+        succeed("groups set @ --filter @/b");
+
+        assertThat(succeed("explain --topic @/b").out())
+                .contains("first finishes the jobs from before its change");
+        assertThat(succeed("explain --topic @/a").out()).doesNotContain(named("$share/@/"));
+    }
+
+    @Test
+    void warnsWhileTheLaterJobsExceedTheLimitThatTheyWillGet() {
+        succeed("groups create @ @/# --key topic");
+        succeed("streams update @ --max-messages 2");
+        publish("a", "1");
+        succeed("groups set @ --partitions 2");
+        publish("a", "2", "3");
+        assertThat(succeed("groups show @").out()).doesNotContain("will be dropped");
+
+        publish("a", "4");
+        assertThat(succeed("groups show @").out()).contains("the oldest will be dropped");
+    }
+
+    @Test
+    void aStreamThatStaysWithoutGroupOrLimitIsNamedUntilItGetsOne() {
+        succeed("streams create @ --topics @/#");
+        succeed("groups create @ @/# --stream @");
+        succeed("groups create other@ @/# --stream @");
+        succeed("groups set other@ --key topic --wait");
+        assertThat(succeed("groups set @ --key topic --wait").err())
+                .contains(named("Stream @ goes on storing"));
+
+        assertThat(run("status").out())
+                .containsOnlyOnce(named("Stream @ goes on storing every message"));
+        succeed("streams update @ --max-age 7d");
+        assertThat(problems()).isEmpty();
+    }
+
+    @Test
+    void itsRulesFollowAChangeOfTheFilterAndGoWithIt() {
+        succeed("groups create @ @/a --key topic --max-members 5");
+        publish("a", "1");
+        succeed("groups set @ --filter @/b");
+        succeed("groups set @ --max-members 7");
+        succeed("groups purge @");
+        api.awaitValue("/group?share=" + name, "/filter", named("@/b"));
+
+        assertThat(group().at("/settings/max-members").asInt()).isEqualTo(7);
+        assertThat(api.get("/groups").path("problems").toString()).doesNotContain(named("@/a"));
+        succeed("groups delete @");
+        assertThat(api.get("/sharing/rules").toString()).doesNotContain(named("@/a"));
+    }
+
+    private List<String> problems() {
+        return group().path("problems").findValuesAsString("kind");
     }
 
     /** Those that are named after this test's group. */

@@ -131,9 +131,11 @@ class ChangingGroupIT {
     @Test
     void eachJobIsOneRowInTheOrderOfItsDevice() throws Exception {
         rotamq("groups set db --partitions 2 --wait");
-        changeUnderFaults("--key json:id --filter meters/+/kwh --partitions 4");
+        changeUnderFaults(
+                "--key topic --filter meters/+/+ --partitions 3",
+                "--key json:id --filter meters/+/kwh --partitions 4");
 
-        verify("db-3");
+        verify("db-4");
     }
 
     @Test
@@ -147,11 +149,13 @@ class ChangingGroupIT {
     }
 
     /** The leader and a runner die while the group works through its earlier jobs. */
-    private void changeUnderFaults(String change) throws Exception {
+    private void changeUnderFaults(String... changes) throws Exception {
         rotamq("groups pause db");
         awaitPublishes(40);
-        rotamq("groups set db " + change);
-        awaitPublishes(5);
+        for (String change : changes) {
+            rotamq("groups set db " + change);
+            awaitPublishes(5);
+        }
         JsonNode stream = json("streams show " + json("groups show db").path("stream").asString());
         ClusterNode leader = cluster.node(stream.at("/offsets/0/leader").asString());
         int rows = rows();

@@ -8,6 +8,7 @@ import io.rotamq.core.stream.conversion.TargetStream;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.Departure;
+import io.rotamq.core.stream.model.GroupCounts;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
@@ -23,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,7 @@ public final class RunningChanges {
     private final CatalogWriter catalog;
     private final RetiredStreams retired;
     private final Map<Long, GroupChange> running = new ConcurrentHashMap<>();
+    private final Map<Long, GroupCounts> counts = new ConcurrentHashMap<>();
     private Map<SubscriptionFilter, ReservedFilter> reserved = Map.of();
     private volatile Map<String, String> currentNames = Map.of();
 
@@ -112,6 +115,11 @@ public final class RunningChanges {
         return currentNames;
     }
 
+    /** The same for all the subscriptions that a group has, one after another, by its changes. */
+    public GroupCounts counts(SubscriptionDefinition group) {
+        return counts.computeIfAbsent(group.firstId(), _ -> new GroupCounts());
+    }
+
     /** The nodes that the changes of a group are waiting for. */
     public List<String> awaited(SubscriptionDefinition group) {
         return running.values().stream()
@@ -168,6 +176,12 @@ public final class RunningChanges {
         }
         before.streams()
                 .forEach(old -> after.missing(old).forEach(each -> then.add(left(each, after))));
+        counts.keySet()
+                .retainAll(
+                        after.streams().stream()
+                                .flatMap(each -> each.subscriptions().stream())
+                                .map(SubscriptionDefinition::firstId)
+                                .collect(Collectors.toSet()));
         then.add(reserve(after));
         then.add(() -> retired.follow(after, host.loop(0)));
         return () -> then.forEach(Runnable::run);

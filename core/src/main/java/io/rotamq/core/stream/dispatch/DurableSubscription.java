@@ -7,6 +7,7 @@ import io.rotamq.core.port.Log;
 import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.GroupCounts;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
@@ -66,9 +67,11 @@ public final class DurableSubscription {
             ConsumerGroup group,
             EventLoop loop,
             DeadLetterSink sink,
-            ParkingPolicy parking) {
+            ParkingPolicy parking,
+            GroupCounts counts) {
         this.context =
-                new SubscriptionContext(stream, definition, group, loop, parking, this::wake);
+                new SubscriptionContext(
+                        stream, definition, group, loop, parking, counts, this::wake);
         this.byPartition = new PartitionDispatcher[stream.partitions()];
         this.group = group;
         this.streamId = stream.id();

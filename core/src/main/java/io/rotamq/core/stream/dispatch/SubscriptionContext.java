@@ -11,6 +11,7 @@ import io.rotamq.core.stream.idle.ActivitySampler;
 import io.rotamq.core.stream.keys.TurnBudget;
 import io.rotamq.core.stream.memory.GroupMemory;
 import io.rotamq.core.stream.memory.ReadAhead;
+import io.rotamq.core.stream.model.GroupCounts;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
@@ -21,7 +22,6 @@ import io.rotamq.core.stream.pace.Pace;
 import io.rotamq.core.stream.parking.ParkingPolicy;
 import io.rotamq.core.trace.EventBuilder;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -67,8 +67,9 @@ final class SubscriptionContext implements FailingJobs.Host {
     private final String stream;
     private final long streamId;
     private final int partitions;
-    private final long[] counts = new long[SubscriptionCounter.values().length];
-    private final long[] retracted = new long[counts.length];
+    private final GroupCounts groupCounts;
+    private final long[] counts;
+    private final long[] retracted = new long[SubscriptionCounter.values().length];
     private SubscriptionDefinition definition;
 
     SubscriptionContext(
@@ -77,7 +78,10 @@ final class SubscriptionContext implements FailingJobs.Host {
             ConsumerGroup group,
             EventLoop loop,
             ParkingPolicy parking,
+            GroupCounts groupCounts,
             Runnable wake) {
+        this.groupCounts = groupCounts;
+        this.counts = groupCounts.newPart();
         this.group = group;
         this.stream = stream.name();
         this.streamId = stream.id();
@@ -197,11 +201,7 @@ final class SubscriptionContext implements FailingJobs.Host {
     }
 
     Map<SubscriptionCounter, Long> counts() {
-        Map<SubscriptionCounter, Long> all = new EnumMap<>(SubscriptionCounter.class);
-        for (SubscriptionCounter counter : SubscriptionCounter.values()) {
-            all.put(counter, counts[counter.ordinal()]);
-        }
-        return all;
+        return groupCounts.sums();
     }
 
     @Override

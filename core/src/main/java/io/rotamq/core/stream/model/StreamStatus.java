@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.model;
 
+import io.rotamq.mqtt.Internal;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -57,9 +58,15 @@ public record StreamStatus(
      * @param end the offset that the next message gets
      * @param bytes before compression
      * @param leader null on a standalone broker
+     * @param purged the records in that range that nobody will get
      */
     public record PartitionStatus(
-            int partition, long start, long end, long bytes, @Nullable String leader) {
+            int partition, long start, long end, long bytes, @Nullable String leader, long purged) {
+        public PartitionStatus(
+                int partition, long start, long end, long bytes, @Nullable String leader) {
+            this(partition, start, end, bytes, leader, 0);
+        }
+
         public PartitionStatus(int partition, long start, long end, long bytes) {
             this(partition, start, end, bytes, null);
         }
@@ -87,6 +94,12 @@ public record StreamStatus(
 
     public long messages() {
         return partitions.stream().mapToLong(each -> each.end() - each.start()).sum();
+    }
+
+    /** The {@link #messages} that have not been purged. */
+    @Internal
+    public long unpurged() {
+        return messages() - partitions.stream().mapToLong(PartitionStatus::purged).sum();
     }
 
     public long bytes() {

@@ -317,6 +317,12 @@ public record SubscriptionDefinition(
         return all;
     }
 
+    /** The identifier that it had before its first change. */
+    @Internal
+    public long firstId() {
+        return formerStreams.isEmpty() ? id : formerStreams.getFirst().subscription();
+    }
+
     /** The former streams whose jobs come before those in one of its streams. */
     @Internal
     public List<FormerStream> streamsBefore(long stream) {

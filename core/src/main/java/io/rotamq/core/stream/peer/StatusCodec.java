@@ -65,6 +65,7 @@ public final class StatusCodec {
         out.list(
                 status.subscriptions(),
                 each -> out.number(each.definition().id()).number(each.jobs().oldestWaiting()));
+        out.list(status.partitions(), each -> out.number(each.purged()));
     }
 
     /** Leaves out subscriptions that the definition does not have. */
@@ -101,6 +102,10 @@ public final class StatusCodec {
         if (in.hasMore()) {
             in.list(() -> Map.entry(in.number(), in.number()))
                     .forEach(each -> waiting.put(each.getKey(), each.getValue()));
+        }
+        if (in.hasMore()) {
+            Iterator<PartitionStatus> each = partitions.iterator();
+            partitions = in.list(() -> withPurged(each.next(), in.number()));
         }
         return new StreamStatus(
                 stream,
@@ -241,6 +246,16 @@ public final class StatusCodec {
                 in.number(),
                 new RecordRange.Times(in.number(), in.number()),
                 in.flag());
+    }
+
+    private static PartitionStatus withPurged(PartitionStatus status, long purged) {
+        return new PartitionStatus(
+                status.partition(),
+                status.start(),
+                status.end(),
+                status.bytes(),
+                status.leader(),
+                purged);
     }
 
     private static void writePartitions(Encoder out, List<PartitionStatus> partitions) {
