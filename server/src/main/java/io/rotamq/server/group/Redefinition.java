@@ -192,8 +192,13 @@ final class Redefinition {
                                 group.group(),
                                 wanted,
                                 service.outlastsChanges(stream.name()));
-        deadLetters =
-                service.deadLetters().counts().byGroup().getOrDefault(group.group().toString(), 0L);
+        if (losesTopics()) {
+            deadLetters =
+                    service.deadLetters()
+                            .counts()
+                            .byGroup()
+                            .getOrDefault(group.group().toString(), 0L);
+        }
         StreamDefinition left = planned.get(stream.name());
         unread =
                 !left.isRetiring()
@@ -239,6 +244,12 @@ final class Redefinition {
                 .isPresent();
     }
 
+    /** Other than by an undo. */
+    private boolean losesTopics() {
+        return !TopicFilters.covers(wanted.filter(), present.filter())
+                && !wanted.filter().equals(group.filter());
+    }
+
     private List<String> ofLostTopics() {
         List<String> warnings = new ArrayList<>();
         warnings.add(
@@ -258,8 +269,7 @@ final class Redefinition {
 
     private List<String> warnings() {
         List<String> warnings = new ArrayList<>();
-        if (!TopicFilters.covers(wanted.filter(), present.filter())
-                && !wanted.filter().equals(group.filter())) {
+        if (losesTopics()) {
             warnings.addAll(ofLostTopics());
         }
         if (!wanted.filter().equals(group.filter())) {
