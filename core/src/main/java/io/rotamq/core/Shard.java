@@ -106,6 +106,9 @@ public final class Shard {
         this.port = new ShardPort(this, node, waiting);
         this.publishPort = new ShardPublishPort(this, node);
         this.storage = new ShardStorage(openMessageStore(ports.store(), seed));
+        if (port.isReplicated()) {
+            meter.awaitCommitsWith(count -> storage.afterCommit(Journal.Action.eitherWay(count)));
+        }
         this.clusterShard = cluster == null ? null : cluster.attach(port);
         boolean merge = shared.settings().protocol().mergeOverlaps();
         this.plain = new PlainSubscriptionIndex(routes, index, merge, seed, ports.authorizer());

@@ -304,6 +304,13 @@ public final class ClusterWorld {
         return box;
     }
 
+    /** A paused process goes on after it was adopted and handed over. Its store commits nothing. */
+    public void resumeFenced(Box paused) {
+        Objects.requireNonNull(paused.store).fail("fenced");
+        boxes.put(paused.name, paused);
+        resume(paused.name);
+    }
+
     /** Everything that can happen without time passing happens. */
     public void settle() {
         for (int i = 0; i < 1_000_000; i++) {

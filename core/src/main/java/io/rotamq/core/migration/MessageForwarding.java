@@ -194,7 +194,13 @@ final class MessageForwarding {
         finish(transfers(entry));
         if (!unstored.deliveries().isEmpty()) {
             onlyInMemory += unstored.deliveries().size();
-            forwardUnstored(unstored, loop.now() + TIMEOUT_MILLIS);
+            Runnable forward = () -> forwardUnstored(unstored, loop.now() + TIMEOUT_MILLIS);
+            if (router.isReplicated(entry)) {
+                // If this node is fenced, its adopter has handed them over already.
+                loop.afterCommit(forward);
+            } else {
+                forward.run();
+            }
         }
     }
 

@@ -455,7 +455,7 @@ public final class PagedQueue<T> {
     public void close(DropReason reason) {
         long lost = messages;
         release().forEach(record -> record.delete(pager.journal().record()));
-        host.dropped(reason, lost);
+        pager.meter().afterDeletion(lost > 0, () -> host.dropped(reason, lost));
     }
 
     /** Ends paging, with nothing on disk. The caller moves the tail to the head. */

@@ -41,6 +41,7 @@ public final class Meter {
     private final LatencyRecorder latencies = new LatencyRecorder();
     private @Nullable ClientObserver clients;
     private LossObserver losses = (_, _, _) -> {};
+    private Consumer<Runnable> afterCommit = Runnable::run;
 
     /** Told of dropped messages that were acknowledged to their publishers, on the shard. */
     @Internal
@@ -192,6 +193,20 @@ public final class Meter {
         }
     }
 
+    /**
+     * Runs the count of a drop at the end of a session or group. If the messages were {@code
+     * stored} on replicas, that waits until their deletion, which the caller has written, is
+     * committed: a fenced node commits nothing, and its adopter still has them.
+     */
+    @Internal
+    public void afterDeletion(boolean stored, Runnable count) {
+        if (stored) {
+            afterCommit.accept(count);
+        } else {
+            count.run();
+        }
+    }
+
     private void countDrop(DropReason reason, long n, LogSubject subject, @Nullable Object detail) {
         int i = reason.ordinal();
         drops.setOpaque(i, drops.getPlain(i) + n);
@@ -306,5 +321,11 @@ public final class Meter {
     @Internal
     public void reportLossesTo(LossObserver observer) {
         losses = observer;
+    }
+
+    /** Before the shard runs, if its store is replicated; see {@link #afterDeletion}. */
+    @Internal
+    public void awaitCommitsWith(Consumer<Runnable> journal) {
+        afterCommit = journal;
     }
 }

@@ -1,7 +1,9 @@
 package io.rotamq.core.session;
 
 import io.rotamq.core.durable.MessageRef;
+import io.rotamq.core.strategy.Message;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.Meter;
 import io.rotamq.core.retry.Failure;
 import io.rotamq.core.session.InflightDelivery.Stage;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
@@ -276,15 +278,24 @@ final class UnfinishedDeliveries {
             end(o, returns);
         }
         returnQueued(_ -> true, returns);
-        port.meter()
-                .dropMessages(
-                        DropReason.SESSION_ENDED,
-                        session,
-                        dequeue(_ -> true, Disposition.DONE).stream()
-                                .map(QueuedDelivery::message)
-                                .toList(),
-                        null);
+        List<QueuedDelivery> rest = dequeue(_ -> true, Disposition.DONE);
+        countEnded(rest, false);
+        countEnded(rest, true);
         returns.send();
+    }
+
+    private void countEnded(List<QueuedDelivery> dropped, boolean stored) {
+        List<Message> messages =
+                dropped.stream()
+                        .filter(each -> (each.ref() != null) == stored)
+                        .map(QueuedDelivery::message)
+                        .toList();
+        Meter meter = port.meter();
+        if (!messages.isEmpty()) {
+            meter.afterDeletion(
+                    stored,
+                    () -> meter.dropMessages(DropReason.SESSION_ENDED, session, messages, null));
+        }
     }
 
     /**
@@ -330,19 +341,23 @@ final class UnfinishedDeliveries {
             returns.add(member, backlogEntry(delivery.asQueued()));
             return;
         }
+        boolean stored = delivery.ref != null;
         state.execute(new SessionChange.Finished(delivery, Disposition.DONE));
-        if (delivery.stage == Stage.PUBLISHED && member != null) {
-            // It may have reached the client, so no other member may get it [MQTT-4.8.2-5].
-            member.drop(DropReason.QOS2_SESSION_ENDED, port.meter(), delivery.message);
-        } else if (delivery.stage == Stage.PUBLISHED) {
-            port.meter()
-                    .dropMessage(
-                            DropReason.SESSION_ENDED,
-                            session,
-                            delivery.message,
-                            session.clientId());
+        if (delivery.stage == Stage.PUBLISHED) {
+            Message message = delivery.message;
+            port.meter().afterDeletion(stored, () -> countSent(message, member));
         }
         unlock(delivery.keyLock);
+    }
+
+    private void countSent(Message message, @Nullable Member member) {
+        if (member != null) {
+            // It may have reached the client, so no other member may get it [MQTT-4.8.2-5].
+            member.drop(DropReason.QOS2_SESSION_ENDED, port.meter(), message);
+        } else {
+            port.meter()
+                    .dropMessage(DropReason.SESSION_ENDED, session, message, session.clientId());
+        }
     }
 
     void unlock(@Nullable KeyLock keyLock) {

@@ -24,9 +24,11 @@ final class BacklogAccounting {
     /** Drops the entry and counts that, unless the member that offered it has resumed it. */
     void discard(Group group, BacklogEntry entry, DropReason reason) {
         if (entry.take()) {
-            group.drops()
-                    .dropMessage(reason, meter, entry.message(), null, entry.message().topic());
             port.drop(entry.ref());
+            Message message = entry.message();
+            meter.afterDeletion(
+                    group.hasEnded() && entry.ref() != null,
+                    () -> group.drops().dropMessage(reason, meter, message, null, message.topic()));
             endPreviousDelivery(entry);
         } else {
             group.backlog.resumed(entry);
