@@ -19,6 +19,7 @@ import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
+import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
@@ -34,12 +35,16 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stands before a real etcd and hands on what is said, but for what a test wants to go wrong. It
  * counts requests. Thread-safe.
  */
 final class EtcdGate implements AutoCloseable {
+    private static final Status NO_SPACE =
+            Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: mvcc: database space exceeded");
     final AtomicInteger transactions = new AtomicInteger();
     final AtomicInteger ranges = new AtomicInteger();
 
@@ -51,6 +56,26 @@ final class EtcdGate implements AutoCloseable {
 
     /** Nothing comes of what keeps leases alive. */
     volatile boolean silentKeepAlive;
+
+    /** Answers as an etcd whose quota is used up; null while it has space. */
+    volatile @Nullable Full full;
+
+    /** The rules of etcd's {@code costTxn}, which refuses a transaction that has a cost. */
+    enum Full {
+        /** Before 3.5.33, 3.6.14 and 3.7.1. */
+        IGNORING_NESTED_PUTS,
+        COUNTING_NESTED_PUTS;
+
+        boolean refuses(TxnRequest request) {
+            return Stream.concat(
+                            request.getSuccessList().stream(), request.getFailureList().stream())
+                    .anyMatch(
+                            operation ->
+                                    operation.hasRequestPut()
+                                            || (this == COUNTING_NESTED_PUTS
+                                                    && refuses(operation.getRequestTxn())));
+        }
+    }
 
     private final Queue<TxnRequest> held = new ConcurrentLinkedQueue<>();
     private final Queue<StreamObserver<LeaseKeepAliveResponse>> keepAlives =
@@ -125,13 +150,20 @@ final class EtcdGate implements AutoCloseable {
 
         @Override
         public void put(PutRequest request, StreamObserver<PutResponse> answer) {
-            KVGrpc.newStub(behind).put(request, answer);
+            if (full != null) {
+                answer.onError(NO_SPACE.asException());
+            } else {
+                KVGrpc.newStub(behind).put(request, answer);
+            }
         }
 
         @Override
         public void txn(TxnRequest request, StreamObserver<TxnResponse> answer) {
             transactions.incrementAndGet();
-            if (holdTransactions) {
+            Full rule = full;
+            if (rule != null && rule.refuses(request)) {
+                answer.onError(NO_SPACE.asException());
+            } else if (holdTransactions) {
                 held.add(request);
             } else {
                 KVGrpc.newStub(behind).txn(request, answer);

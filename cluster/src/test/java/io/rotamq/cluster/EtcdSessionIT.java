@@ -4,20 +4,28 @@ import static io.rotamq.cluster.Node.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.cluster.EtcdSettings.Login;
+import io.rotamq.core.cluster.Outcome;
+import io.rotamq.core.registry.Registry;
+import io.rotamq.core.registry.Registry.Write;
 import io.rotamq.testkit.process.EtcdProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** When a connection to etcd is kept, and when it is given up. */
 class EtcdSessionIT {
@@ -53,6 +61,50 @@ class EtcdSessionIT {
             node.put("a", "2", true);
             until(() -> node.replica.values().equals(Map.of("a", "2")));
             assertThat(node.replica.outdated()).isEmpty();
+        }
+    }
+
+    /**
+     * A CONNECT makes a conditional put, a SUBSCRIBE a plain one, and a session's end a removal.
+     */
+    @ParameterizedTest
+    @EnumSource
+    void whatAFullEtcdTakesDoesNotFailWithWhatItRefuses(EtcdGate.Full rule) {
+        try (EtcdProcess etcd = EtcdProcess.start(directory);
+                EtcdGate gate = EtcdGate.before(etcd);
+                Node node = Node.of(gate.endpoint())) {
+            List<Long> revisions =
+                    IntStream.range(0, 20).mapToObj(i -> node.put("old" + i, "1", false)).toList();
+            gate.full = rule;
+            until(node.write(Write.put("first", "1", false))::isFailed);
+
+            List<Outcome> plain = new ArrayList<>();
+            List<Outcome> conditional = new ArrayList<>();
+            List<Outcome> removals = new ArrayList<>();
+            for (int i = 0; i < revisions.size(); i++) {
+                plain.add(node.write(Write.put("plain" + i, "1", false)));
+                conditional.add(node.write(new Write("new" + i, "1", Registry.ABSENT, false)));
+                removals.add(node.write(new Write("old" + i, null, revisions.get(i), false)));
+            }
+            until(
+                    () ->
+                            Stream.of(plain, conditional, removals)
+                                    .flatMap(List::stream)
+                                    .allMatch(Outcome::isTold));
+
+            assertThat(removals).allMatch(Outcome::isWritten);
+            assertThat(conditional)
+                    .allMatch(
+                            rule == EtcdGate.Full.IGNORING_NESTED_PUTS
+                                    ? Outcome::isWritten
+                                    : Outcome::isFailed);
+            assertThat(plain).allMatch(Outcome::isFailed);
+            assertThat(node.registry.writeRefusal()).contains("database space exceeded");
+            assertThat(node.replica.outdated()).isEmpty();
+
+            gate.full = null;
+            until(() -> node.registry.writeRefusal() == null);
+            node.put("later", "1", false);
         }
     }
 

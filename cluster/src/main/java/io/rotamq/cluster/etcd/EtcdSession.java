@@ -71,6 +71,7 @@ final class EtcdSession implements EtcdWrites.Sender {
     private boolean probeWanted;
 
     private long nextProbe;
+    private boolean full;
 
     /** The state that all sessions of a process share. */
     record Context(
@@ -193,6 +194,7 @@ final class EtcdSession implements EtcdWrites.Sender {
         boolean refusal =
                 status.getCode() == Status.Code.PERMISSION_DENIED || EtcdReply.isOutOfSpace(status);
         if (refusal && !hasEnded()) {
+            full |= EtcdReply.isOutOfSpace(status);
             listener.writeRefusal(status);
             if (!probeWanted) {
                 probeWanted = true;
@@ -202,12 +204,15 @@ final class EtcdSession implements EtcdWrites.Sender {
         return refusal;
     }
 
-    /** A plain put, because deletes and nested transactions succeed on a full etcd too. */
+    /** A plain put, which a full etcd of any version refuses; see {@link EtcdWrite.Cost}. */
     private void probe() {
         probeWanted = false;
         auth.call(
                 put(fence.concat(PROBE_SUFFIX)),
-                _ -> listener.writeRefusal(null),
+                _ -> {
+                    full = false;
+                    listener.writeRefusal(null);
+                },
                 status -> {
                     if (!noteRefusal(status)) {
                         end(EtcdReply.text(status));
@@ -309,6 +314,11 @@ final class EtcdSession implements EtcdWrites.Sender {
     @Override
     public boolean isOpen() {
         return fenceRevision != 0 && !hasEnded();
+    }
+
+    @Override
+    public boolean isFull() {
+        return full;
     }
 
     void end(String reason) {

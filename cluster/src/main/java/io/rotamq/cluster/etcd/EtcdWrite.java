@@ -27,6 +27,23 @@ record EtcdWrite(Write write, Answer answer, long since) {
         return write.expected() != Registry.ANY;
     }
 
+    /**
+     * How etcd's quota treats a write. A transaction is refused whole if etcd counts one put in it.
+     */
+    enum Cost {
+        REMOVAL,
+        /** Not counted before 3.5.33, 3.6.14 and 3.7.1. */
+        NESTED_PUT,
+        PUT
+    }
+
+    Cost cost() {
+        if (write.value() == null) {
+            return Cost.REMOVAL;
+        }
+        return isConditional() ? Cost.NESTED_PUT : Cost.PUT;
+    }
+
     /** Approximate encoded size in bytes. */
     int size() {
         String value = write.value();

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,9 @@ final class EtcdWrites {
 
         /** Whether it can still send. */
         boolean isOpen();
+
+        /** Whether etcd's quota is known to be used up. */
+        boolean isFull();
 
         /** The fence key has changed: the transaction was not applied, and no later one will be. */
         void fenced();
@@ -101,8 +105,24 @@ final class EtcdWrites {
         Sender current = sender;
         while (current != null
                 && isWorthSending(conditional.size() + unconditional.size(), inFlight)) {
-            send(current, next());
+            List<EtcdWrite> batch = next();
+            if (current.isFull()) {
+                sendApart(current, batch);
+            } else {
+                send(current, batch);
+            }
         }
+    }
+
+    /**
+     * Keeps what a full etcd takes from failing with what it refuses. A refused batch cannot be
+     * bisected instead: etcd also reports a lack of space for a transaction that it has applied.
+     */
+    private void sendApart(Sender via, List<EtcdWrite> batch) {
+        batch.stream()
+                .collect(Collectors.groupingBy(EtcdWrite::cost))
+                .values()
+                .forEach(alike -> send(via, alike));
     }
 
     /**

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimRegistry implements Registry {
     private static final long NO_LEASE = 0;
+    private static final String NO_SPACE = "database space exceeded";
 
     private final SimRegistries all;
     private final String name;
@@ -45,6 +46,7 @@ public final class SimRegistry implements Registry {
     private boolean cut;
     private boolean paused;
     private boolean closed;
+    private boolean full;
 
     /** A write or a reading, and whether somebody still waits for what becomes of it. */
     private static final class Request {
@@ -106,6 +108,8 @@ public final class SimRegistry implements Registry {
     private void ask(Request request) {
         if (closed) {
             request.fail("closed");
+        } else if (full && request.write != null && request.write.value() != null) {
+            own.add(() -> request.fail(NO_SPACE));
         } else {
             queue(requests, request);
         }
@@ -125,6 +129,16 @@ public final class SimRegistry implements Registry {
         return all.now() - heard < SimRegistries.PATIENCE && !closed
                 ? new State.Serving()
                 : new State.Unreachable("no answer since " + heard);
+    }
+
+    @Override
+    public @Nullable String writeRefusal() {
+        return full ? NO_SPACE : null;
+    }
+
+    /** While it is full, it takes removals only. */
+    public void setFull(boolean now) {
+        full = now;
     }
 
     /** Nothing comes or goes from now on. */
