@@ -4,7 +4,6 @@ import java.util.Collection;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -59,7 +58,7 @@ final class JointConfiguration {
                                 configuration.getPreviousPeers().stream())
                         .anyMatch(peer -> peer.getId().equals(division.getId()));
         if (voter && division.getInfo().getLifeCycleState() == LifeCycle.State.STARTING) {
-            RatisInternals.call(division, "startAsPeer", RaftPeerRole.FOLLOWER);
+            RatisInternals.resolve().startAsFollower(division);
         }
     }
 }

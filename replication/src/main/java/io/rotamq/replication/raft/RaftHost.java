@@ -62,6 +62,7 @@ public final class RaftHost implements AutoCloseable {
             RaftEndpoint endpoint,
             Function<UUID, StorageSettings> stores)
             throws IOException {
+        RatisInternals.check(RaftServer.class.getClassLoader());
         ExitUtils.disableSystemExit();
         PeerResolver.register();
         this.directory = Files.createDirectories(directory).toRealPath();

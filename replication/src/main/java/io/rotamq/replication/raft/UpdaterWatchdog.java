@@ -1,11 +1,8 @@
 package io.rotamq.replication.raft;
 
-import static io.rotamq.replication.raft.RatisInternals.field;
-
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer;
 
 /**
@@ -16,15 +13,15 @@ import org.apache.ratis.server.RaftServer;
 final class UpdaterWatchdog {
     private static final long POLL = Duration.ofMillis(20).toNanos();
 
+    private final RatisInternals ratis = RatisInternals.resolve();
     private final Object updater;
 
     /** The updater exits once it has applied this index. */
     private final AtomicReference<Long> stopIndex;
 
-    @SuppressWarnings("unchecked")
     UpdaterWatchdog(RaftServer.Division division) {
-        updater = ((Supplier<?>) field(field(division, "state"), "stateMachineUpdater")).get();
-        stopIndex = (AtomicReference<Long>) field(updater, "stopIndex");
+        updater = ratis.updater(division);
+        stopIndex = ratis.stopIndex(updater);
     }
 
     /** Call before the replica is closed. Watches until the updater has stopped or failed. */
@@ -33,16 +30,12 @@ final class UpdaterWatchdog {
     }
 
     private void watch() {
-        while (!isIn("STOP")) {
-            if (isIn("EXCEPTION")) {
+        while (!ratis.hasStopped(updater)) {
+            if (ratis.hasFailed(updater)) {
                 stopIndex.set(Long.MIN_VALUE);
                 return;
             }
             LockSupport.parkNanos(POLL);
         }
-    }
-
-    private boolean isIn(String state) {
-        return ((Enum<?>) field(updater, "state")).name().equals(state);
     }
 }

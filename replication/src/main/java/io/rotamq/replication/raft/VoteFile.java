@@ -1,7 +1,5 @@
 package io.rotamq.replication.raft;
 
-import static io.rotamq.replication.raft.RatisInternals.field;
-
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -9,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Properties;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
@@ -35,11 +32,10 @@ final class VoteFile implements RaftStorageMetadataFile {
     }
 
     /** Takes the place of Ratis' writer, for which there is no setting. */
-    @SuppressWarnings("unchecked")
     static void install(RaftStorage storage, Consumer<IOException> onFailure) throws IOException {
         Path file = storage.getStorageDir().getCurrentDir().toPath().resolve("raft-meta");
         VoteFile writer = new VoteFile(file, storage.getMetadataFile().getMetadata(), onFailure);
-        ((AtomicReference<Object>) field(field(storage, "metaFile"), "ref")).set(writer);
+        RatisInternals.resolve().replaceMetadataFile(storage, writer);
     }
 
     @Override

@@ -34,9 +34,10 @@ record KafkaErrors(String servers, String topic) {
     /** For a producer that could not be made. */
     static String ofSettings(Exception error) {
         // The parser of JAAS quotes what it does not understand, which may be the password.
+        String parser = "org.apache.kafka.common.security.JaasConfig";
         if (causes(error).stream()
                 .flatMap(each -> Stream.of(each.getStackTrace()))
-                .anyMatch(frame -> frame.getClassName().endsWith(".JaasConfig"))) {
+                .anyMatch(frame -> frame.getClassName().equals(parser))) {
             return "--kafka-config: sasl.jaas.config must have the form: MODULE required"
                     + " username=\"...\" password=\"...\";";
         }

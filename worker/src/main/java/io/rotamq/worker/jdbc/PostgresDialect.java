@@ -234,6 +234,8 @@ final class PostgresDialect implements Dialect {
             // The server notices a closed connection only between statements.
             Class<?> driver = PoolerGuard.driverType(connection);
             driver.getMethod("cancelQuery").invoke(connection.unwrap(driver));
+        } catch (NoSuchMethodException e) {
+            LOG.log(Level.WARNING, "This version of the driver cannot cancel a statement", e);
         } catch (ReflectiveOperationException | SQLException e) {
             LOG.log(Level.DEBUG, "Cancelling a statement failed", e);
         }
