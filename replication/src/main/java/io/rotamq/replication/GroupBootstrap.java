@@ -32,6 +32,22 @@ import org.slf4j.LoggerFactory;
 /**
  * Creates groups. A group starts with one voter, who first wins its record in etcd, and grows like
  * one that is rebuilt. Runs on the coordinator's thread.
+ *
+ * <p>While it grows, one lost disk can cost a group its majority. It is then founded again, under a
+ * new id, if its record still says {@linkplain GroupRecord#unused unused}. That neither loses nor
+ * forks committed data:
+ *
+ * <ul>
+ *   <li>No node acknowledges a write to a group until it has seen the record without the mark.
+ *       Removing the mark and founding again are each a compare-and-set on the marked record, so
+ *       only one of them succeeds, and an established group never gets the mark back.
+ *   <li>A founder that is only offline is waited for. One that returns with a disk that was
+ *       replaced or given up cannot open the old group, since its own copy of the record is marked.
+ *       Raft keeps groups of different ids apart, and the old replicas are set aside.
+ *   <li>A record that is written back to an etcd that has lost it may be outdated, and so loses the
+ *       mark. A node of an earlier release opens groups regardless, but it drops the mark as it
+ *       enters the record, which it does before it can vote.
+ * </ul>
  */
 final class GroupBootstrap {
     private static final Logger LOG = LoggerFactory.getLogger(GroupBootstrap.class);
@@ -218,15 +234,21 @@ final class GroupBootstrap {
             LOG.info("Restoring {} from this node's backup", name);
             return GroupRecord.restoring(name, local.id());
         }
-        if (lost != null && lost.isEstablished() && !lost.isDropped()) {
+        if (lost != null && lost.isEstablished() && lost.unused()) {
+            LOG.info("{} lost a disk before it held anything: founding it again", name);
+        } else if (lost != null && lost.isEstablished() && !lost.isDropped()) {
             LOG.error("All replicas of {} were wiped or removed: it starts again empty", name);
         }
         if (name instanceof GroupName.Slot
-                && ((lost != null && lost.isEstablished())
-                        || local.records().identity().isRestored())) {
+                && (mayHaveHadRecords(lost) || local.records().identity().isRestored())) {
             emptied.add(name);
         }
         return GroupRecord.proposed(name, local.id());
+    }
+
+    /** An unused slot is recoverable if it has itself taken the place of a lost one. */
+    private static boolean mayHaveHadRecords(@Nullable GroupRecord slot) {
+        return slot != null && slot.isEstablished() && (!slot.unused() || slot.recoverable());
     }
 
     /** Whether a new group that this node leads has its initial content; starts copying it. */

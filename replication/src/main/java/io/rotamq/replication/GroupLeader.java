@@ -263,7 +263,8 @@ final class GroupLeader {
                 joining,
                 adding,
                 replica.phase() == StorePhase.ACTIVE,
-                lagging(group, configuration.voters()));
+                lagging(group, configuration.voters()),
+                group.unused());
     }
 
     /** Only the leader knows them. A short delay is not worth a write to etcd. */

@@ -33,6 +33,17 @@ record LocalPeer(
         return replica != null && replica.isLeader() ? replica : null;
     }
 
+    /** Whether a writer may open the replica; see {@link ClusterRecords#tryUse}. */
+    boolean tryUse(GroupName name, Replica replica) {
+        GroupRecord group = topology().groups().get(name);
+        return group != null && group.id().equals(replica.id()) && records.tryUse(group);
+    }
+
+    boolean isUnused(GroupName name) {
+        GroupRecord group = topology().groups().get(name);
+        return group != null && group.unused();
+    }
+
     boolean isFormed(GroupName name) {
         GroupRecord group = topology().groups().get(name);
         return group != null && records.placement().isFormed(group);

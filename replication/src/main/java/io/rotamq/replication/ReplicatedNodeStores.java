@@ -59,6 +59,9 @@ final class ReplicatedNodeStores implements NodeStores {
         if (replica.configuration().voters().size() < local.settings().replicas()) {
             new Interval(FORMATION_WAIT).await(() -> local.isFormed(name));
         }
+        if (!new Interval(REPORT_WAIT).await(() -> local.tryUse(name, replica))) {
+            return null;
+        }
         Path seed = local.files().ownSeed();
         if (replica.phase() != StorePhase.SEEDING
                 && isRestoredByAnother(replica)

@@ -133,8 +133,12 @@ final class SlotLeadership implements Slots, AutoCloseable {
 
     private void tryOpen(GroupName.Slot slot, Listener listener) {
         Replica replica = local.ledReplica(slot);
+        if (replica == null) {
+            return;
+        }
         // A new slot must not acknowledge with its first voter alone.
-        if (replica == null || (replica.phase() != StorePhase.ACTIVE && !local.isFormed(slot))) {
+        boolean isNew = local.isUnused(slot) || replica.phase() != StorePhase.ACTIVE;
+        if ((isNew && !local.isFormed(slot)) || !local.tryUse(slot, replica)) {
             return;
         }
         Term term;

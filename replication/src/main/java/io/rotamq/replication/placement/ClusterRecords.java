@@ -13,7 +13,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,8 @@ public final class ClusterRecords {
 
     private final RecordMirror mirror;
     private final String process = UUID.randomUUID().toString();
+    private final Runnable wake;
+    private final Set<UUID> opening = ConcurrentHashMap.newKeySet();
     private volatile Placement placement;
     private volatile ClusterIdentity identity;
     private volatile boolean replacedDisk;
@@ -35,6 +39,7 @@ public final class ClusterRecords {
     /** Starts from the local copy in {@code file}; {@code wake} runs when a refresh is due. */
     public ClusterRecords(Registry registry, Path file, RecordSet backup, Runnable wake)
             throws IOException {
+        this.wake = wake;
         mirror = new RecordMirror(registry, file, backup, wake);
         placement = new Placement(read());
         identity = mirror.local().identity();
@@ -58,6 +63,22 @@ public final class ClusterRecords {
             identity = mirror.local().identity();
             placement = new Placement(read());
         }
+        for (GroupRecord group : topology().groups().values()) {
+            if (opening.remove(group.id()) && group.unused()) {
+                update(group.used());
+            }
+        }
+    }
+
+    /**
+     * Whether a group may acknowledge writes. If it is still {@linkplain GroupRecord#unused
+     * unused}, the next refresh tries to change that. Any thread.
+     */
+    public boolean tryUse(GroupRecord group) {
+        if (group.unused() && opening.add(group.id())) {
+            wake.run();
+        }
+        return !group.unused();
     }
 
     private Topology read() {

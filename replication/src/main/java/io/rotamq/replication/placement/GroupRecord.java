@@ -20,6 +20,8 @@ import java.util.UUID;
  * @param adding empty if no peer is being added
  * @param recoverable whether the store has content to adopt
  * @param lagging the voters that do not answer the leader or are far behind it
+ * @param unused whether the group has certainly acknowledged nothing: it is opened only after etcd
+ *     has a record without this mark
  */
 public record GroupRecord(
         GroupName name,
@@ -31,7 +33,10 @@ public record GroupRecord(
         Set<String> joining,
         String adding,
         boolean recoverable,
-        Set<String> lagging) {
+        Set<String> lagging,
+        boolean unused) {
+    private static final String UNUSED = "unused";
+
     /** A group that its first voter is about to bootstrap. */
     public static GroupRecord proposed(GroupName name, String creator) {
         return new GroupRecord(
@@ -44,7 +49,8 @@ public record GroupRecord(
                 Set.of(),
                 "",
                 false,
-                Set.of());
+                Set.of(),
+                true);
     }
 
     /** A group whose content is in a backup only, which the node is expected to restore. */
@@ -59,7 +65,8 @@ public record GroupRecord(
                 Set.of(),
                 "",
                 true,
-                Set.of());
+                Set.of(),
+                false);
     }
 
     /** As {@link #proposed}, from a backup: if its creator dies, no node may create it empty. */
@@ -74,7 +81,8 @@ public record GroupRecord(
                 Set.of(),
                 "",
                 true,
-                Set.of());
+                Set.of(),
+                false);
     }
 
     public boolean isEstablished() {
@@ -110,7 +118,28 @@ public record GroupRecord(
             next.remove(peer);
         }
         return new GroupRecord(
-                name, id, term, leader, index, voters, next, adding, recoverable, lagging);
+                name, id, term, leader, index, voters, next, adding, recoverable, lagging, unused);
+    }
+
+    GroupRecord used() {
+        return new GroupRecord(
+                name,
+                id,
+                term,
+                leader,
+                index,
+                voters,
+                joining,
+                adding,
+                recoverable,
+                lagging,
+                false);
+    }
+
+    /** A record of any kind, as it is stored, without the mark {@link #unused}. */
+    static String withoutUnusedMark(String record) {
+        RecordFields fields = RecordFields.parse(record);
+        return fields.number(UNUSED, 0) == 1 ? fields.with(UNUSED, 0).toString() : record;
     }
 
     /** No leader can overwrite it, and every replica is deleted. */
@@ -125,7 +154,8 @@ public record GroupRecord(
                 Set.of(),
                 "",
                 false,
-                Set.of());
+                Set.of(),
+                false);
     }
 
     RecordFields fields() {
@@ -138,7 +168,8 @@ public record GroupRecord(
                 .with("joining", String.join(" ", new TreeSet<>(joining)))
                 .with("adding", adding)
                 .with("recoverable", recoverable ? 1 : 0)
-                .with("lagging", String.join(" ", new TreeSet<>(lagging)));
+                .with("lagging", String.join(" ", new TreeSet<>(lagging)))
+                .with(UNUSED, unused ? 1 : 0);
     }
 
     static GroupRecord of(GroupName name, RecordFields fields) {
@@ -152,7 +183,8 @@ public record GroupRecord(
                 words(fields.text("joining", "")),
                 fields.text("adding", ""),
                 fields.number("recoverable", 0) == 1,
-                words(fields.text("lagging", "")));
+                words(fields.text("lagging", "")),
+                fields.number(UNUSED, 0) == 1);
     }
 
     private static Set<String> words(String text) {

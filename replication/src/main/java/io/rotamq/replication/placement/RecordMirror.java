@@ -99,7 +99,11 @@ final class RecordMirror {
                                                     && !record.getValue()
                                                             .equals(remoteValue(record.getKey())))
                             .toList();
-            missing.forEach(record -> compareAndSet(record.getKey(), record.getValue(), false));
+            for (Map.Entry<String, String> record : missing) {
+                // This copy may be older than the group's first use.
+                String value = GroupRecord.withoutUnusedMark(record.getValue());
+                compareAndSet(record.getKey(), value, false);
+            }
             if (missing.isEmpty() && !remote.containsKey(CLUSTER)) {
                 compareAndSet(CLUSTER, identity, false);
             }

@@ -1,6 +1,7 @@
 package io.rotamq.replication.placement;
 
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,9 +48,11 @@ public record Topology(
 
     /** Whether so many voters are not expected back that the others can never elect a leader. */
     public boolean hasLostMajority(GroupRecord group) {
-        return group.isEstablished()
-                && 2 * group.voters().stream().filter(this::isRetired).count()
-                        >= group.voters().size();
+        return group.isEstablished() && hasLostMajority(group.voters());
+    }
+
+    private boolean hasLostMajority(Set<String> voters) {
+        return 2 * voters.stream().filter(this::isRetired).count() >= voters.size();
     }
 
     /**
@@ -69,16 +72,25 @@ public record Topology(
                         .noneMatch(group -> group.voters().contains(id) && hasLostMajority(group));
     }
 
-    /** Whether no replica of a group is left, so that it may be created. */
+    /**
+     * Whether a group may be created: no replica of it is left, or it is unused and cannot go on.
+     */
     public boolean isVacant(GroupName name) {
         GroupRecord group = groups.get(name);
         if (group == null) {
             return true;
         }
-        return group.isEstablished()
-                ? group.voters().stream().allMatch(this::isRetired)
-                        && (group.adding().isEmpty() || isRetired(group.adding()))
-                : !live.contains(group.leader());
+        if (!group.isEstablished()) {
+            return !live.contains(group.leader());
+        }
+        // Raft may count on the peer that is being added before the record says so.
+        Set<String> next = new HashSet<>(group.voters());
+        if (!group.adding().isEmpty()) {
+            next.add(group.adding());
+        }
+        return group.unused()
+                ? hasLostMajority(group.voters()) || hasLostMajority(next)
+                : next.stream().allMatch(this::isRetired);
     }
 
     /**
@@ -88,7 +100,10 @@ public record Topology(
      */
     public Set<String> missingDisks(GroupName name) {
         GroupRecord group = groups.get(name);
-        if (group == null || !isVacant(name) || !(group.isEstablished() || group.recoverable())) {
+        if (group == null
+                || group.unused()
+                || !isVacant(name)
+                || !(group.isEstablished() || group.recoverable())) {
             return Set.of();
         }
         return group.voters().stream()

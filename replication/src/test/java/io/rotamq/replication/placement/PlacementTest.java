@@ -13,6 +13,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PlacementTest {
     private static final GroupName STORE = new GroupName.NodeStore("n0");
@@ -95,6 +97,52 @@ class PlacementTest {
                 .isTrue();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "n0_old, '', true",
+        "n0_old, n1_x, true",
+        "n0_x, n1_old, true",
+        "n0_old n1_x, n2_x, true",
+        "n0_old n1_x n2_x, '', false",
+        "n0_x n1_x, n2_old, false",
+        "n0_x, '', false"
+    })
+    void onlyAnUnusedGroupIsCreatedAgainForALostMajorityOfDisks(
+            String voters, String adding, boolean again) {
+        for (GroupName name : List.of(STORE, new GroupName.Slot(0))) {
+            GroupRecord group =
+                    new GroupRecord(
+                            name,
+                            new UUID(0, 0),
+                            1,
+                            "n0_x",
+                            0,
+                            Set.of(voters.split(" ", -1)),
+                            Set.of(),
+                            adding,
+                            false,
+                            Set.of(),
+                            true);
+            assertThat(isCreatedAgain(group)).isEqualTo(again);
+            if (name instanceof GroupName.Slot) {
+                assertThat(isCreatedAgain(group.used())).isFalse();
+            }
+        }
+    }
+
+    /** No node is running, which must not count as the loss of its disk. */
+    private static boolean isCreatedAgain(GroupRecord group) {
+        Topology topology =
+                new Topology(
+                        1,
+                        topology(3, 3, 1, Set.of()).peers(),
+                        Set.of(),
+                        Set.of(),
+                        Set.of(),
+                        Map.of(group.name(), group));
+        return topology.isVacant(group.name()) && topology.missingDisks().isEmpty();
+    }
+
     @Test
     void aDamagedVoterLosesItsVoteOnlyIfTheOthersAreAWorkingMajority() {
         Placement placement = new Placement(topology(3, 3, 0, Set.of()));
@@ -143,7 +191,7 @@ class PlacementTest {
     private static GroupRecord ofThree(Set<String> damaged, Set<String> lagging) {
         Set<String> voters = Set.of("n0_x", "n1_x", "n2_x");
         return new GroupRecord(
-                STORE, new UUID(0, 0), 1, "n0_x", 0, voters, damaged, "", true, lagging);
+                STORE, new UUID(0, 0), 1, "n0_x", 0, voters, damaged, "", true, lagging, false);
     }
 
     private static GroupRecord joinedByAll(Topology topology) {
@@ -157,7 +205,8 @@ class PlacementTest {
                 topology.live(),
                 "",
                 true,
-                Set.of());
+                Set.of(),
+                false);
     }
 
     private static int spread(Topology topology, List<String> placed) {

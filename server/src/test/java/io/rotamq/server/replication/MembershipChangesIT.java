@@ -171,7 +171,7 @@ class MembershipChangesIT {
         nodes.replicas = 1;
         nodes.start("a");
         nodes.putInSlots("first");
-        assertThat(nodes.restoreMark()).isZero();
+        assertThat(nodes.restoreMark(0)).isZero();
         nodes.stop("a");
         Files.move(directory.resolve("a"), directory.resolve("old"));
 
@@ -182,7 +182,7 @@ class MembershipChangesIT {
                 .until(() -> wiped.problem().contains("--old-disk) of a"));
         assertThat(wiped.removeOldDisks("a")).isEqualTo(new Removal.Accepted());
         nodes.assertSlotsHold();
-        long emptied = nodes.restoreMark();
+        long emptied = nodes.restoreMark(0);
         assertThat(emptied).as("so that no job id is used again").isNotZero();
 
         nodes.stop("a");
@@ -194,7 +194,7 @@ class MembershipChangesIT {
                 "node.data=" + directory.resolve("a"));
         nodes.start("a");
         nodes.assertSlotsHold("first");
-        assertThat(nodes.restoreMark()).isNotIn(0L, emptied);
+        assertThat(nodes.restoreMark(0)).isNotIn(0L, emptied);
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.rotamq.cluster.EtcdSettings;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
+import io.rotamq.core.registry.Registry;
 import io.rotamq.core.replica.Slots;
 import io.rotamq.replication.Replication;
 import io.rotamq.replication.ReplicationSettings;
@@ -35,6 +36,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.awaitility.core.ConditionFactory;
 
@@ -47,6 +49,10 @@ final class ReplicationNodes implements AutoCloseable {
     Duration rebuildDelay = Duration.ofHours(1);
     Duration bootstrapWait = Duration.ZERO;
     String prefix = "/" + UUID.randomUUID() + "/";
+
+    /** Fails the writes to etcd that it matches, which stops replication at that step. */
+    volatile Predicate<Registry.Write> failing = _ -> false;
+
     private final EtcdProcess etcd;
     private final Path directory;
 
@@ -83,7 +89,7 @@ final class ReplicationNodes implements AutoCloseable {
                                         port -> "127.0.0.1:" + port,
                                         storage(name),
                                         bootstrapWait),
-                                registry);
+                                new FailingRegistry(registry));
             } catch (IOException e) {
                 registry.close();
                 if (local != null) {
@@ -108,6 +114,38 @@ final class ReplicationNodes implements AutoCloseable {
 
         @Override
         public void leaderChanged(int slot, String node) {}
+    }
+
+    private final class FailingRegistry implements Registry {
+        private final Registry real;
+
+        FailingRegistry(Registry real) {
+            this.real = real;
+        }
+
+        @Override
+        public void write(Write write, Answer answer) {
+            if (failing.test(write)) {
+                answer.failed("the test holds it back");
+            } else {
+                real.write(write, answer);
+            }
+        }
+
+        @Override
+        public void read(String key, Reading reading) {
+            real.read(key, reading);
+        }
+
+        @Override
+        public void watch(Watcher watcher) {
+            real.watch(watcher);
+        }
+
+        @Override
+        public State state() {
+            return real.state();
+        }
     }
 
     static ConditionFactory eventually() {
@@ -192,10 +230,11 @@ final class ReplicationNodes implements AutoCloseable {
                                         .containsExactlyInAnyOrder(keys));
     }
 
-    /** The {@link RestoreMark} of the first slot. */
-    long restoreMark() {
+    /** The {@link RestoreMark} of a slot. */
+    long restoreMark(int slot) {
         long[] mark = {RestoreMark.NONE};
-        slot(0).forEach(
+        slot(slot)
+                .forEach(
                         Store.Kind.META,
                         (key, value) -> {
                             if (Arrays.equals(key, RestoreMark.key())) {
