@@ -12,6 +12,7 @@ import "./suites/jobs.js";
 import "./suites/delayed.js";
 import "./suites/incident.js";
 import "./suites/markup.js";
+import "./suites/long-names.js";
 import "./suites/live-updates.js";
 import "./suites/access.js";
 import "./suites/viewer.js";

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { api, connect } from "../support/broker.js";
 import {
+  action,
   button,
   card,
   checkLayout,
@@ -28,7 +29,7 @@ test("disconnects a client, purges its group and deletes its session, each after
   for (const payload of "abc") await api("POST", "/publish", { topic: "outbox", payload });
 
   await open("group", { share: "mail", filter: "outbox" });
-  await button("Purge backlog").press("Enter");
+  await (await action("Purge backlog")).press("Enter");
   await checkLayout("confirmation");
   await page.keyboard.press("Enter"); // Cancel has the focus
   assert.equal((await api("GET", "/group?share=mail&filter=outbox")).waiting.messages, 3);

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { api, connect } from "../support/broker.js";
 import {
+  action,
   button,
   card,
   checkLayout,
@@ -63,7 +64,7 @@ test("creates a durable group; shows its backlog, blocked keys and dead letters;
   await eventually(() => stat("Backlog"), "3");
   await confirm("Replay", { Since: "1h" });
   await see("Replaying 1 finished job.");
-  await button("Seek").click();
+  await (await action("Seek")).click();
   const dialog = page.getByRole("dialog");
   await dialog.getByLabel("Position").fill("latest");
   await dialog.getByRole("button", { name: "Seek" }).click();

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { button, logIn, open, page, see } from "../support/page.js";
+import { action, button, logIn, open, page, see } from "../support/page.js";
 
 test("a viewer can read, but has no enabled control that changes anything", async () => {
   await button("Log out").click();
@@ -27,7 +27,7 @@ test("a viewer can read, but has no enabled control that changes anything", asyn
   ];
   for (const [label, view, query] of controls) {
     await open(view, query);
-    assert.ok(await button(label).isDisabled(), label);
+    assert.ok(await (await action(label)).isDisabled(), label);
     assert.deepEqual(await page.locator(".notices .notice").allTextContents(), []);
   }
   await open("topics");

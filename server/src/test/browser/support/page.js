@@ -51,10 +51,19 @@ export async function logIn(token) {
   await page.keyboard.press("Enter");
 }
 
+/** Finds an action's button, and opens the view's menu if it is there. */
+export async function action(label, scope = page) {
+  const anywhere = scope.getByRole("button", { name: label, exact: true, includeHidden: true });
+  await eventually(() => anywhere.count(), Boolean);
+  if (await page.locator(".more .list[hidden]").locator(`button:text-is("${label}")`).count())
+    await button("More").click();
+  return button(label, scope);
+}
+
 /** Clicks an action, fills the dialog's fields and confirms. */
 export async function confirm(label, fields = {}, { submit = label, scope = page } = {}) {
   const dialog = page.getByRole("dialog");
-  await button(label, scope).click();
+  await (await action(label, scope)).click();
   for (const section of await dialog.locator("summary").all()) await section.click();
   for (const [name, value] of Object.entries(fields)) {
     const control = dialog.getByLabel(name, { exact: true });
@@ -81,7 +90,7 @@ export async function eventually(read, expected) {
   }
 }
 
-/** Asserts that the view fits a phone and that its controls have names. */
+/** Asserts that the view fits a phone, that its controls have names, and that no line ends inside a word. */
 export async function checkLayout(name) {
   const save = (variant) => page.screenshot({ path: `${SCREENSHOTS}/${name}${variant}.png`, fullPage: true });
   if (SCREENSHOTS) {
@@ -91,7 +100,9 @@ export async function checkLayout(name) {
     await save("-dark");
     await page.emulateMedia({ colorScheme: "light" });
   }
+  const broken = await page.evaluate(brokenWords);
   await page.setViewportSize(PHONE);
+  broken.push(...(await page.evaluate(brokenWords)));
   const faults = await page.evaluate(() => {
     const all = (selector) => [...document.querySelectorAll(selector)];
     return [
@@ -102,4 +113,21 @@ export async function checkLayout(name) {
   if (SCREENSHOTS) await save("-phone");
   await page.setViewportSize(DESKTOP);
   assert.deepEqual(faults, [], `${name} is too wide or has unlabelled controls: ${faults}`);
+  assert.deepEqual(broken, [], `${name} breaks these words: ${broken}`);
+}
+
+/** Runs in the page. A longer word may fit no line, and a name that is cut shows only its first line. */
+function brokenWords() {
+  const broken = [];
+  const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+  const range = document.createRange();
+  for (let text; (text = texts.nextNode());) {
+    if (getComputedStyle(text.parentElement).webkitLineClamp === "1") continue;
+    for (const { 0: word, index } of text.data.matchAll(/(?<![a-z\d])[a-z\d]{2,16}(?![a-z\d])/gi)) {
+      range.setStart(text, index);
+      range.setEnd(text, index + word.length);
+      if (new Set([...range.getClientRects()].map((line) => line.top)).size > 1) broken.push(word);
+    }
+  }
+  return broken;
 }

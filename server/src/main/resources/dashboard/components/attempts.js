@@ -8,7 +8,7 @@ import { name } from "./widgets.js";
  * @param {string | null | undefined} text @param {number} [length]
  */
 export function errorText(text, length = Infinity) {
-  return text ? h("bdi.name", { title: text.length > length && text }, truncate(text, length)) : NONE;
+  return text ? h("bdi.error", { title: text.length > length && text }, truncate(text, length)) : NONE;
 }
 
 /**

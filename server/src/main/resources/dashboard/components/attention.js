@@ -6,7 +6,7 @@ import { bridgeRows } from "./bridge-state.js";
 import { dismissButton, lossRow } from "./losses.js";
 import { groupLink, groupProblems, growthProblem, problemBadge, problemLink, urgency } from "./problems.js";
 import { table } from "./table.js";
-import { badge, card, link, notice, withCode } from "./widgets.js";
+import { badge, breakable, card, link, notice, withCode } from "./widgets.js";
 
 const MAX_GROUPS = 8;
 
@@ -54,7 +54,7 @@ export async function attention(get, largest, overview, refresh) {
     table(rows, (row) => row.key, {
       Problem: (row) => row.badge,
       Where: (row) => row.where,
-      Details: (row) => [row.text, h("small", withCode(row.fix ?? ""), " ", row.link)],
+      Details: (row) => [breakable(row.text), h("small", withCode(row.fix ?? ""), " ", row.link)],
     }),
     overview.losses.length > 0 && h("div.pager", dismissButton(overview, refresh)),
     troubled.total > MAX_GROUPS &&

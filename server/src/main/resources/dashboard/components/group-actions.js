@@ -1,5 +1,6 @@
 // The buttons that create and change groups.
 /** @import { Page } from "../lib/page.js" */
+/** @import { ActionMenu } from "./action-menu.js" */
 /** @import { Options } from "./options.js" */
 import { h } from "../lib/dom.js";
 import { plural } from "../lib/format.js";
@@ -11,14 +12,22 @@ import { DURABLE_TYPES, groupOptions, subscriptionOptions } from "./group-option
 import { replayButton, seekButton } from "./group-replay.js";
 import { changedOptions, defaultValues, flatten, optionFields } from "./options.js";
 import { streamOptions } from "./stream-options.js";
-import { name } from "./widgets.js";
+import { linkButton, name } from "./widgets.js";
 
-/** @param {Api.Group} group @param {Page} page */
-export function groupActions(group, page) {
-  const actions = group.durable
+/**
+ * The two common actions, and the others in a menu.
+ * @param {Api.Group} group @param {Page} page @param {ActionMenu} menu
+ */
+export function groupActions(group, page, menu) {
+  const others = group.durable
     ? [redefineButton, replayButton, seekButton, purgeButton, deleteButton]
     : [makeDurableButton, purgeButton];
-  return [editButton, pauseButton, ...actions].map((button) => button(group, page));
+  const trace = linkButton("Trace", "traces", { group: groupName(group) });
+  return [
+    editButton(group, page),
+    pauseButton(group, page),
+    menu.render(trace, ...others.map((button) => button(group, page))),
+  ];
 }
 
 /** @param {Api.Group} group @param {Page} page */

@@ -17,7 +17,7 @@ export function workersTable(members, share, rate) {
     State: memberState,
     Share: share,
     Window: ({ window: size, "window-used": used = 0 }) =>
-      size ? bar(used, size, `${used} / ${size}`, used >= size ? "--warn" : "--muted") : NONE,
+      size ? bar(used, size, `${used} / ${size}`, "--muted") : NONE,
     "Oldest job": (member) => (member["in-flight"] ? duration(member["longest-running-seconds"]) : NONE),
     "Per second": rate,
     Backlog: (member) => member.queued + (member.backlog ?? 0),
@@ -32,8 +32,9 @@ function memberState(member) {
   if (member.stuck) return badge("Stuck", "bad");
   if (member.state === "standby") return badge("Standby");
   if (member["socket-full"]) return badge("Socket full", "warn");
-  if (member["window-used"] === member.window) return badge("Window full", "warn");
-  return member["in-flight"] ? badge("Working", "info") : badge("Available", "good");
+  if (member["in-flight"]) return badge("Working", "info");
+  // Its other subscriptions have taken the window.
+  return member["window-used"] === member.window ? badge("Window full", "warn") : badge("Available", "good");
 }
 
 /** @param {Api.Cursor[]} cursors */

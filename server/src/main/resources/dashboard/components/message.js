@@ -3,7 +3,7 @@ import { h } from "../lib/dom.js";
 import { truncate } from "../lib/format.js";
 import { openDialog } from "./dialogs.js";
 import { payloadBlock } from "./payload.js";
-import { badge, name, properties } from "./widgets.js";
+import { badge, breakable, name, properties } from "./widgets.js";
 
 const PROPERTIES = /** @type {const} */ ([
   ["Content type", "content-type"],
@@ -14,7 +14,7 @@ const PROPERTIES = /** @type {const} */ ([
 
 /** @param {string | null | undefined} text absent for a binary payload */
 export function preview(text) {
-  return typeof text === "string" ? h("bdi.preview", truncate(text, 120)) : badge("binary");
+  return typeof text === "string" ? h("bdi.preview", breakable(truncate(text, 120))) : badge("binary");
 }
 
 /**

@@ -2,7 +2,7 @@
 /** @import { Tone } from "./widgets.js" */
 import { h } from "../lib/dom.js";
 import { number } from "../lib/format.js";
-import { badge, link, name, notice, withCode } from "./widgets.js";
+import { badge, breakable, link, name, notice, withCode } from "./widgets.js";
 
 /**
  * Most urgent first.
@@ -85,7 +85,11 @@ export function problemBadge({ kind }) {
 /** @param {Api.Problem} problem @param {Api.GroupId} [group] */
 export function problemNotice(problem, group) {
   const { kind, text, fix } = problem;
-  return notice(KINDS[kind]?.[1] ?? "warn", text, h("small", withCode(fix), " ", group && problemLink(problem, group)));
+  return notice(
+    KINDS[kind]?.[1] ?? "warn",
+    breakable(text),
+    h("small", withCode(fix), " ", group && problemLink(problem, group)),
+  );
 }
 
 /** @param {Api.Problem} problem @returns {Api.Problem} */

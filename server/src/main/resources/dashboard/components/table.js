@@ -2,6 +2,9 @@
 import { h } from "../lib/dom.js";
 import { number } from "../lib/format.js";
 
+/** A text of up to this length, such as a figure with its unit, stays on one line. */
+const SHORT_TEXT = 20;
+
 /**
  * A column whose cells are numbers, or null for unknown, is formatted and aligned right.
  * @template T
@@ -26,7 +29,8 @@ export function table(rows, key, columns) {
 /** @param {string} label shown beside the value at phone width @param {Child} value */
 function cell(label, value) {
   const attributes = { "data-label": label };
-  return isNumeric(value) ? h("td.number", attributes, number(value)) : h("td", attributes, value);
+  if (isNumeric(value)) return h("td.number", attributes, number(value));
+  return h(typeof value === "string" && value.length <= SHORT_TEXT ? "td.short" : "td", attributes, value);
 }
 
 /** @param {Child} value */

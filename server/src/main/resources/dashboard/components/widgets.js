@@ -9,6 +9,8 @@ import { viewUrl } from "../lib/url.js";
 
 const MAX_NAME_LENGTH = 160;
 const SHORT_NAME_LENGTH = 48;
+/** What fits into half a row on a phone. */
+const HALF_ROW_LENGTH = 16;
 
 export function brand() {
   return h("div.brand", h("img", { src: "dashboard/logo.svg", alt: "", width: 28, height: 28 }), "RotaMQ");
@@ -18,14 +20,14 @@ export function brand() {
 export function heading(title = "", subtitle, ...actions) {
   return h(
     "div.heading",
-    h("div", h("h1", truncate(title, MAX_NAME_LENGTH)), h("p.muted", subtitle)),
+    h("div", h("h1", breakable(truncate(title, MAX_NAME_LENGTH))), h("p.muted", subtitle)),
     h("div.actions", actions),
   );
 }
 
 /** @param {string} title @param {Child[]} content */
 export function card(title, ...content) {
-  return h("section.card", { "aria-label": title, "data-key": title }, h("h2", title), content);
+  return h("section.card", { "aria-label": title, "data-key": title }, h("h2", breakable(title)), content);
 }
 
 /** @param {string} label @param {string | number | null} value @param {string} [detail] @param {Tone} [tone] */
@@ -94,9 +96,15 @@ export function shortName(text) {
   return cutName(text, SHORT_NAME_LENGTH);
 }
 
-/** @param {string} text @param {number} length */
+/** A table may cut it further, so it always has a tooltip. @param {string} text @param {number} length */
 function cutName(text, length) {
-  return h("bdi.name", { title: text.length > length && text }, truncate(text, length));
+  const kind = text.length <= HALF_ROW_LENGTH ? "short" : text.includes("/") ? "long.path" : "long";
+  return h(`bdi.name.${kind}`, { title: text, style: `--length: ${text.length}` }, breakable(truncate(text, length)));
+}
+
+/** Lets a line end after a separator, so that it need not end inside a word. @param {string} text */
+export function breakable(text) {
+  return text.split(/(?<=[/_.:,])(?=\S)/).map((part, i) => [i > 0 && h("wbr"), part]);
 }
 
 /**
@@ -104,7 +112,7 @@ function cutName(text, length) {
  * @param {string} text
  */
 export function withCode(text) {
-  return text.split("`").map((part, i) => (i % 2 ? h("code", part) : part));
+  return text.split("`").map((part, i) => (i % 2 ? h("code", breakable(part)) : breakable(part)));
 }
 
 /** @param {Child} label @param {string} view @param {Query} [query] */

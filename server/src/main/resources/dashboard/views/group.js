@@ -1,5 +1,6 @@
 /** @import { Get, Page } from "../lib/page.js" */
 /** @import { Query } from "../lib/url.js" */
+import { ActionMenu } from "../components/action-menu.js";
 import { DeadLetters } from "../components/dead-letters.js";
 import { groupActions } from "../components/group-actions.js";
 import { groupOptions } from "../components/group-options.js";
@@ -7,7 +8,7 @@ import { GroupOverview } from "../components/group-overview.js";
 import { JobList } from "../components/job-list.js";
 import { flatten, optionList } from "../components/options.js";
 import { groupProblems, groupState, problemNotice } from "../components/problems.js";
-import { badge, card, empty, heading, link, linkButton, name, tabs } from "../components/widgets.js";
+import { badge, card, empty, heading, link, name, tabs } from "../components/widgets.js";
 import { h, patch } from "../lib/dom.js";
 import { groupId, groupName } from "../lib/topics.js";
 import { viewUrl } from "../lib/url.js";
@@ -35,18 +36,19 @@ export function groupView(page) {
   const tab = TABS[current].open(page);
   const top = h("div.stack", heading(share, link("All groups", "groups")));
   top.classList.toggle("brief", current !== "overview");
+  const menu = new ActionMenu();
   page.poll(1000, async (get) => {
     /** @type {Api.Group} */
     const group = await get("/group", { share, filter, limit: 1, ...tab.query });
     const problems = groupProblems(group).map((problem) => problemNotice(problem, group));
-    patch(top, groupHeading(group, page), problems, groupTabs(group, current));
+    patch(top, groupHeading(group, page, menu), problems, groupTabs(group, current));
     await tab.update(group, get);
   });
   return [top, tab.element];
 }
 
-/** @param {Api.Group} group @param {Page} page */
-function groupHeading(group, page) {
+/** @param {Api.Group} group @param {Page} page @param {ActionMenu} menu */
+function groupHeading(group, page, menu) {
   const { stream } = group;
   const summary = h(
     "span.tags",
@@ -56,8 +58,7 @@ function groupHeading(group, page) {
     groupState(group),
     stream && link(`Stream ${stream}`, "stream", { stream }),
   );
-  const trace = linkButton("Trace", "traces", { group: groupName(group) });
-  return heading(group.share, summary, trace, groupActions(group, page));
+  return heading(group.share, summary, groupActions(group, page, menu));
 }
 
 /** @param {Api.Group} group @param {string} current */

@@ -4,7 +4,7 @@ import { createGroupButton } from "../components/group-actions.js";
 import { PagedList } from "../components/paged-list.js";
 import { groupLink, groupState, problemNotice } from "../components/problems.js";
 import { table } from "../components/table.js";
-import { bar, empty, heading } from "../components/widgets.js";
+import { bar, breakable, empty, heading } from "../components/widgets.js";
 import { h, patch } from "../lib/dom.js";
 import { NONE, duration, number } from "../lib/format.js";
 import { Rates, sum } from "../lib/rates.js";
@@ -43,7 +43,7 @@ function groupsTable(groups, rates) {
   return table(groups, groupName, {
     Group: groupLink,
     State: groupState,
-    Type: (group) => [group.strategy, h("small", group.durable ? "durable" : "plain")],
+    Type: (group) => [breakable(group.strategy), h("small", group.durable ? "durable" : "plain")],
     Workers: (group) => `${number(group.connected)} of ${number(group.members)}`,
     Backlog: ({ waiting }) => bar(waiting.messages, largest, number(waiting.messages)),
     "Oldest job": ({ scale }) => (scale["oldest-job-seconds"] ? duration(scale["oldest-job-seconds"]) : NONE),

@@ -3,7 +3,7 @@ import { actionButton, change } from "../components/dialogs.js";
 import { input, select } from "../components/forms.js";
 import { preview } from "../components/message.js";
 import { table } from "../components/table.js";
-import { badge, empty, heading, link } from "../components/widgets.js";
+import { badge, breakable, empty, heading, link, name } from "../components/widgets.js";
 import { h, patch } from "../lib/dom.js";
 import { number, plural, timeOfDay, truncate, zone } from "../lib/format.js";
 import { navigate } from "../lib/url.js";
@@ -117,7 +117,8 @@ class Timeline {
       Time: ({ time }) => `${timeOfDay(time)}.${String(time % 1000).padStart(3, "0")} ${zone(time)}`,
       Node: (event) => event.node,
       Message: ({ message }) =>
-        message && h("button.link", { title: "Show only this message", onclick: () => this.#follow(message) }, message),
+        message &&
+        h("button.link", { title: "Show only this message", onclick: () => this.#follow(message) }, name(message)),
       Event: (event) => (event.copy ? badge(event.copy, "warn") : badge(event.type, TONES[event.type])),
       Details: eventDetails,
     });
@@ -128,7 +129,7 @@ class Timeline {
 function eventDetails({ copy, text, topic, client, payload, "payload-base64": binary }) {
   return h(
     "span",
-    h("bdi", truncate(text, 600)),
+    h("bdi", breakable(truncate(text, 600))),
     (payload || binary) && h("div", preview(payload)),
     copy && topic && [" ", link("Explain", "explain", { topic, client })],
   );
