@@ -33,7 +33,7 @@ test("long names are whole or end in an ellipsis, and a worker's unsettled job i
   assert.equal((await worker.boundingBox()).height, (await runner.boundingBox()).height);
   const views = [
     ["group", { share: SHARE }, WORKER],
-    ["group", { share: SHARE, tab: "jobs" }, TOPIC],
+    ["group", { share: SHARE, tab: "jobs" }, "hall-seventeen"],
     ["groups", {}, FILTER],
     ["streams", {}, FILTER],
     ["stream", { stream: SHARE }, TOPIC],

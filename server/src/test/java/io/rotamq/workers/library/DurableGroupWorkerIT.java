@@ -161,6 +161,19 @@ class DurableGroupWorkerIT {
         assertThat(count("timed-out")).isZero();
     }
 
+    /** It waits for 20 s; the test above has extensions within a timeout. */
+    @Test
+    @Tag("full")
+    void reportsOnALongJobInAGroupWithoutATimeout() throws Exception {
+        brokers.declare(stream);
+        try (Worker worker = worker(Adapter.PAHO).start(gate)) {
+            publish("S1");
+            eventually(() -> assertThat(worker.count(WorkerCounter.EXTEND)).isPositive());
+            unblock.countDown();
+            awaitNoLag();
+        }
+    }
+
     @ParameterizedTest
     @EnumSource
     @Tag("full")

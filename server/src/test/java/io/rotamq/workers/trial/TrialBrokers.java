@@ -58,7 +58,7 @@ public final class TrialBrokers extends TestCluster {
         return running().getFirst().broker();
     }
 
-    private String adminUrl() {
+    String adminUrl() {
         return running().getFirst().admin().url();
     }
 
