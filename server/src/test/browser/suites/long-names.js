@@ -34,14 +34,14 @@ test("long names are whole or end in an ellipsis, and a worker's unsettled job i
   const views = [
     ["group", { share: SHARE }, WORKER],
     ["group", { share: SHARE, tab: "jobs" }, "hall-seventeen"],
-    ["groups", {}, FILTER],
+    ["groups", { search: SHARE }, FILTER],
     ["streams", {}, FILTER],
     ["stream", { stream: SHARE }, TOPIC],
     ["clients", { search: "refrigeration" }, WORKER],
     ["client", { id: WORKER }, TOPIC],
     ["subscriptions", { topic: TOPIC }, WORKER],
     ["trace", { id: trace.id }, `${SHARE}/0/0`],
-    ["explain", { topic: TOPIC }, FILTER],
+    ["explain", { topic: TOPIC }, WORKER],
   ];
   for (const [view, query, name] of views) {
     await open(view, query);

@@ -71,7 +71,10 @@ test("creates a durable group; shows its backlog, blocked keys and dead letters;
   await see("This drops 4 unfinished jobs.");
   await dialog.getByRole("button", { name: "Seek" }).click();
   await eventually(() => stat("Backlog"), "0");
+});
 
+test("purges a key, and asks before it drops unfinished jobs", async () => {
+  const dialog = page.getByRole("dialog");
   await open("stream", { stream: "orders" });
   await confirm("Purge a key", { Key: "invalid" }, { submit: "Purge" });
   await see("Purged 2 messages, with 0 unfinished jobs and 1 dead letter.");

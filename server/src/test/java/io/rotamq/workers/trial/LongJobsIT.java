@@ -36,8 +36,10 @@ class LongJobsIT {
             for (ShippedWorker worker : ShippedWorker.values()) {
                 String filter = brokers.declare(worker.name());
                 brokers.broker().v5().publish(worker + "/d1", "job", 1);
-                var assignment = new WorkerProgram.Assignment(brokers.ports(0), filter, url, directory);
-                workers.add(new Child(worker.command(assignment), directory.resolve(worker + ".log")));
+                var assignment =
+                        new WorkerProgram.Assignment(brokers.ports(0), filter, url, directory);
+                workers.add(
+                        new Child(worker.command(assignment), directory.resolve(worker + ".log")));
             }
 
             for (ShippedWorker worker : ShippedWorker.values()) {
@@ -46,7 +48,9 @@ class LongJobsIT {
                                 .pollInterval(Duration.ofSeconds(1))
                                 .until(
                                         () -> member(brokers, worker),
-                                        each -> each.path("longest-running-seconds").asDouble(0) > 63);
+                                        each ->
+                                                each.path("longest-running-seconds").asDouble(0)
+                                                        > 63);
                 assertThat(member.required("silent-seconds").asDouble()).as("%s", worker).isZero();
             }
         } finally {
@@ -57,7 +61,8 @@ class LongJobsIT {
 
     private static JsonNode member(TrialBrokers brokers, ShippedWorker worker) throws IOException {
         String query = "?share=workers&filter=" + worker + "/%23";
-        try (InputStream in = URI.create(brokers.adminUrl() + "/api/v1/group" + query).toURL().openStream()) {
+        try (InputStream in =
+                URI.create(brokers.adminUrl() + "/api/v1/group" + query).toURL().openStream()) {
             return JsonMapper.shared().readTree(in).at("/members/0");
         }
     }
