@@ -22,7 +22,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** A report is due only after a minute. {@code LongJobsTest} has the rule on a simulated clock. */
 @Tag("full")
-class LongJobsIT {
+class LongJobReportsIT {
     @Test
     void everyShippedWorkerReportsOnALongJobInAGroupWithoutATimeout(@TempDir Path directory)
             throws IOException {
