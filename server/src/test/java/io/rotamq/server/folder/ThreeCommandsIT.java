@@ -69,7 +69,7 @@ class ThreeCommandsIT {
         List<Future<?>> starts = new ArrayList<>();
         starts.add(threads.submit(() -> start(file, "n1")));
         try {
-            awaitHealthOfFirst(file, "starting: .*waiting for .*n2");
+            awaitHealthOfFirst(file, "ready", "starting: .*waiting for .*n2");
         } finally {
             starts.add(threads.submit(() -> start(file, "n2")));
             starts.add(threads.submit(() -> start(file, "n3")));
@@ -96,6 +96,7 @@ class ThreeCommandsIT {
                                         .contains(
                                                 "n1 serving, n2 serving, n3 serving",
                                                 "n1 in-sync, n2 in-sync, n3 in-sync"));
+        awaitHealthOfFirst(file, "caught-up", "^(ready|degraded)");
         assertThat(Cli.run(status).status()).isNotZero();
         assertThat(Cli.run("status", "--admin", "127.0.0.1:" + port(0, "admin")).err())
                 .contains("this port needs https", "--admin https://127.0.0.1:");
@@ -130,11 +131,12 @@ class ThreeCommandsIT {
         }
     }
 
-    private void awaitHealthOfFirst(Path file, String pattern) throws IOException {
+    private void awaitHealthOfFirst(Path file, String probe, String pattern) throws IOException {
         SSLContext tls = PemReader.trusting(file.resolveSibling(ClusterFolder.CLIENT_CA));
         HttpRequest ready =
                 HttpRequest.newBuilder(
-                                URI.create("https://127.0.0.1:" + firstAdminPort + "/health/ready"))
+                                URI.create(
+                                        "https://127.0.0.1:" + firstAdminPort + "/health/" + probe))
                         .build();
         try (HttpClient http = HttpClient.newBuilder().sslContext(tls).build()) {
             await().atMost(Duration.ofMinutes(2))
