@@ -8,6 +8,7 @@ import io.rotamq.bench.table.cluster.ClusterStartTable;
 import io.rotamq.bench.table.cluster.ClusterTable;
 import io.rotamq.bench.table.cluster.NodeFailureTable;
 import io.rotamq.bench.table.cluster.ReplicatedSessionsTable;
+import io.rotamq.bench.table.cluster.SubackTable;
 import io.rotamq.bench.table.cluster.SubscriptionsTable;
 import io.rotamq.bench.table.database.DatabaseTable;
 import io.rotamq.bench.table.jobs.FailingJobTables;
@@ -102,6 +103,7 @@ final class Tables implements Iterable<String> {
         add("settlement", new SettlementTable(), USUAL);
         add("runner-cost", new RunnerCostTable(), Plan.of(20, 2));
         add("node-failure", new NodeFailureTable(), USUAL);
+        add("suback", new SubackTable(), USUAL);
         add("subscriptions", new SubscriptionsTable(), USUAL);
         add("partitions", new PartitionsTable(), USUAL);
         add("replicated-sessions", new ReplicatedSessionsTable(), USUAL);

@@ -12,15 +12,13 @@ import io.rotamq.testkit.process.EtcdProcess;
 import io.rotamq.testkit.process.Wait;
 import io.rotamq.tools.bench.load.ProcessUsage;
 import io.rotamq.tools.bench.report.Figure;
-import io.rotamq.tools.bench.report.Latency;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import org.HdrHistogram.Histogram;
 
-/** How fast subscriptions spread through etcd, one at a time and in a burst, and what they cost. */
+/** How fast subscriptions spread through etcd in a burst, and what they cost. */
 public final class SubscriptionsTable implements Table {
     private static final int CLIENTS = 200;
     private static final int FILTERS_PER_PACKET = 50;
@@ -29,20 +27,14 @@ public final class SubscriptionsTable implements Table {
     @Override
     public void measure(Harness harness) throws IOException {
         harness.header("Subscriptions", "Figure", "Value");
-        measure(
-                harness,
-                "Shared",
-                i -> "$share/workers/site/" + i % 1_000 + "/sensors/+",
-                "$share/workers/");
-        measure(harness, "Plain", i -> "site/" + i + "/sensors/+", "");
+        measure(harness, "Shared", i -> "$share/workers/site/" + i % 1_000 + "/sensors/+");
+        measure(harness, "Plain", i -> "site/" + i + "/sensors/+");
     }
 
-    private static void measure(
-            Harness harness, String kind, IntFunction<String> filter, String share)
+    private static void measure(Harness harness, String kind, IntFunction<String> filter)
             throws IOException {
         Cluster cluster = harness.cluster();
         BiConsumer<String, Number> row = (figure, value) -> harness.row(kind, figure, value);
-        oneAtATime(cluster, share, harness.scaled(1_000), row);
         List<Probe> clients =
                 IntStream.range(0, CLIENTS)
                         .mapToObj(
@@ -62,31 +54,6 @@ public final class SubscriptionsTable implements Table {
         cluster.nodes().forEach(Node::kill);
         cluster.etcd().wipe();
         clients.forEach(Probe::close);
-    }
-
-    private static void oneAtATime(
-            Cluster cluster, String share, int count, BiConsumer<String, Number> row)
-            throws IOException {
-        Histogram subAck = Latency.histogram();
-        Histogram firstMessage = Latency.histogram();
-        long known = knownRecords(cluster);
-        try (Probe publisher = Probe.connect(cluster.address(), "publisher", 0);
-                Probe subscriber =
-                        Probe.connect(cluster.nodes().getLast().address(), "subscriber", 0)) {
-            for (int i = 0; i < count; i++) {
-                long start = System.nanoTime();
-                subscriber.subscribe(List.of(share + "t/" + i));
-                long subscribed = System.nanoTime();
-                subscriber.awaitRoute(publisher, "t/" + i);
-                Latency.record(subAck, subscribed - start);
-                Latency.record(firstMessage, System.nanoTime() - subscribed);
-            }
-        }
-        Wait.until("the subscriptions to be removed", () -> knownRecords(cluster) <= known);
-        row.accept("SUBACK p50, ms", Latency.of(subAck).p50());
-        row.accept("SUBACK p99, ms", Latency.of(subAck).p99());
-        row.accept("First remote message p50, ms", Latency.of(firstMessage).p50());
-        row.accept("First remote message p99, ms", Latency.of(firstMessage).p99());
     }
 
     private static void burst(
