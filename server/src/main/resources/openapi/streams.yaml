@@ -263,6 +263,7 @@ components:
           additionalProperties: {type: integer}
         problems: {type: array, items: {$ref: "#/components/schemas/GroupProblem"}}
         declared-in-file: {type: boolean, description: Then it cannot be updated or deleted here.}
+        retiring: {type: boolean, description: "Only if it stores nothing more, and ends once its groups have left it."}
         reserved-for: {type: string, description: The changing group whose later jobs it collects.}
         unavailable-partitions:
           description: Partitions without a reachable leader, which no other field covers.

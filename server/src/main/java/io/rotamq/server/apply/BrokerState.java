@@ -240,10 +240,13 @@ public final class BrokerState {
 
     /** Whether the broker deletes a stream that has lost its last group. */
     boolean endsWithItsGroups(StreamDefinition stream) {
-        return stream.subscriptions().isEmpty()
-                && stream.retention().untilAcknowledged()
-                && !stream.clientSubscriptions()
-                && !isConfigured(stream.name());
+        JsonNode view = view(stream.name());
+        boolean ofChange = view.has("retiring") || view.has("reserved-for");
+        boolean ofJobs =
+                stream.retention().untilAcknowledged()
+                        && !stream.clientSubscriptions()
+                        && !isConfigured(view);
+        return stream.subscriptions().isEmpty() && (ofChange || ofJobs);
     }
 
     public Catalog catalog() {
@@ -285,6 +288,19 @@ public final class BrokerState {
             }
         }
         return texts;
+    }
+
+    /**
+     * The options to state when a group gets this name, because a rule for it has outlived an
+     * earlier group or filter.
+     */
+    Map<String, String> overridingRule(DeclaredGroup wanted) {
+        Map<String, String> left = admission(wanted.group());
+        Map<String, String> options = defaultAdmission();
+        options.putAll(wanted.ofRule());
+        options.keySet().retainAll(left.keySet());
+        options.entrySet().removeAll(left.entrySet());
+        return options;
     }
 
     static Map<String, String> defaultAdmission() {

@@ -9,15 +9,19 @@ import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.stream.conversion.GroupConversion;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Plans a new group.
@@ -57,19 +61,32 @@ record GroupCreation(Plan plan, AdminClient broker, Set<String> named) {
         // With everything stated, a plain group of that name passes none of its options on.
         request.put("stream", stream.name());
         request.put(StreamOption.KEY.key(), StreamOptions.describe(stream.key()));
+        request.putAll(plan.state().overridingRule(wanted));
         request.putAll(wanted.ofRule());
         request.putAll(GroupPlanner.query(wanted.group()));
         // An earlier release would refuse the field, and no plain group has an affinity.
         request.remove(GroupOption.AFFINITY.key(), "hash");
-        if (wanted.start() != null && !isPlain(wanted.group())) {
+        Retention limits = stream.retention();
+        JsonNode plain =
+                wanted.start() != null || limits.limitsSize() ? plainGroup(wanted.group()) : null;
+        if (wanted.start() != null && plain == null) {
             request.put("start", wanted.start());
             shown.put("start", wanted.start());
+        }
+        List<String> details = new ArrayList<>(Change.lines(shown));
+        long excess = plain == null ? 0 : excess(plain.path("waiting"), limits);
+        if (excess > 0) {
+            String jobs = "about " + excess + (excess == 1 ? " job" : " jobs");
+            plan.lose(
+                    "the backlog of group %s is %s over the limits of stream %s"
+                            .formatted(wanted.name(), jobs, stream.name()));
+            details.add("gives up " + jobs);
         }
         plan.add(
                 new Change(
                         "create",
                         "group " + wanted.name(),
-                        Change.lines(shown),
+                        details,
                         List.of(
                                 AdminRequest.post(
                                         CREATE, Map.of("defaults", "recommended"), request)),
@@ -136,15 +153,25 @@ record GroupCreation(Plan plan, AdminClient broker, Set<String> named) {
         return name.replaceAll("[._-]", "");
     }
 
-    /** A plain group goes on where it is. */
-    private boolean isPlain(SubscriptionFilter group) throws AdminClient.Failed {
+    /** The jobs of a backlog that a stream has no room for. */
+    private static long excess(JsonNode backlog, Retention limits) {
+        long jobs = backlog.path("messages").asLong(0);
+        long bytes = backlog.path("bytes").asLong(0);
+        long room = limits.maxMessages() == 0 ? jobs : limits.maxMessages();
+        if (limits.maxBytes() > 0 && bytes > limits.maxBytes()) {
+            room = Math.min(room, (long) ((double) limits.maxBytes() / bytes * jobs));
+        }
+        return jobs - room;
+    }
+
+    /** Null if there is none. A plain group goes on where it is, with its backlog. */
+    private @Nullable JsonNode plainGroup(SubscriptionFilter group) throws AdminClient.Failed {
         try {
-            return !broker.get(BrokerState.GROUP, GroupPlanner.query(group))
-                    .path("members")
-                    .isEmpty();
+            JsonNode view = broker.get(BrokerState.GROUP, GroupPlanner.query(group));
+            return view.path("members").isEmpty() ? null : view;
         } catch (AdminClient.Failed e) {
             if (e.isRefusal()) {
-                return false;
+                return null;
             }
             throw e;
         }

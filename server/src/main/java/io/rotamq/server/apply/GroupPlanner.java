@@ -235,6 +235,7 @@ final class GroupPlanner {
         details.addAll(Change.lines(present, ofGate));
         if (moves) {
             ofGroup.put(DeclaredGroup.TYPE, group.wanted().options().get(DeclaredGroup.TYPE));
+            ofGroup.putAll(plan.state().overridingRule(group.wanted()));
             plan.move(group.group(), group.wanted().group());
         }
         plan.add(
@@ -351,9 +352,16 @@ final class GroupPlanner {
                 && !named.equals(present)
                 && !group.present().formerStreams().contains(named)
                 && streams.contains(named)) {
-            throw declared.error(
-                    "stream: the group reads stream %s, and cannot move to one that exists; remove this line, or give the group another name"
-                            .formatted(present));
+            ConfigurationException problem =
+                    declared.error(
+                            "stream: the group reads stream %s, and cannot move to one that exists; remove this line, or give the group another name"
+                                    .formatted(present));
+            // The line may be older than the change that has given this name to another group's
+            // stream.
+            if (!isFree(named) || !isMadeByChange(named)) {
+                throw problem;
+            }
+            plan.warn(String.valueOf(problem.getMessage()));
         }
         if (moves && !own && named != null && (named.equals(present) || plan.isDeclared(named))) {
             throw declared.error(
@@ -367,6 +375,11 @@ final class GroupPlanner {
                     "this broker cannot change the filter, key or partitions of a group; upgrade"
                             + " it, or give the group another name");
         }
+    }
+
+    private boolean isMadeByChange(String stream) {
+        return plan.state().groups().stream()
+                .anyMatch(each -> each.stream().equals(stream) && !each.formerStreams().isEmpty());
     }
 
     private void tryOut(Existing group, Map<String, @Nullable Object> ofGate, boolean moves)

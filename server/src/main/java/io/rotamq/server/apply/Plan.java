@@ -38,7 +38,7 @@ final class Plan {
     /** The changes that lower a limit of a stream which is not empty. */
     private final List<Change> lowering = new ArrayList<>();
 
-    /** By their present names, the names of the groups that get a new stream. */
+    /** By their present names, the names of the groups that get a new filter. */
     private final Map<SubscriptionFilter, SubscriptionFilter> moves = new HashMap<>();
 
     private final Set<SubscriptionFilter> pruned = new HashSet<>();
@@ -246,7 +246,9 @@ final class Plan {
     }
 
     void move(SubscriptionFilter present, SubscriptionFilter next) {
-        moves.put(present, next);
+        if (!next.equals(present)) {
+            moves.put(present, next);
+        }
     }
 
     void prune(SubscriptionFilter group) {

@@ -127,7 +127,7 @@ public record GroupChanges(GroupDirectory groups) {
                     copyAdmission(name, new GroupName(name.share(), each.filter().toString()));
                 }
             }
-            if (redefinition.isChange()) {
+            if (redefinition.isChange() || rule != null) {
                 copyAdmission(name, redefinition.name());
             }
             warnings.addAll(redefinition.begin());

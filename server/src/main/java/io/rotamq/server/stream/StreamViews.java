@@ -24,6 +24,9 @@ public final class StreamViews {
 
     public static Map<String, Object> of(StreamStatus stream) {
         Map<String, Object> view = StreamOptions.describe(stream.definition());
+        if (stream.definition().isRetiring()) {
+            view.put("retiring", true);
+        }
         view.put("messages", stream.messages());
         view.put("bytes", stream.bytes());
         view.put("offsets", stream.partitions().stream().map(StreamViews::offsets).toList());

@@ -114,6 +114,49 @@ class ApplyTwiceIT extends ApplyingBroker {
     }
 
     @Test
+    void maxMembersFollowsTheFileThroughChangesOfTheFilterAndADeletion() throws IOException {
+        String file = "groups: [{name: pool, filter: %s}]";
+        twice(file.formatted("v1/#"), "");
+        publish("v1", 1);
+        twice(file.formatted("v2/#"), "");
+
+        twice(file.formatted("v2/#, max-members: 3"), "");
+        finishEarlierJobs("pool", "pool-2");
+        assertThat(output("export")).contains("max-members: 3");
+
+        twice("groups: []", " --prune");
+        twice(file.formatted("v2/#"), "");
+        twice(file.formatted("v1/#"), "");
+        assertThat(output("export")).doesNotContain("max-members");
+    }
+
+    @Test
+    void aChangeMayGiveItsStreamANameThatAnotherEntryHas() throws IOException {
+        String file =
+                "groups: [{name: a, filter: a, partitions: %d}, {name: b, filter: b, stream: a-2}]";
+        output("groups create b b");
+        twice(file.formatted(1), "");
+
+        twice(file.formatted(2), "");
+
+        assertThat(rotamq(apply(file.formatted(2))).err())
+                .contains("warning", "the group reads stream b");
+    }
+
+    @Test
+    void aLimitedStreamOfLaterJobsIsNotPrunedOnItsOwn() throws IOException {
+        output("groups create pool jobs/#");
+        output("streams update pool --max-messages 9 --until-acknowledged=false");
+        publish("jobs", 1);
+        output("groups set pool --partitions 2");
+
+        twice("groups: [{name: pool, filter: jobs/#, partitions: 3}]\nstreams: []", " --prune");
+        twice("groups: []\nstreams: []", " --prune --discard");
+
+        assertThat(api.get("/streams").path("streams")).isEmpty();
+    }
+
+    @Test
     void groupsOfOneNameAreExportedAndKnownByTheirFilters() throws IOException {
         output("groups create pool eu/#");
         output("groups create pool us/#");

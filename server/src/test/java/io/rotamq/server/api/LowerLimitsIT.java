@@ -118,6 +118,20 @@ class LowerLimitsIT extends ApplyingBroker {
     }
 
     @Test
+    void applyRefusesToMoveAPlainGroupIntoAStreamThatIsTooSmallForItsBacklog() throws IOException {
+        api.worker("w", "$share/pool/jobs/#").leave();
+        publish("jobs", 7);
+        api.awaitValue("/group?share=pool", "/waiting/messages", 7);
+
+        assertThat(rotamq(apply(FILE.formatted(1, "max-messages: 4"))).err())
+                .contains(
+                        "the backlog of group pool is about 3 jobs over the limits of stream jobs");
+
+        output(apply(FILE.formatted(1, "max-messages: 7")));
+        api.awaitValue("/streams/jobs", "/messages", 7);
+    }
+
+    @Test
     void streamsUpdateWarnsWithTheCountAndItsDryRunChangesNothing() {
         output("groups create pool jobs/#");
         publish("jobs", 12);

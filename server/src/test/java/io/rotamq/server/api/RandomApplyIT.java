@@ -8,7 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Applies random files, many of which are wrong. The dry run must end as the real one does, a
@@ -17,23 +18,22 @@ import org.junit.jupiter.api.Test;
 // ApplyTwiceIT and ApplyDryRunIT stay in the short run.
 @Tag("full")
 class RandomApplyIT extends ApplyingBroker {
-    private static final long SEED = Long.getLong("seed", 1);
-    private static final int STEPS = Integer.getInteger("steps", 60);
+    private static final int STEPS = 50;
     private static final List<String> NAMES = List.of("line", "line-2", "line-dead");
 
-    private final Random random = new Random(SEED);
+    private final Random random = new Random();
 
-    @Test
-    void theDryRunEndsLikeTheRealOneAndTheSecondRunChangesNothing() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void theDryRunEndsLikeTheRealOneAndTheSecondRunChangesNothing(int seed) throws IOException {
+        random.setSeed(seed);
         try (ApiBroker empty =
                 new ApiBroker("storage.enabled=true", "node.data=" + directory.resolve("empty"))) {
             for (int i = 0; i < STEPS; i++) {
                 String exported = step(output("export"));
                 Cli elsewhere =
                         Cli.run((apply(exported) + " --dry-run --admin " + empty.url()).split(" "));
-                assertThat(elsewhere.status())
-                        .as("seed %d%n%s%s", SEED, exported, elsewhere.err())
-                        .isZero();
+                assertThat(elsewhere.status()).as("%s%s", exported, elsewhere.err()).isZero();
             }
         }
     }
@@ -47,9 +47,7 @@ class RandomApplyIT extends ApplyingBroker {
         String command = apply(text) + pick("", " --prune --discard", " --prune --discard");
         Cli trial = rotamq(command + " --dry-run");
         Cli real = rotamq(command);
-        String story =
-                "seed %d%n%s%n%s%n%s%n%s%s"
-                        .formatted(SEED, before, command, text, real.out(), real.err());
+        String story = "%s%n%s%n%s%n%s%s".formatted(before, command, text, real.out(), real.err());
 
         assertThat(real.status()).as(story).isEqualTo(trial.status());
         String after = output("export");
