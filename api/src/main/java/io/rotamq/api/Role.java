@@ -2,13 +2,15 @@ package io.rotamq.api;
 
 import java.util.Locale;
 
-/** What a token may do. Each role includes the ones before it. */
+/** What a token may do. An admin may do what the other roles may. */
 public enum Role {
     VIEWER,
-    ADMIN;
+    ADMIN,
+    /** Publishes to the token's topics, and reads nothing. */
+    PUBLISHER;
 
     public boolean includes(Role other) {
-        return compareTo(other) >= 0;
+        return this == other || this == ADMIN;
     }
 
     public String label() {

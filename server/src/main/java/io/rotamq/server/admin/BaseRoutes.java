@@ -3,6 +3,7 @@ package io.rotamq.server.admin;
 import io.helidon.webserver.http.Handler;
 import io.rotamq.api.ApiModule;
 import io.rotamq.api.MetricsSource;
+import io.rotamq.api.Role;
 import io.rotamq.api.Route;
 import io.rotamq.server.api.publish.HttpPublishHandler;
 import io.rotamq.server.api.resource.BackupHandler;
@@ -30,13 +31,13 @@ record BaseRoutes(Supplier<Phase> phase, List<MetricsSource> sources, AdminServe
         routes.add(open("/metrics", new MetricsHandler(sources)));
         routes.add(open("/cluster", new ClusterHandler(services.membership())));
 
-        for (Route route :
-                List.of(
-                        Route.post("/backup", new BackupHandler(services.durability())),
-                        Route.post(
-                                "/publish", new HttpPublishHandler(services.publisher(), phase)))) {
+        Route backup = Route.post("/backup", new BackupHandler(services.durability()));
+        Route publish = Route.post("/publish", new HttpPublishHandler(services.publisher(), phase));
+        for (Route route : List.of(backup, publish.requiring(Role.PUBLISHER))) {
             routes.add(route.exposedTo(Route.Exposure.SAME_SITE));
-            routes.add(Route.of(route.method(), Route.API + route.path(), route.handler()));
+            routes.add(
+                    Route.of(route.method(), Route.API + route.path(), route.handler())
+                            .requiring(route.role()));
         }
         ArchiveHandler archives = new ArchiveHandler(services.durability());
         routes.add(Route.post(Route.API + "/backup/archive", archives));

@@ -14,6 +14,7 @@ import io.rotamq.api.ApiModule;
 import io.rotamq.api.ApiRequest;
 import io.rotamq.api.Content;
 import io.rotamq.api.Responses;
+import io.rotamq.api.Role;
 import io.rotamq.api.Route;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.formats.text.Tokens;
@@ -171,8 +172,10 @@ final class Router implements Handler {
     }
 
     private static void audit(Route route, ApiRequest request, ServerRequest http, int status) {
-        // Applications publish here at high rates, and without a token there is no one to name.
-        boolean traffic = route.path().equals("/publish") && !request.caller().hasToken();
+        // Applications publish at high rates, with a token of their own or without any.
+        boolean traffic =
+                request.caller().role() == Role.PUBLISHER
+                        || (route.path().equals("/publish") && !request.caller().hasToken());
         if (route.method().equals("GET") || traffic) {
             return;
         }

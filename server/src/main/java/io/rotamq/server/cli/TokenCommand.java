@@ -9,7 +9,9 @@ import io.rotamq.server.api.access.TokensFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -52,12 +54,21 @@ final class TokenCommand extends RemoteCommand {
             @Option(
                             names = "--role",
                             paramLabel = "ROLE",
-                            description = "viewer (default) or admin.",
+                            description = "viewer (default), publisher or admin.",
                             defaultValue = "VIEWER")
-                    Role role) {
+                    Role role,
+            @Option(
+                            names = "--topic",
+                            paramLabel = "FILTER",
+                            description =
+                                    "Where a publisher may publish, also delayed; repeatable.")
+                    @Nullable List<String> topics) {
         boolean first = !Files.exists(file.path);
         try {
-            context.out().println(TokensFile.create(file.path, name, role));
+            context.out()
+                    .println(
+                            TokensFile.create(
+                                    file.path, name, role, topics == null ? List.of() : topics));
         } catch (IOException e) {
             return refuse(e);
         }
@@ -68,7 +79,7 @@ final class TokenCommand extends RemoteCommand {
         return ExitStatus.OK;
     }
 
-    @Command(name = "list", description = "Lists names and roles.")
+    @Command(name = "list", description = "Lists names, roles and topics.")
     int list(
             @Mixin FileOption file,
             @Option(names = "--json", description = JsonOptions.JSON) boolean json) {
@@ -76,12 +87,17 @@ final class TokenCommand extends RemoteCommand {
         ArrayNode items = answer.putArray("items");
         try {
             for (var token : TokensFile.read(file.path).values()) {
-                items.addObject().put("name", token.name()).put("role", token.role().label());
+                ArrayNode topics =
+                        items.addObject()
+                                .put("name", token.name())
+                                .put("role", token.role().label())
+                                .putArray("topics");
+                token.topics().forEach(filter -> topics.add(filter.toString()));
             }
         } catch (IOException e) {
             return refuse(e);
         }
-        print(answer, json, items("name", "role"));
+        print(answer, json, items("name", "role", "topics"));
         return ExitStatus.OK;
     }
 

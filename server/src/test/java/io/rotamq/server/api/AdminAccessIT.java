@@ -59,6 +59,7 @@ class AdminAccessIT {
         Path file = directory.resolve("tokens");
         String viewer = TokensFile.create(file, "wall", Role.VIEWER);
         String admin = TokensFile.create(file, "ops", Role.ADMIN);
+        String publisher = TokensFile.create(file, "shop", Role.PUBLISHER, List.of("#"));
         try (ApiBroker api = new ApiBroker("admin.tokens-file=" + file)) {
             assertThat(api.broker.adminRoutes())
                     .hasSizeGreaterThan(40)
@@ -80,6 +81,11 @@ class AdminAccessIT {
                                                         ? List.of(403)
                                                         : List.of(200, 400, 404, 409, 503));
                                 assertThat(status(api, route, admin)).isIn(200, 400, 404, 409, 503);
+                                assertThat(status(api, route, publisher) == 403)
+                                        .isEqualTo(
+                                                !open
+                                                        && !route.path()
+                                                                .matches("(/api/v1)?/publish"));
                             });
             assertThat(api.send("HEAD", "/metrics", "").headers().firstValue("WWW-Authenticate"))
                     .hasValue("Bearer realm=\"rotamq\"");
@@ -214,6 +220,7 @@ class AdminAccessIT {
     void eachChangeIsLoggedOnOneLineWithoutSecrets() throws IOException {
         Path file = directory.resolve("tokens");
         String bearer = "Bearer " + TokensFile.create(file, "ops", Role.ADMIN);
+        String shop = "Bearer " + TokensFile.create(file, "shop", Role.PUBLISHER, List.of("#"));
         List<String> lines = new CopyOnWriteArrayList<>();
         AppenderBase<ILoggingEvent> appender =
                 new AppenderBase<>() {
@@ -228,6 +235,15 @@ class AdminAccessIT {
         logger.addAppender(appender);
         try (ApiBroker api = new ApiBroker("admin.tokens-file=" + file)) {
             api.send("GET", "/api/v1/clients?search=audited", "", "Authorization", bearer);
+            assertThat(
+                            api.send(
+                                            "POST",
+                                            "/api/v1/publish",
+                                            "{'topic':'audited'}",
+                                            "Authorization",
+                                            shop)
+                                    .statusCode())
+                    .isEqualTo(200);
             api.send(
                     "POST",
                     "/publish",

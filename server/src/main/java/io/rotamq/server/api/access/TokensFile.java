@@ -8,7 +8,9 @@ import io.rotamq.formats.text.FileErrors;
 import io.rotamq.formats.text.TextFile;
 import io.rotamq.formats.text.Tokens;
 import io.rotamq.server.security.SecretFile;
+import io.rotamq.mqtt.topic.TopicFilter;
 import java.io.IOException;
+import java.net.URLDecoder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,12 +32,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The admin tokens, one {@code name:role:sha256} per line. A token has 256 random bits, so a fast
- * hash suffices. Exceptions have messages for the operator.
+ * The admin tokens, one {@code name:role:sha256} per line. A publisher's line goes on with {@code
+ * :filter} for each of its topics. A token has 256 random bits, so a fast hash suffices. Exceptions
+ * have messages for the operator.
  */
 public final class TokensFile {
     private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}_.@-]{1,64}");
     private static final String NAME_RULE = "a name has 1 to 64 letters, digits or _.@-";
+
+    /** The wildcard of a filter follows a slash or a colon, which no comment does. */
+    private static final Pattern COMMENT = Pattern.compile("(?<![/:])#");
+
+    /** Percent-encoded in a filter: what would end its field or line, or be stripped. */
+    private static final Pattern RESERVED = Pattern.compile("[%:\\p{Z}\\p{Cc}\\p{Cf}]");
+
     private static final int MAX_MEBIBYTES = 1;
 
     private TokensFile() {}
@@ -62,7 +72,7 @@ public final class TokensFile {
 
     /** Messages never quote the line: it may hold a token pasted by mistake. */
     private static Caller parse(List<String> fields, String where) throws IOException {
-        if (fields.size() != 3 || !fields.get(2).matches("\\p{XDigit}{64}")) {
+        if (fields.size() < 3 || !fields.get(2).matches("\\p{XDigit}{64}")) {
             throw new IOException(
                     where + "expected name:role:sha256, as rotamq token create writes it");
         }
@@ -74,15 +84,71 @@ public final class TokensFile {
                         .filter(each -> each.name().equalsIgnoreCase(fields.get(1)))
                         .findFirst()
                         .orElseThrow(
-                                () -> new IOException(where + "the role must be viewer or admin"));
-        return new Caller(fields.get(0), role);
+                                () ->
+                                        new IOException(
+                                                where
+                                                        + "the role must be viewer, publisher or"
+                                                        + " admin"));
+        List<String> filters = new ArrayList<>();
+        for (String field : fields.subList(3, fields.size())) {
+            try {
+                filters.add(URLDecoder.decode(field.replace("+", "%2B"), UTF_8));
+            } catch (IllegalArgumentException e) {
+                throw new IOException(where + "a % in a topic must be written as %25", e);
+            }
+        }
+        return new Caller(fields.get(0), role, topics(role, filters, where));
+    }
+
+    private static List<TopicFilter> topics(Role role, List<String> filters, String where)
+            throws IOException {
+        if (filters.isEmpty() == (role == Role.PUBLISHER)) {
+            throw new IOException(
+                    where
+                            + (filters.isEmpty()
+                                    ? "a publisher's token needs a topic, as in --topic 'orders/#'"
+                                    : "only a publisher's token has topics"));
+        }
+        List<TopicFilter> topics = new ArrayList<>();
+        for (String text : filters) {
+            TopicFilter filter = TopicFilter.parse(text);
+            if (filter == null
+                    || Set.of("$share", "$delayed").contains(filter.levels().getFirst())) {
+                throw new IOException(
+                        where
+                                + "topic "
+                                + (topics.size() + 1)
+                                + " must be a filter such as orders/#, without $share or $delayed");
+            }
+            topics.add(filter);
+        }
+        return topics;
+    }
+
+    private static String field(TopicFilter filter) {
+        return ":"
+                + RESERVED.matcher(filter.toString())
+                        .replaceAll(
+                                each ->
+                                        HexFormat.of()
+                                                .withPrefix("%")
+                                                .formatHex(each.group().getBytes(UTF_8)));
+    }
+
+    public static String create(Path file, String name, Role role) throws IOException {
+        return create(file, name, role, List.of());
     }
 
     /** Adds a token, creating the file if needed, and returns it. Only its hash is stored. */
-    public static String create(Path file, String name, Role role) throws IOException {
+    public static String create(Path file, String name, Role role, List<String> filters)
+            throws IOException {
         if (!NAME.matcher(name).matches()) {
             throw new IOException("\"" + Tokens.abbreviate(name) + "\": " + NAME_RULE);
         }
+        String topics =
+                topics(role, filters, "").stream()
+                        .map(TokensFile::field)
+                        .collect(Collectors.joining());
         byte[] random = new byte[32];
         new SecureRandom().nextBytes(random);
         String token = "rmq_" + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
@@ -97,7 +163,7 @@ public final class TokensFile {
                                 + " exists; revoke it or use another name");
             }
             List<String> lines = new ArrayList<>(exists ? lines(file) : List.of());
-            lines.add(name + ":" + role.label() + ":" + hash(token));
+            lines.add(name + ":" + role.label() + ":" + hash(token) + topics);
             write(file, lines);
         }
         return token;
@@ -141,7 +207,7 @@ public final class TokensFile {
     }
 
     private static List<String> fields(String line) {
-        return Stream.of(line.split("#", 2)[0].split(":", -1)).map(Tokens::strip).toList();
+        return Stream.of(COMMENT.split(line, 2)[0].split(":", -1)).map(Tokens::strip).toList();
     }
 
     private static List<String> lines(Path file) throws IOException {

@@ -3,9 +3,12 @@ package io.rotamq.server.api.publish;
 import io.helidon.http.Status;
 import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiRequest;
+import io.rotamq.api.Caller;
 import io.rotamq.api.Route;
 import io.rotamq.core.Submissions;
+import io.rotamq.core.stream.delay.DelayedTopic;
 import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.status.Phase;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -16,6 +19,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * {@code POST /publish}: publishes one message, and answers when a client would have got its
@@ -79,6 +83,7 @@ public final class HttpPublishHandler implements Route.Handler {
         try {
             Publish publish = PublishRequest.read(request.body(maxBodySize), publisher.limits());
             request.auditAs((publish.retain() ? "retained, topic " : "topic ") + publish.topic());
+            authorize(request.caller(), publish.topic());
             PendingPublish pending = new PendingPublish();
             if (phase.get() == Phase.READY) {
                 publisher.submit(publish, pending);
@@ -88,6 +93,20 @@ public final class HttpPublishHandler implements Route.Handler {
             return pending.await();
         } catch (PublishRequest.TooLarge e) {
             throw new ApiException(413, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** A delayed message needs the right to the topic at which it is released. */
+    private static void authorize(Caller caller, TopicName topic) throws ApiException {
+        DelayedTopic delayed = DelayedTopic.parse(topic);
+        if (!caller.mayPublishTo(delayed == null ? topic : delayed.target())) {
+            throw ApiException.forbidden(
+                    "topic: the token %s may publish only to %s"
+                            .formatted(
+                                    caller.name(),
+                                    caller.topics().stream()
+                                            .map(Object::toString)
+                                            .collect(Collectors.joining(", "))));
         }
     }
 
