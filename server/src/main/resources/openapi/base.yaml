@@ -25,10 +25,20 @@ paths:
           properties: {$ref: "#/components/schemas/PublishProperties"}
       x-answer:
         type: object
-        required: [accepted, matched]
+        required: [accepted, matched, jobs]
         properties:
           accepted: {type: boolean}
           matched: {type: boolean}
+          jobs:
+            type: array
+            description: One for each durable group that reads the message.
+            items:
+              type: object
+              required: [group, id, duplicate]
+              properties:
+                group: {type: string}
+                id: {type: [string, "null"], description: "Null for a duplicate, and if the id is not known yet."}
+                duplicate: {type: boolean, description: The stream's deduplicate has dropped the message.}
   /api/v1/backup:
     post:
       operationId: backup

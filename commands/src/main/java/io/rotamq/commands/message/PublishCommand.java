@@ -96,6 +96,17 @@ public final class PublishCommand extends JsonApiCommand {
                 answer.path("matched").asBoolean(false)
                         ? "Published"
                         : "Published; no subscription matched");
+        answer.path("jobs").forEach(job -> printLine(describe(job)));
+    }
+
+    private static String describe(JsonNode job) {
+        String group = job.path("group").asString("");
+        if (job.path("duplicate").asBoolean(false)) {
+            return "No job in " + group + ": the message is a duplicate";
+        }
+        return job.path("id").isString()
+                ? "Job " + job.path("id").asString() + " in " + group
+                : "A job in " + group + ", whose id is not known yet";
     }
 
     private byte[] read(Path source) throws AdminClient.Failed {

@@ -76,11 +76,17 @@ public final class PublishPipeline {
      * commit, if it has one.
      */
     public PublishResult publish(Publish publish, Publisher publisher) {
+        return publish(publish, publisher, null);
+    }
+
+    PublishResult publish(Publish publish, Publisher publisher, @Nullable AppendWatcher watcher) {
         if (DelayedTopic.isDelayed(publish.topic())) {
             return delay(publish, publisher, isMatched(publish.topic()), null);
         }
         // Match first: admission depends on who would have to queue the message.
-        return publish(matches.match(publish.topic()), publish, publisher, Source.BROKER, null);
+        Stream[] captures = streams.matchAll(publish.topic());
+        Routes.Match live = liveRoutes(matches.match(publish.topic()), captures);
+        return publish(live, captures, watcher, publish, publisher, Source.BROKER, null);
     }
 
     /**
@@ -222,7 +228,7 @@ public final class PublishPipeline {
     private PublishResult publish(
             Routes.Match match,
             Stream[] captures,
-            @Nullable StoredCopies copies,
+            @Nullable AppendWatcher watcher,
             Publish publish,
             Publisher publisher,
             Source source,
@@ -257,7 +263,7 @@ public final class PublishPipeline {
                 session != null && captured && commit != null && streams.keepsReceipts()
                         ? commit.number(session.numbers(loop), publish)
                         : null;
-        append(message, match, captures, copies, commit, attempt);
+        append(message, match, captures, watcher, commit, attempt);
 
         // Deliver: one copy per shard and node with plain subscribers, and one per group.
         if (match.isEmpty() && !captured) {
@@ -296,11 +302,11 @@ public final class PublishPipeline {
             Message message,
             Routes.Match live,
             Stream[] captures,
-            @Nullable StoredCopies copies,
+            @Nullable AppendWatcher watcher,
             @Nullable PendingCommit commit,
             @Nullable PublishAttempt attempt) {
         for (Stream stream : captures) {
-            if (copies == null || copies.isMissingIn(stream)) {
+            if (watcher == null || watcher.isMissingIn(stream)) {
                 AppendListener then =
                         commit == null ? null : commit.awaitAppend(Refused.STREAM_FULL);
                 stream.append(
@@ -308,7 +314,7 @@ public final class PublishPipeline {
                         live,
                         attempt,
                         loop.index(),
-                        copies == null || then == null ? then : copies.watch(stream, then));
+                        watcher == null ? then : watcher.watch(stream, message, live, then));
             }
         }
     }

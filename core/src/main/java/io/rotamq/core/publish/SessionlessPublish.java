@@ -1,5 +1,6 @@
 package io.rotamq.core.publish;
 
+import java.util.List;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.Meter;
@@ -26,6 +27,7 @@ public final class SessionlessPublish implements ThrottledPublishers.Throttled {
     private final Meter meter;
     private final Callback callback;
     private final AckQueue acks = new AckQueue((_, failure) -> answer(failure));
+    private final PublishedJobs jobs = new PublishedJobs();
     private boolean matched;
     private @Nullable TopicName topic;
     private LogSubject subject = LogSubject.NODE;
@@ -45,6 +47,12 @@ public final class SessionlessPublish implements ThrottledPublishers.Throttled {
     public interface Callback {
         /** An MQTT client would have its acknowledgement now. */
         void accepted(boolean matched);
+
+        /** The same, for a caller that wants to know the message's jobs. */
+        @Internal
+        default void accepted(boolean matched, List<PublishedJob> jobs) {
+            accepted(matched);
+        }
 
         /** A permanent refusal. */
         void forbidden(String reason);
@@ -73,7 +81,7 @@ public final class SessionlessPublish implements ThrottledPublishers.Throttled {
         }
         meter.count(Counter.SUBMITTED);
         meter.add(Counter.BYTES_RECEIVED, publish.payload().length);
-        switch (pipeline.publish(publish, publisher)) {
+        switch (pipeline.publish(publish, publisher, jobs)) {
             case Accepted accepted -> await(accepted, publish.qos());
             case Refused refused -> refuse(refused);
         }
@@ -87,7 +95,7 @@ public final class SessionlessPublish implements ThrottledPublishers.Throttled {
             commit.submit();
         }
         if (qos == 0) {
-            callback.accepted(matched);
+            callback.accepted(matched, jobs.list());
             return;
         }
         if (accepted.remoteAcks() != null) {
@@ -109,7 +117,7 @@ public final class SessionlessPublish implements ThrottledPublishers.Throttled {
         if (failure != null) {
             refuse(failure);
         } else {
-            callback.accepted(matched);
+            callback.accepted(matched, jobs.list());
         }
     }
 

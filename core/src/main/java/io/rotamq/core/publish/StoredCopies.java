@@ -1,5 +1,8 @@
 package io.rotamq.core.publish;
 
+import org.jspecify.annotations.Nullable;
+import io.rotamq.core.route.Routes;
+import io.rotamq.core.strategy.Message;
 import io.rotamq.core.stream.Stream;
 import io.rotamq.core.stream.log.AppendListener;
 import java.util.HashSet;
@@ -9,18 +12,24 @@ import java.util.Set;
  * The streams that have a message which the broker itself repeats, so that one stream's refusals do
  * not fill the others with copies. Owned by the publishing shard.
  */
-final class StoredCopies {
+final class StoredCopies implements AppendWatcher {
     private final Set<Long> streams = new HashSet<>();
 
     boolean isEmpty() {
         return streams.isEmpty();
     }
 
-    boolean isMissingIn(Stream stream) {
+    @Override
+    public boolean isMissingIn(Stream stream) {
         return !streams.contains(stream.id());
     }
 
-    AppendListener watch(Stream stream, AppendListener then) {
+    @Override
+    public @Nullable AppendListener watch(
+            Stream stream, Message message, Routes.Match live, @Nullable AppendListener then) {
+        if (then == null) {
+            return null;
+        }
         return new AppendListener() {
             @Override
             public void appended(boolean stored) {

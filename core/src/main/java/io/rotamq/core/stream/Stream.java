@@ -1,5 +1,9 @@
 package io.rotamq.core.stream;
 
+import io.rotamq.core.stream.model.Placement;
+import java.util.function.Consumer;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Group;
@@ -210,15 +214,46 @@ public final class Stream implements TargetStream {
             @Nullable PublishAttempt attempt,
             int from,
             @Nullable AppendListener listener) {
-        long target = -leaving;
+        append(message, message.publish(), -skipping(live), attempt, from, listener);
+    }
+
+    /** The subscription that gets a message with these routes in another way; 0 if none does. */
+    private long skipping(Routes.Match live) {
+        long skipping = leaving;
         for (Group group : live.groups()) {
             BacklogSink sink = group.sink();
             // An import begins before the definition has its subscription, so ask the sink.
             if (sink != null && sink.stream() == id()) {
-                target = -sink.subscription();
+                skipping = sink.subscription();
             }
         }
-        append(message, message.publish(), target, attempt, from, listener);
+        return skipping;
+    }
+
+    /** The durable groups for which a message that is appended now is a job. */
+    @Internal
+    public List<SubscriptionFilter> groupsReading(TopicName topic, Routes.Match live) {
+        StreamDefinition now = (base == null ? this : base).definition;
+        long skipping = skipping(live);
+        List<SubscriptionDefinition> readers = new ArrayList<>(now.subscriptions());
+        readers.removeIf(
+                each ->
+                        each.id() == skipping
+                                || (each.change() != null && each.change().isSealed()));
+        SubscriptionDefinition coming = streams.catalog().reservedStreams().get(now.name());
+        if (coming != null) {
+            readers.add(coming.changed());
+        }
+        return readers.stream()
+                .filter(each -> each.filter().matches(topic))
+                .map(SubscriptionDefinition::group)
+                .distinct()
+                .toList();
+    }
+
+    @Internal
+    public int partitionOf(Message message) {
+        return partitionOf(keys.keyOf(message), partitions.size());
     }
 
     @Internal
@@ -325,6 +360,11 @@ public final class Stream implements TargetStream {
         @Override
         public void refused() {
             loop.execute(listener::refused);
+        }
+
+        @Override
+        public @Nullable Consumer<Placement> onPlaced() {
+            return listener.onPlaced();
         }
     }
 

@@ -55,7 +55,8 @@ class PublishOverHttpTest {
     private void accepted(String json, boolean matched) {
         Admin.Answer answer = admin.publish(json);
         assertThat(answer.status()).as(answer.text()).isEqualTo(200);
-        assertThat(answer.text()).isEqualTo("{\"accepted\":true,\"matched\":" + matched + "}");
+        assertThat(answer.text())
+                .isEqualTo("{\"accepted\":true,\"matched\":" + matched + ",\"jobs\":[]}");
     }
 
     @Test

@@ -162,7 +162,8 @@ final class AppendForwarder implements PartitionWriter {
                                 producer.incarnation(),
                                 batch.sequence,
                                 batch.records,
-                                previous));
+                                previous,
+                                batch.listeners.wantingPlacement()));
             }
             previous = batch.sequence;
         }
@@ -175,6 +176,11 @@ final class AppendForwarder implements PartitionWriter {
         if (reply.result() == AppendResult.STORED) {
             while (awaits(reply)) {
                 PendingBatch batch = finish();
+                if (batch.sequence == reply.sequence()) {
+                    reply.placed()
+                            .forEach(
+                                    each -> batch.listeners.placed(each.index(), each.placement()));
+                }
                 batch.listeners.stored(refusedOf(batch, reply));
             }
             if (from.equals(sentTo)) {

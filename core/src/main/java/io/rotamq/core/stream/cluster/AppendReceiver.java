@@ -1,5 +1,7 @@
 package io.rotamq.core.stream.cluster;
 
+import io.rotamq.core.stream.peer.PeerMessage.Placed;
+import java.util.ArrayList;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
@@ -34,7 +36,7 @@ final class AppendReceiver {
 
     private int uncommitted;
 
-    private record Received(Append batch, Consumer<Appended> reply) {}
+    private record Received(Append batch, Consumer<Appended> reply, List<Placed> placed) {}
 
     AppendReceiver(Partition partition, String node) {
         this.partition = partition;
@@ -43,7 +45,7 @@ final class AppendReceiver {
 
     void receive(Append batch, Consumer<Appended> reply) {
         uncommitted += batch.records().size();
-        waiting.add(new Received(batch, reply));
+        waiting.add(new Received(batch, reply, new ArrayList<>(0)));
         drain();
     }
 
@@ -81,6 +83,13 @@ final class AppendReceiver {
     private void append(Received received, Log.Cursor cursor) {
         latest = cursor;
         pending++;
+        for (int index : received.batch().wanted()) {
+            partition
+                    .placements()
+                    .await(
+                            received.batch().records().get(index),
+                            placement -> received.placed().add(new Placed(index, placement)));
+        }
         partition.append(
                 received.batch().records(),
                 cursorName,
@@ -128,6 +137,7 @@ final class AppendReceiver {
     private void reply(Received received, AppendResult result, Log.Cursor saved) {
         Append batch = received.batch();
         uncommitted -= batch.records().size();
+        batch.wanted().forEach(index -> partition.placements().forget(batch.records().get(index)));
         received.reply()
                 .accept(
                         new Appended(
@@ -137,6 +147,7 @@ final class AppendReceiver {
                                 partition.filterFor(batch.records()) == null,
                                 saved.acknowledged().length == 0
                                         ? List.of()
-                                        : Arrays.stream(saved.acknowledged()).boxed().toList()));
+                                        : Arrays.stream(saved.acknowledged()).boxed().toList(),
+                                received.placed()));
     }
 }

@@ -148,6 +148,7 @@ final class PartitionLeaders {
                             batch.sequence(),
                             AppendResult.RETRY,
                             true,
+                            List.of(),
                             List.of()));
         } else {
             receiver.receive(batch, result -> peers.send(from, result));

@@ -148,6 +148,7 @@ final class GateAdmission {
         if (entry.repeatsEarlierJob
                 || state.ids.isRepeat(record, id, batch.now - options.window())) {
             batch.count(GateFigure.REPEATS, 1);
+            batch.duplicates.add(record.encoded());
             context.trace(batch, record, "repeat", () -> "key " + record.key() + " has had its id");
             return Outcome.SET_ASIDE;
         }

@@ -21,6 +21,9 @@ final class GateBatch {
     /** The indexes of the published records that a limit keeps out. */
     final BitSet refused = new BitSet(0);
 
+    /** The published records that {@code deduplicate} drops. */
+    final List<byte[]> duplicates = new ArrayList<>(0);
+
     final Map<GateFigure, Long> counts = new EnumMap<>(GateFigure.class);
     final List<Runnable> reports = new ArrayList<>();
 

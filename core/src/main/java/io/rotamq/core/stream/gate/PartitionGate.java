@@ -107,8 +107,13 @@ final class PartitionGate implements AppendFilter {
                                                 earlierIds,
                                                 published.records(),
                                                 next -> commitSoFar(loaded, batch, next))
-                                        .run(done.after(_ -> done.done(batch.refused))),
+                                        .run(done.after(_ -> done.done(admitted(batch)))),
                         then));
+    }
+
+    private BitSet admitted(GateBatch batch) {
+        batch.duplicates.forEach(partition.placements()::duplicate);
+        return batch.refused;
     }
 
     void handle(GapRequest request, Callback<List<WaitingKey>> then) {

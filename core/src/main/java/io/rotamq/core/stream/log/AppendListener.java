@@ -1,5 +1,10 @@
 package io.rotamq.core.stream.log;
 
+import io.rotamq.core.stream.model.Placement;
+import org.jspecify.annotations.Nullable;
+import io.rotamq.mqtt.Internal;
+import java.util.function.Consumer;
+
 /** Waits for a message to be committed to its stream. One method is called, once. */
 @FunctionalInterface
 public interface AppendListener {
@@ -9,5 +14,14 @@ public interface AppendListener {
     /** An {@link AppendFilter} has no room for this message; those around it may be stored. */
     default void refused() {
         appended(false);
+    }
+
+    /**
+     * Who learns the record's place; null if nobody asks. It is called on the stream's shard before
+     * the result, and not at all if the record waits at the gate or its place is not known.
+     */
+    @Internal
+    default @Nullable Consumer<Placement> onPlaced() {
+        return null;
     }
 }

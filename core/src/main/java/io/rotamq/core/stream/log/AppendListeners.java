@@ -1,5 +1,7 @@
 package io.rotamq.core.stream.log;
 
+import io.rotamq.core.stream.model.Placement;
+import java.util.function.Consumer;
 import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -19,6 +21,30 @@ public final class AppendListeners {
     /** The records whose failure no listener would report. */
     public int unawaited() {
         return Collections.frequency(byRecord, null);
+    }
+
+    /** The indexes of the records whose place is asked for. */
+    public List<Integer> wantingPlacement() {
+        List<Integer> wanted = List.of();
+        for (int i = 0; i < byRecord.size(); i++) {
+            if (onPlaced(i) != null) {
+                wanted = wanted.isEmpty() ? new ArrayList<>() : wanted;
+                wanted.add(i);
+            }
+        }
+        return wanted;
+    }
+
+    public void placed(int index, Placement placement) {
+        Consumer<Placement> then = index < byRecord.size() ? onPlaced(index) : null;
+        if (then != null) {
+            then.accept(placement);
+        }
+    }
+
+    private @Nullable Consumer<Placement> onPlaced(int index) {
+        AppendListener listener = byRecord.get(index);
+        return listener == null ? null : listener.onPlaced();
     }
 
     public void failed() {

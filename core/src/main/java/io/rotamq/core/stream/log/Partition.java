@@ -39,6 +39,7 @@ public final class Partition implements PartitionWriter {
     private final RecordCache cache;
     private final Listener listener;
     private final RecordOrigins origins = new RecordOrigins();
+    private final AwaitedPlacements placements = new AwaitedPlacements(origins);
     private final PurgedRecords purged;
     private final RepeatFilter repeats;
 
@@ -174,6 +175,11 @@ public final class Partition implements PartitionWriter {
         return origins.writer(offset);
     }
 
+    @Internal
+    public AwaitedPlacements placements() {
+        return placements;
+    }
+
     /** The first retained offset. */
     public long start() {
         return start;
@@ -201,7 +207,7 @@ public final class Partition implements PartitionWriter {
         }
         batch.add(record);
         batchBytes += record.length;
-        waiting.add(then);
+        waiting.add(placements.awaitFor(record, then));
         if (batchBytes >= MAX_APPEND_BYTES && state == State.OPEN) {
             flush();
         }
@@ -347,6 +353,7 @@ public final class Partition implements PartitionWriter {
                     end = first + records.size();
                     endPosition = position;
                     cache(first, records);
+                    placements.committed(first, records);
                     then.done(first);
                     listener.committed(records.size());
                     appendEnded();

@@ -1,5 +1,7 @@
 package io.rotamq.core.stream.peer;
 
+import io.rotamq.core.stream.model.Placement;
+import io.rotamq.core.stream.peer.PeerMessage.Placed;
 import io.rotamq.core.stream.log.PublishAttempt;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.peer.PeerMessage.Append;
@@ -63,13 +65,7 @@ final class MessageCodec {
             case CatalogApplied m -> out.number('c').number(m.origin()).number(m.version());
             case Claims m -> out.number('L').list(m.epochs(), out::number);
             case Append m -> writeAppend(out.number('A'), m);
-            case Appended m ->
-                    out.number('a')
-                            .number(m.partition())
-                            .number(m.sequence())
-                            .constant(m.result())
-                            .flag(m.pipelined())
-                            .list(m.refused(), out::number);
+            case Appended m -> writeAppended(out.number('a'), m);
             case Sizes m -> StatusCodec.writeSizes(out.number('S'), m);
             case Purged m -> out.number('P').integers(m.partitions());
             case Copied m -> out.number('O').number(m.partition()).number(m.offset());
@@ -109,9 +105,44 @@ final class MessageCodec {
                 .number(append.sequence())
                 .list(append.records(), record -> out.bytes(PublishAttempt.withoutTag(record)))
                 .number(append.previous());
-        if (PublishAttempt.isAnyTagged(append.records())) {
-            out.list(append.records(), record -> out.bytes(PublishAttempt.tagOf(record)));
+        List<byte[]> tagged =
+                PublishAttempt.isAnyTagged(append.records()) ? append.records() : List.of();
+        if (!tagged.isEmpty() || !append.wanted().isEmpty()) {
+            out.list(tagged, record -> out.bytes(PublishAttempt.tagOf(record)));
         }
+        if (!append.wanted().isEmpty()) {
+            out.integers(append.wanted());
+        }
+    }
+
+    private static void writeAppended(Encoder out, Appended reply) {
+        out.number(reply.partition())
+                .number(reply.sequence())
+                .constant(reply.result())
+                .flag(reply.pipelined())
+                .list(reply.refused(), out::number);
+        if (!reply.placed().isEmpty()) {
+            out.list(
+                    reply.placed(),
+                    each ->
+                            out.number(each.index())
+                                    .number(each.placement().offset())
+                                    .number(each.placement().restoredId()));
+        }
+    }
+
+    private static Appended readAppended(Decoder in) {
+        return new Appended(
+                in.integer(),
+                in.number(),
+                in.constant(AppendResult.values()),
+                in.hasMore() && in.flag(),
+                in.hasMore() ? in.list(in::number) : List.of(),
+                in.hasMore() ? in.list(() -> readPlaced(in)) : List.of());
+    }
+
+    private static Placed readPlaced(Decoder in) {
+        return new Placed(in.integer(), new Placement(in.number(), in.number()));
     }
 
     private static Append readAppend(Decoder in) {
@@ -121,7 +152,12 @@ final class MessageCodec {
         List<byte[]> records = in.list(in::bytes);
         long previous = in.hasMore() ? in.number() : 0;
         List<byte[]> tags = in.hasMore() ? in.list(in::bytes) : List.of();
-        return new Append(partition, incarnation, sequence, withTags(records, tags), previous);
+        List<Integer> wanted = in.hasMore() ? in.list(in::integer) : List.of();
+        if (wanted.stream().anyMatch(index -> index < 0 || index >= records.size())) {
+            throw new IllegalArgumentException("an append asks for the place of a record it lacks");
+        }
+        return new Append(
+                partition, incarnation, sequence, withTags(records, tags), previous, wanted);
     }
 
     private static List<byte[]> withTags(List<byte[]> records, List<byte[]> tags) {
@@ -148,13 +184,7 @@ final class MessageCodec {
             case 'c' -> new CatalogApplied(in.number(), in.number());
             case 'L' -> new Claims(in.list(in::number));
             case 'A' -> readAppend(in);
-            case 'a' ->
-                    new Appended(
-                            in.integer(),
-                            in.number(),
-                            in.constant(AppendResult.values()),
-                            in.hasMore() && in.flag(),
-                            in.hasMore() ? in.list(in::number) : List.of());
+            case 'a' -> readAppended(in);
             case 'S' -> StatusCodec.readSizes(in);
             case 'P' -> new Purged(in.list(in::integer));
             case 'O' -> new Copied(in.integer(), in.number());

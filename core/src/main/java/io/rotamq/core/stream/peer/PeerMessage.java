@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.peer;
 
+import io.rotamq.core.stream.model.Placement;
 import io.rotamq.core.job.JobResult;
 import io.rotamq.core.stream.model.RecordRange;
 import io.rotamq.core.stream.model.StreamException;
@@ -25,9 +26,16 @@ public sealed interface PeerMessage {
      * A batch for a partition's leader; a retry has the same incarnation and sequence.
      *
      * @param previous the sequence of an unanswered batch that must be stored first; 0 if none
+     * @param wanted the indexes of the records whose place is asked for, which earlier releases
+     *     ignore
      */
     record Append(
-            int partition, long incarnation, long sequence, List<byte[]> records, long previous)
+            int partition,
+            long incarnation,
+            long sequence,
+            List<byte[]> records,
+            long previous,
+            List<Integer> wanted)
             implements PeerMessage {}
 
     /**
@@ -36,14 +44,20 @@ public sealed interface PeerMessage {
      * @param pipelined the leader obeys {@link Append#previous}, which earlier releases ignore
      * @param refused the records of those batches that a limit kept out: the batch's sequence times
      *     {@code AppendFilter.MAX_RECORDS}, plus the record's index
+     * @param placed of this batch's wanted records; none if it was stored by an earlier request
      */
     record Appended(
             int partition,
             long sequence,
             AppendResult result,
             boolean pipelined,
-            List<Long> refused)
+            List<Long> refused,
+            List<Placed> placed)
             implements PeerMessage {}
+
+    /** The place of the record with that index in an {@link Append}. */
+    @Internal
+    record Placed(int index, Placement placement) {}
 
     /** What became of an {@link Append}. */
     enum AppendResult {

@@ -1,5 +1,9 @@
 package io.rotamq.server.api.publish;
 
+import org.jspecify.annotations.Nullable;
+import java.util.List;
+import java.util.Objects;
+import io.rotamq.core.publish.PublishedJob;
 import io.helidon.http.Status;
 import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiRequest;
@@ -51,6 +55,13 @@ public final class HttpPublishHandler implements Route.Handler {
 
     /** The result of a publish. */
     private record Outcome(Status status, String text) {}
+
+    private record JobView(String group, @Nullable String id, boolean duplicate) {
+        static JobView of(PublishedJob job) {
+            return new JobView(
+                    job.group().toString(), Objects.toString(job.id(), null), job.duplicate());
+        }
+    }
 
     @Override
     public Object handle(ApiRequest request) throws ApiException, IOException {
@@ -115,10 +126,17 @@ public final class HttpPublishHandler implements Route.Handler {
 
         private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         private volatile boolean matched;
+        private volatile List<PublishedJob> jobs = List.of();
 
         @Override
         public void accepted(boolean hasSubscribers) {
+            accepted(hasSubscribers, List.of());
+        }
+
+        @Override
+        public void accepted(boolean hasSubscribers, List<PublishedJob> published) {
             matched = hasSubscribers;
+            jobs = published;
             outcome.complete(new Outcome(Status.OK_200, ""));
         }
 
@@ -145,6 +163,7 @@ public final class HttpPublishHandler implements Route.Handler {
             Map<String, Object> body = new LinkedHashMap<>();
             body.put("accepted", true);
             body.put("matched", matched);
+            body.put("jobs", jobs.stream().map(JobView::of).toList());
             return body;
         }
 

@@ -1,0 +1,15 @@
+package io.rotamq.core.publish;
+
+import io.rotamq.core.stream.failure.JobId;
+import io.rotamq.mqtt.Internal;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a published message is to one durable group.
+ *
+ * @param id null for a duplicate, and if the offset is not known when the publish is answered
+ * @param duplicate the stream's gate has dropped the message, because it has had its id
+ */
+@Internal
+public record PublishedJob(SubscriptionFilter group, @Nullable JobId id, boolean duplicate) {}
