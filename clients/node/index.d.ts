@@ -1,0 +1,78 @@
+/** One attempt at a job. A job can run twice, so let its effect depend on `id`. */
+export interface Job {
+  /** The same in every attempt, and after a redrive. */
+  readonly id: string;
+  readonly key: string;
+  readonly topic: string;
+  readonly payload: Buffer;
+  /** The number of this delivery, from 1. */
+  readonly attempt: number;
+  /** When the broker first stored the job. */
+  readonly time: Date;
+  /** The client identifier of its publisher. */
+  readonly publisher: string;
+  /** The user properties. Of a repeated name, the last value. */
+  readonly properties: Readonly<Record<string, string | undefined>>;
+  /** Aborted when the handler should stop. What it returns after that does not count. */
+  readonly signal: AbortSignal;
+  /** The payload, parsed. */
+  json<T = any>(): T;
+}
+
+/** The job is done when this returns, and has failed when it throws. What it returns answers a Response Topic. */
+export type Handler = (job: Job) => unknown;
+
+/** Those of `rotamq work`, with times in milliseconds. */
+export interface Options {
+  /** `HOST`, `HOST:PORT`, or those after `mqtt://` or `mqtts://`. Several are tried in turn. */
+  broker?: string | readonly string[];
+  concurrency?: number;
+  prefetch?: number;
+  /** 0 for no limit. */
+  timeout?: number;
+  drainTimeout?: number;
+  untilEmpty?: boolean;
+  /** Filters of the Response Topics that are answered. */
+  reply?: string | readonly string[];
+  maxReplySize?: number;
+  keyFilter?: string | readonly string[];
+  clientId?: string;
+  keepAlive?: number;
+  tls?: boolean;
+  caFile?: string;
+  cert?: string;
+  key?: string;
+  keyPasswordFile?: string;
+  username?: string;
+  password?: string;
+  passwordFile?: string;
+  /** A connection that `rotamq context add` has saved. */
+  context?: string;
+  /** The worker then stops when this is aborted, and leaves SIGTERM and SIGINT alone. */
+  signal?: AbortSignal;
+  /** The default writes to standard error. */
+  logger?: Logger;
+}
+
+export interface Logger {
+  info(message: string): void;
+  warn(message: string): void;
+}
+
+/**
+ * Calls `handler` for each job of the durable group, until SIGTERM or SIGINT. Running jobs then finish.
+ * Rejects with a TypeError for a bad option, or with a {@link WorkError}.
+ */
+export function work(group: string, handler: Handler, options?: Options): Promise<void>;
+
+/** A failed attempt whose job comes again after `after` milliseconds, in place of the group's back-off. */
+export class Retry extends Error {
+  constructor(reason?: string, options?: { after?: number; cause?: unknown });
+  readonly after: number | undefined;
+}
+
+/** The job can never succeed, and becomes a dead letter at once. */
+export class Dead extends Error {}
+
+/** The broker has refused the worker, or jobs were still running at the end of `drainTimeout`. */
+export class WorkError extends Error {}

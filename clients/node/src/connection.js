@@ -1,0 +1,180 @@
+// One MQTT connection. MQTT.js neither reconnects nor resends here: a result counts only where its job came from.
+import { Socket } from "node:net";
+import mqtt from "mqtt";
+import { Lost, Refused, TakenOver } from "./errors.js";
+
+/** @import { IPublishPacket, IClientPublishOptions, MqttClient } from "mqtt" */
+/** @import { Address, Settings } from "./settings.js" */
+/** @typedef {Record<string, string | string[]>} UserProperties */
+/** @typedef {{ code: number, reason: string, properties: Record<string, string | undefined> }} Answer */
+/** @typedef {IClientPublishOptions["properties"]} Properties */
+
+const TEMPORARY = new Set([0x80, 0x88, 0x89, 0x97, 0x9c, 0x9d, 0x9f]);
+/** Its name says nothing. */
+const OTHER_ERROR = 0x83;
+const TAKEN_OVER = 0x8e;
+const TLS_ERROR = /^(ERR_SSL|ERR_TLS_CERT|EPROTO$|CERT_|UNABLE_TO_|.*SELF_SIGNED|INVALID_(CA|PURPOSE))/;
+
+/** @param {unknown} code @param {{ reasonString?: string, userProperties?: UserProperties }} [properties] @returns {Answer} */
+function answerOf(code, { reasonString, userProperties = {} } = {}) {
+  const name = /** @type {Record<number, string>} */ (mqtt.ReasonCodes)[Number(code ?? 0)] || `code ${code}`;
+  const last = Object.entries(userProperties).map(([key, values]) => [key, [values].flat().at(-1)]);
+  const reason = !reasonString ? name : code === OTHER_ERROR ? reasonString : `${name}: ${reasonString}`;
+  return { code: Number(code ?? 0), reason, properties: Object.fromEntries(last) };
+}
+
+/** @param {Answer} answer */
+export function refusalOf(answer, advice = "") {
+  return new (TEMPORARY.has(answer.code) ? Lost : Refused)(answer.reason + advice);
+}
+
+/** Its promises are rejected with a Lost once it has ended. */
+export class Connection {
+  /** @type {Lost | undefined} */
+  end;
+  maxPacketSize = 268_435_455;
+  #settings;
+  #received;
+  #ended;
+  /** @type {MqttClient | undefined} */
+  #client;
+  /** @type {Set<(end: Lost) => void>} */
+  #requests = new Set();
+  /** @type {(() => void)[]} */
+  #queued = [];
+  /** How many more publishes the broker's Receive Maximum allows. */
+  #credit = 65_535;
+
+  /** @param {Settings} settings @param {(packet: IPublishPacket) => void} received @param {() => void} ended */
+  constructor(settings, received, ended) {
+    this.#settings = settings;
+    this.#received = received;
+    this.#ended = ended;
+  }
+
+  /** @param {Address} address @param {UserProperties} userProperties @returns {Promise<Answer>} the CONNACK */
+  open(address, userProperties) {
+    const client = (this.#client = this.#dial(address, userProperties));
+    if (client.stream instanceof Socket) client.stream.setNoDelay();
+    client.on("message", (_topic, _payload, packet) => this.end || this.#received(packet));
+    client.on("close", () => this.close(new Lost("the connection was closed")));
+    client.on("error", (error) => this.close(this.#failure(error)));
+    client.on("disconnect", ({ reasonCode, properties }) =>
+      this.close(new (reasonCode === TAKEN_OVER ? TakenOver : Lost)(answerOf(reasonCode, properties).reason)),
+    );
+    // The error of a refused CONNECT lacks the broker's reason.
+    return this.#request((resolve) =>
+      client.once("packetreceive", (packet) => {
+        if (packet.cmd !== "connack") return this.close(new Refused("the answer is not valid MQTT"));
+        this.#credit = packet.properties?.receiveMaximum ?? this.#credit;
+        this.maxPacketSize = packet.properties?.maximumPacketSize ?? this.maxPacketSize;
+        const answer = answerOf(packet.reasonCode, packet.properties);
+        if (answer.code) this.close(refusalOf(answer));
+        else client.once("connect", () => resolve(answer));
+      }),
+    );
+  }
+
+  /** @param {string} filter @param {UserProperties} userProperties @returns {Promise<Answer>} */
+  subscribe(filter, userProperties) {
+    return this.#request((resolve) =>
+      this.#client?.subscribe(filter, { qos: 1, properties: { userProperties } }, (error, _, suback) =>
+        suback ? resolve(answerOf(suback.granted[0], suback.properties)) : this.close(new Lost(error?.message)),
+      ),
+    );
+  }
+
+  /** @param {string} filter @returns {Promise<void>} */
+  unsubscribe(filter) {
+    return this.#request((resolve) =>
+      this.#client?.unsubscribe(filter, (error) => (error ? this.close(new Lost(error.message)) : resolve())),
+    );
+  }
+
+  /**
+   * At QoS 1 if there is a `then` for the PUBACK.
+   * @param {string} topic @param {string | Buffer} payload @param {Properties} [properties]
+   * @param {(refusal: string | undefined) => void} [then]
+   */
+  publish(topic, payload, properties, then) {
+    if (this.end) return;
+    if (!then) return void this.#client?.publish(topic, payload, { properties });
+    this.#queued.push(() =>
+      this.#client?.publish(topic, payload, { qos: 1, properties }, (error, ack) => {
+        if (this.end) return;
+        this.#credit++;
+        this.#sendQueued();
+        then(error && ack?.cmd === "puback" ? answerOf(ack.reasonCode, ack.properties).reason : error?.message);
+      }),
+    );
+    this.#sendQueued();
+  }
+
+  check() {
+    if (this.end) throw this.end;
+  }
+
+  /** Resolves when the DISCONNECT is sent and the connection has ended. */
+  async disconnect() {
+    await this.#request(() => this.#client?.end()).catch(() => {});
+  }
+
+  /** @param {Lost} end */
+  close(end) {
+    if (this.end) return;
+    this.end = end;
+    this.#client?.end(true);
+    this.#client?.stream.destroy(); // end() does nothing while an earlier call waits for a frozen broker
+    this.#requests.forEach((reject) => reject(end));
+    this.#ended();
+  }
+
+  /** @param {Address} address @param {UserProperties} userProperties */
+  #dial({ host, port, tls }, userProperties) {
+    const settings = this.#settings;
+    try {
+      return mqtt.connect({
+        protocol: tls ? "mqtts" : "mqtt",
+        host,
+        port,
+        ...settings.login(),
+        ...(tls && settings.tlsFiles()),
+        protocolVersion: 5,
+        clientId: settings.clientId,
+        keepalive: Math.round(settings.keepAlive / 1000),
+        reconnectPeriod: 0,
+        resubscribe: false,
+        properties: { receiveMaximum: settings.window, userProperties },
+      });
+    } catch (error) {
+      throw new Lost(error instanceof Error ? error.message : String(error)); // a file is being replaced
+    }
+  }
+
+  /** @param {Error & { code?: unknown }} error */
+  #failure(error) {
+    if (TLS_ERROR.test(String(error.code))) return new Refused(`TLS failed: ${error.message}`);
+    if (/^(Malformed|Invalid|Not supported)/.test(error.message))
+      return new Refused(`the answer is not valid MQTT: ${error.message}`);
+    return new Lost(error.message || String(error.code));
+  }
+
+  /** @template T @param {(resolve: (value: T) => void) => void} send @returns {Promise<T>} */
+  #request(send) {
+    return new Promise((resolve, reject) => {
+      this.check();
+      this.#requests.add(reject);
+      send((value) => {
+        this.#requests.delete(reject);
+        resolve(value);
+      });
+    });
+  }
+
+  #sendQueued() {
+    while (this.#credit > 0 && this.#queued.length > 0) {
+      this.#credit--;
+      this.#queued.shift()?.();
+    }
+  }
+}

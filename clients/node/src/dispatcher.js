@@ -1,0 +1,116 @@
+// Runs jobs side by side, and those of one key in order.
+import { Retry } from "./errors.js";
+
+/** @import { Handler } from "../index.js" */
+/** @import { Delivery, Outcome } from "./delivery.js" */
+/** @import { Settings } from "./settings.js" */
+
+/** The milliseconds in which a job that was told to stop is expected to do so. */
+export const STOP_GRACE = 5000;
+
+/** It outlives connections, so that a job that is still running keeps its key from its own repeat. */
+export class Dispatcher {
+  /** @type {Set<Delivery>} */
+  running = new Set();
+  stopping = false;
+  #settings;
+  #handler;
+  /** @type {Map<string, Delivery[]>} */
+  #queues = new Map();
+  /** The heads of the queues that have no running job. @type {Set<Delivery>} */
+  #ready = new Set();
+
+  /** @param {Settings} settings @param {Handler} handler */
+  constructor(settings, handler) {
+    this.#settings = settings;
+    this.#handler = handler;
+  }
+
+  /** @param {Delivery} delivery */
+  submit(delivery) {
+    const queue = this.#queues.get(delivery.queue);
+    if (queue) return void queue.push(delivery);
+    this.#queues.set(delivery.queue, [delivery]);
+    this.#ready.add(delivery);
+    this.#startJobs();
+  }
+
+  /**
+   * Gives up deliveries that the broker hands out again. A running one keeps its slot and key until it ends.
+   * @param {Iterable<Delivery>} deliveries @param {string} why
+   */
+  release(deliveries, why) {
+    for (const delivery of deliveries) {
+      delivery.released = true;
+      if (this.running.has(delivery)) this.#cancel(delivery, new DOMException(why, "AbortError"));
+      else this.#remove(delivery);
+    }
+    queueMicrotask(() => this.#startJobs());
+  }
+
+  checkDeadlines() {
+    const now = performance.now();
+    for (const delivery of this.running) {
+      if (delivery.deadline > now) continue;
+      if (delivery.cancelled) {
+        delivery.deadline = Infinity;
+        this.#settings.log.warn(`${delivery} was told to stop, but runs on and keeps its slot; use job.signal`);
+      } else {
+        delivery.timedOut = true;
+        this.#cancel(delivery, new DOMException(this.#tooLong(), "TimeoutError"));
+      }
+    }
+  }
+
+  #tooLong() {
+    return `it ran for longer than the timeout of ${this.#settings.timeout} ms`;
+  }
+
+  /** @param {Delivery} delivery @param {Error} reason */
+  #cancel(delivery, reason) {
+    if (delivery.cancelled) return;
+    delivery.cancelled = true;
+    delivery.deadline = performance.now() + STOP_GRACE;
+    delivery.controller.abort(reason);
+  }
+
+  /** @param {Delivery} delivery */
+  #remove(delivery) {
+    const queue = this.#queues.get(delivery.queue) ?? [];
+    const index = queue.indexOf(delivery);
+    if (index < 0) return;
+    queue.splice(index, 1);
+    this.#ready.delete(delivery);
+    if (queue.length === 0) this.#queues.delete(delivery.queue);
+    else if (index === 0) this.#ready.add(queue[0]);
+  }
+
+  #startJobs() {
+    for (const delivery of this.#ready) {
+      if (this.stopping || this.running.size >= this.#settings.concurrency) return;
+      this.#ready.delete(delivery);
+      this.#run(delivery);
+    }
+  }
+
+  /** @param {Delivery} delivery */
+  async #run(delivery) {
+    this.running.add(delivery);
+    delivery.started = true;
+    delivery.deadline = performance.now() + (this.#settings.timeout || Infinity);
+    /** @type {Outcome} */
+    let outcome;
+    try {
+      await undefined; // a handler that throws at once must not end its job inside the loop that started it
+      outcome = { failed: false, value: await this.#handler(delivery.job) };
+    } catch (error) {
+      outcome = { failed: true, value: error };
+    }
+    this.running.delete(delivery);
+    this.#remove(delivery);
+    // A handler that sees the signal may simply return, with its work half done.
+    if (delivery.timedOut) outcome = { failed: true, value: new Retry(this.#tooLong()) };
+    if (!delivery.released) delivery.ended(delivery, outcome);
+    this.#startJobs();
+  }
+}

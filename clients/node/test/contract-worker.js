@@ -1,0 +1,40 @@
+// The worker of the contract suite, whose payloads say what to do: contract-worker.js GROUP NAME=VALUE...
+import { appendFileSync, existsSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Dead, Retry, work } from "rotamq";
+
+const stop = new AbortController();
+const note = (/** @type {string} */ event) => appendFileSync("events", `${event}\n`);
+
+/** @param {import("rotamq").Job} job */
+async function handle(job) {
+  const name = job.payload.toString();
+  const verb = name.split("-")[0];
+  note(`start ${name} ${job.attempt}`);
+  while ((verb === "hold" || verb === "deaf") && !existsSync(name)) {
+    if (verb === "hold" && job.signal.aborted) return note(`cancelled ${name}`);
+    await sleep(20);
+  }
+  if (verb === "fail" && job.attempt === 1) throw new Error("not yet");
+  if (verb === "later" && job.attempt === 1) throw new Retry("busy", { after: 3_600_000 });
+  if (verb === "broken") throw new Error(`no such\n\0\uffffmeter${"\u{1f600}".repeat(20_000)}`);
+  if (verb === "dead") throw new Dead("hopeless");
+  if (verb === "describe") {
+    note([job.id, job.key, job.topic, job.publisher, job.time.getUTCFullYear(), job.properties.time].join(" "));
+  }
+  if (verb === "stop") stop.abort();
+  note(`end ${name}`);
+  return `answer to ${name}`;
+}
+
+/** @param {string} argument */
+function option(argument) {
+  const [flag, text] = argument.split("=");
+  const name = flag.replace(/-(.)/g, (_, letter) => letter.toUpperCase());
+  if (name === "stop") return ["signal", stop.signal];
+  if (/^\d+$/.test(text)) return [name, Number(text) * (/timeout|keepAlive/i.test(name) ? 1000 : 1)];
+  return [name, text === "true" || text];
+}
+
+const [group, ...options] = process.argv.slice(2);
+await work(group, handle, Object.fromEntries(options.map(option)));

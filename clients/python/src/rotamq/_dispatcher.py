@@ -1,0 +1,178 @@
+"""Runs jobs side by side, and those of one key in order."""
+
+import asyncio
+import contextlib
+import inspect
+import math
+import threading
+from collections import deque
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass
+from queue import SimpleQueue
+from typing import Any
+
+from ._job import Job, Retry
+from ._settings import Settings
+from ._text import log, printable
+
+Handler = Callable[[Job], object]
+
+STOP_GRACE = 5.0
+"""The seconds in which a job that was told to stop is expected to do so."""
+
+
+@dataclass(slots=True, eq=False)
+class Delivery:
+    """A job on the connection that it came by."""
+
+    job: Job
+    queue: str
+    """Deliveries with the same one run one after another."""
+    ended: Callable[["Delivery", object, BaseException | None], None]
+    settle_topic: str
+    partition: int
+    offset: int
+    response_topic: str | None
+    correlation: bytes | None
+    extend_every: float = math.inf
+    extend_at: float = math.inf
+    deadline: float = math.inf
+    started: bool = False
+    timed_out: bool = False
+    released: bool = False
+    """The broker has it back, so its result does not count."""
+    task: asyncio.Future[Any] | None = None
+
+    def __str__(self) -> str:
+        return f"{printable(self.job.topic)} (job {self.job.id})"
+
+
+class Dispatcher:
+    """It outlives connections, so that a job that is still running keeps its key from its own repeat."""
+
+    def __init__(self, settings: Settings, handler: Handler) -> None:
+        self.running: set[Delivery] = set()
+        self.stopping = False
+        self._settings = settings
+        self._handler = handler
+        self._is_async = inspect.iscoroutinefunction(handler)
+        self._loop = asyncio.get_running_loop()
+        self._queues: dict[str, deque[Delivery]] = {}
+        self._ready: deque[Delivery] = deque()
+        """The heads of the queues that have no running job."""
+        self._for_threads: SimpleQueue[Delivery | None] = SimpleQueue()
+        self._threads = 0
+
+    def submit(self, delivery: Delivery) -> None:
+        queue = self._queues.setdefault(delivery.queue, deque())
+        queue.append(delivery)
+        if len(queue) == 1:
+            self._ready.append(delivery)
+            self._start_jobs()
+
+    def release(self, deliveries: list[Delivery]) -> None:
+        """Gives up deliveries that the broker hands out again. A running one keeps its slot and key until it ends."""
+        for delivery in deliveries:
+            delivery.released = True
+            if delivery in self.running:
+                self._cancel(delivery)
+            elif delivery in self._queues.get(delivery.queue, ()):
+                self._remove(delivery)
+        self._loop.call_soon(self._start_jobs)
+
+    def check_deadlines(self) -> None:
+        now = self._loop.time()
+        for delivery in [each for each in self.running if each.deadline <= now]:
+            if delivery.job.cancelled:
+                delivery.deadline = math.inf
+                log.error("%s was told to stop, but runs on and keeps its slot; check job.cancelled", delivery)
+            else:
+                delivery.timed_out = True
+                self._cancel(delivery)
+
+    def close(self) -> None:
+        self.stopping = True
+        self.release(list(self.running))
+        for _ in range(self._threads):
+            self._for_threads.put(None)
+
+    def _cancel(self, delivery: Delivery) -> None:
+        if not delivery.job.cancelled:
+            delivery.job.cancelled = True
+            delivery.deadline = self._loop.time() + STOP_GRACE
+            if delivery.task:
+                delivery.task.cancel()
+
+    def _remove(self, delivery: Delivery) -> None:
+        queue = self._queues[delivery.queue]
+        was_head = queue[0] is delivery
+        queue.remove(delivery)
+        if not queue:
+            del self._queues[delivery.queue]
+        elif was_head:
+            self._ready.append(queue[0])
+
+    def _start_jobs(self) -> None:
+        while self._ready and (self._ready[0].released or self._has_free_slot()):
+            delivery = self._ready.popleft()
+            if not delivery.released:
+                self._start(delivery)
+
+    def _has_free_slot(self) -> bool:
+        return len(self.running) < self._settings.concurrency and not self.stopping
+
+    def _start(self, delivery: Delivery) -> None:
+        self.running.add(delivery)
+        delivery.started = True
+        delivery.deadline = self._loop.time() + (self._settings.timeout or math.inf)
+        if self._is_async:
+            self._await(delivery, lambda: self._handler(delivery.job))
+            return
+        if self._threads < len(self.running):
+            self._threads += 1
+            # A daemon, so that a job that never stops cannot keep the process from ending.
+            threading.Thread(target=self._run_jobs, name=f"rotamq-job-{self._threads}", daemon=True).start()
+        self._for_threads.put(delivery)
+
+    def _run_jobs(self) -> None:
+        while delivery := self._for_threads.get():
+            result, error = None, None
+            try:
+                result = self._handler(delivery.job)
+            except BaseException as raised:  # even SystemExit is only a failed attempt
+                error = raised
+            with contextlib.suppress(RuntimeError):  # the worker has given the job up, and its loop is closed
+                self._loop.call_soon_threadsafe(self._returned, delivery, result, error)
+
+    def _returned(self, delivery: Delivery, result: object, error: BaseException | None) -> None:
+        if isinstance(result, Awaitable):  # as from a lambda around an async function, which has not run yet
+            self._await(delivery, lambda: result)
+        else:
+            self._finish(delivery, result, error)
+
+    def _await(self, delivery: Delivery, call: Callable[[], Any]) -> None:
+        async def run() -> tuple[object, BaseException | None]:
+            try:
+                return await call(), None
+            except (Exception, SystemExit) as error:
+                return None, error
+
+        def done(task: asyncio.Task[tuple[object, BaseException | None]]) -> None:
+            error = Retry("its task was cancelled") if task.cancelled() else task.exception()
+            self._finish(delivery, *((None, error) if error else task.result()))
+
+        delivery.task = task = self._loop.create_task(run())
+        task.add_done_callback(done)
+        if delivery.job.cancelled:
+            task.cancel()
+
+    def _finish(self, delivery: Delivery, result: object, error: BaseException | None) -> None:
+        self.running.remove(delivery)
+        self._remove(delivery)
+        delivery.task = None
+        if delivery.timed_out:
+            # A handler that sees `cancelled` may simply return, with its work half done.
+            result, error = None, Retry(f"it ran for longer than the timeout of {self._settings.timeout:g} s")
+        if not delivery.released:
+            delivery.ended(delivery, result, error)
+        self._start_jobs()

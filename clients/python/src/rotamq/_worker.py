@@ -1,0 +1,156 @@
+"""Keeps a connection to one of the brokers until it is stopped or refused."""
+
+import asyncio
+import contextlib
+import inspect
+import itertools
+import math
+import random
+import signal
+import threading
+from collections.abc import Iterator
+from typing import Any, Unpack
+
+from ._connection import Lost, Refused, TakenOver
+from ._dispatcher import STOP_GRACE, Dispatcher, Handler
+from ._job import WorkError
+from ._session import TICK, Session
+from ._settings import Options, Settings
+from ._text import log, printable
+
+_MAX_RECONNECT_SECONDS = 5.0
+
+
+def work(group: str, handler: Handler, **options: Unpack[Options]) -> None:
+    """Calls `handler` for each job of the durable group, until SIGTERM or SIGINT. Running jobs then finish.
+
+    A job is done when the handler returns, and has failed when it raises. A plain function runs on up to `concurrency`
+    threads, and an `async def` as tasks. Raises ValueError or TypeError for a bad option, and `WorkError`.
+    """
+    asyncio.run(work_async(group, handler, **options))
+
+
+async def work_async(group: str, handler: Handler, **options: Unpack[Options]) -> None:
+    """The same as `work`, on the running event loop. Cancelling it cancels the running jobs."""
+    if not callable(handler) or inspect.isgeneratorfunction(handler) or inspect.isasyncgenfunction(handler):
+        raise TypeError(f"handler: {handler!r}; allowed: a function that takes a job, and does not yield")
+    settings = Settings(group, options)
+    worker = _Worker(settings, Dispatcher(settings, handler))
+    with contextlib.nullcontext() if settings.stop else _stopped_by_signals(worker):
+        await worker.run()
+
+
+class _Worker:
+    def __init__(self, settings: Settings, dispatcher: Dispatcher) -> None:
+        self._settings = settings
+        self._dispatcher = dispatcher
+        self._loop = asyncio.get_running_loop()
+        self._session: Session | None = None
+        self._drain_ends = math.inf
+        self._unfinished: int | None = None
+        """The jobs that were running when the drain's time had passed; None until then."""
+
+    def stop(self) -> None:
+        """Only sets a flag, so a signal's handler may call it."""
+        self._dispatcher.stopping = True
+
+    async def run(self) -> None:
+        self._timer = self._loop.call_soon(self._tick)
+        try:
+            await self._stay_connected()
+            gives_up = self._loop.time() + STOP_GRACE
+            while self._dispatcher.running and self._loop.time() < min(gives_up, self._drain_ends + STOP_GRACE):
+                await asyncio.sleep(TICK)
+        finally:
+            self._timer.cancel()
+            self._dispatcher.close()
+        if unfinished := self._unfinished or len(self._dispatcher.running):
+            raise WorkError(
+                f"stopped with unfinished jobs, which go back to the group: {unfinished}; see drain_timeout"
+            )
+
+    async def _stay_connected(self) -> None:
+        brokers = self._settings.brokers
+        reported: set[str] = set()
+        ever_joined = False
+        failures = 0
+        for address in itertools.cycle(brokers):
+            await self._back_off(failures)
+            if self._dispatcher.stopping:
+                return
+            started = self._loop.time()
+            session = self._session = Session(self._settings, self._dispatcher)
+            try:
+                return await session.run(address)
+            except Lost as end:
+                cause = f"{address}: {printable(str(end))}"
+                ever_joined |= session.joined
+                if isinstance(end, TakenOver):
+                    raise WorkError(f"{cause}; give each worker its own client_id") from None
+                # At the start a refusal is a mistake in the options; later the broker is being changed.
+                if isinstance(end, Refused) and not ever_joined:
+                    raise WorkError(cause) from None
+            if session.joined:
+                reported.clear()
+            if cause not in reported and not self._dispatcher.stopping:
+                reported.add(cause)
+                log.warning("%s; trying again", cause)
+            lasted = session.joined and self._loop.time() - started > _MAX_RECONNECT_SECONDS
+            failures = 0 if lasted else failures + 1
+
+    async def _back_off(self, failures: int) -> None:
+        """All brokers are tried before each wait, which is randomised to spread a pool's reconnects."""
+        rounds, rest = divmod(failures, len(self._settings.brokers))
+        limit = min(_MAX_RECONNECT_SECONDS, 0.1 * 2 ** min(rounds, 20)) if rounds and not rest else 0
+        until = self._loop.time() + random.uniform(limit / 2, limit)
+        while self._loop.time() < until and not self._dispatcher.stopping:
+            await asyncio.sleep(TICK)
+
+    def _tick(self) -> None:
+        """One timer serves all deadlines, which is cheaper than two for each job."""
+        self._timer = self._loop.call_later(TICK, self._tick)
+        self._dispatcher.check_deadlines()
+        if self._session:
+            self._session.tick()
+        if self._settings.stop and self._settings.stop.is_set():
+            self.stop()
+        if self._dispatcher.stopping:
+            self._continue_drain()
+
+    def _continue_drain(self) -> None:
+        now, running = self._loop.time(), self._dispatcher.running
+        if self._drain_ends == math.inf:
+            self._drain_ends = now + self._settings.drain_timeout
+            log.info("stopping; jobs still running: %d", len(running))
+        if now >= self._drain_ends and self._unfinished is None:
+            self._unfinished = len(running)
+            self._dispatcher.release(list(running))
+        # The connection stays until the jobs have stopped, so that no other worker overlaps them.
+        if self._session and (not self._session.joined or now >= self._drain_ends + STOP_GRACE):
+            self._session.connection.close(Lost("stopped"))
+
+
+_signalled: set[_Worker] = set()
+_previous_handlers: dict[signal.Signals, Any] = {}
+
+
+@contextlib.contextmanager
+def _stopped_by_signals(worker: _Worker) -> Iterator[None]:
+    """A process has one handler for each signal, which all of its workers share."""
+    if threading.current_thread() is not threading.main_thread():
+        raise ValueError("outside the main thread a worker gets no signals; give it stop=threading.Event()")
+
+    def stop_all(*_: object) -> None:
+        for each in _signalled:
+            each.stop()
+
+    if not _signalled:
+        _previous_handlers.update({each: signal.signal(each, stop_all) for each in (signal.SIGTERM, signal.SIGINT)})
+    _signalled.add(worker)
+    try:
+        yield
+    finally:
+        _signalled.remove(worker)
+        if not _signalled:
+            for number, handler in _previous_handlers.items():
+                signal.signal(number, signal.SIG_DFL if handler is None else handler)

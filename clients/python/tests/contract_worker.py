@@ -1,0 +1,75 @@
+"""The worker of the contract suite, whose payloads say what to do: contract_worker.py MODE GROUP NAME=VALUE..."""
+
+import asyncio
+import logging
+import os
+import sys
+import threading
+import time
+from typing import Any
+
+import rotamq
+
+stop = threading.Event()
+
+
+def note(event: str) -> None:
+    with open("events", "a", encoding="utf-8") as events:
+        events.write(f"{event}\n")
+
+
+def finish(job: rotamq.Job) -> object:
+    name = job.payload.decode()
+    match name.partition("-")[0]:
+        case "fail" if job.attempt == 1:
+            raise ValueError("not yet")
+        case "later" if job.attempt == 1:
+            raise rotamq.Retry("busy", after=3600)
+        case "broken":
+            raise ValueError("no such\n\0\uffffmeter" + "\U0001f600" * 20_000)
+        case "dead":
+            raise rotamq.Dead("hopeless")
+        case "describe":
+            note(f"{job.id} {job.key} {job.topic} {job.publisher} {job.time.year} {job.properties['time']}")
+        case "stop":
+            stop.set()
+    note(f"end {name}")
+    return f"answer to {name}"
+
+
+def is_held(job: rotamq.Job) -> bool:
+    return job.payload.startswith((b"hold", b"deaf")) and not os.path.exists(job.payload)
+
+
+def handle(job: rotamq.Job) -> object:
+    note(f"start {job.payload.decode()} {job.attempt}")
+    while is_held(job):
+        if job.cancelled and job.payload.startswith(b"hold"):
+            note(f"cancelled {job.payload.decode()}")
+            return None
+        time.sleep(0.02)
+    return finish(job)
+
+
+async def handle_async(job: rotamq.Job) -> object:
+    note(f"start {job.payload.decode()} {job.attempt}")
+    while is_held(job):
+        try:
+            await asyncio.sleep(0.02)
+        except asyncio.CancelledError:
+            if job.payload.startswith(b"hold"):
+                note(f"cancelled {job.payload.decode()}")
+                raise
+    return finish(job)
+
+
+mode, group, *arguments = sys.argv[1:]
+options: dict[str, Any] = {}
+for argument in arguments:
+    option, _, text = argument.partition("=")
+    options[option.replace("-", "_")] = int(text) if text.isdigit() else {"true": True, "call": stop}.get(text, text)
+logging.basicConfig(level=logging.INFO)
+if mode == "async":
+    asyncio.run(rotamq.work_async(group, handle_async, **options))
+else:
+    rotamq.work(group, handle, **options)
