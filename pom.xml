@@ -843,7 +843,7 @@
       <properties>
         <it.test>
           rotamq/worker/**/*IT, rotamq/gate/*IT, workers/*IT, workers/library/*IT, workers/runner/*IT,
-          workers/trial/*IT, rotamq/runner/**/*IT, !ReadmePoolIT
+          workers/trial/*IT, workers/contract/*IT, rotamq/runner/**/*IT, !ReadmePoolIT
         </it.test>
       </properties>
     </profile>
