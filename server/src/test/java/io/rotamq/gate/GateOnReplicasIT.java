@@ -8,8 +8,8 @@ import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.BrokerProcess;
 import io.rotamq.testkit.process.Child;
-import io.rotamq.testkit.process.Commands;
 import io.rotamq.testkit.process.EtcdProcess;
+import io.rotamq.workers.contract.WorkerPackages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,9 +53,9 @@ class GateOnReplicasIT {
     private static final int WINDOW = 50;
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final String JOB =
-            "import json, sqlite3; record = json.loads(payload); db = sqlite3.connect('FILE',"
-                + " timeout=60); db.execute('insert or ignore into readings values (?, ?)', (topic,"
-                + " record['seq'])); db.commit(); db.close()";
+            "import sqlite3; record = job.json(); db = sqlite3.connect('FILE', timeout=60);"
+                    + " db.execute('insert or ignore into readings values (?, ?)', (job.topic,"
+                    + " record['seq'])); db.commit(); db.close()";
 
     @TempDir private Path directory;
     @AutoClose private EtcdProcess etcd;
@@ -193,13 +193,6 @@ class GateOnReplicasIT {
     }
 
     private Child worker(int port) throws IOException {
-        String environment =
-                new Child(
-                                new ProcessBuilder("../scripts/install/python-environment")
-                                        .redirectError(ProcessBuilder.Redirect.INHERIT),
-                                directory.resolve("python.txt"))
-                        .awaitExit()
-                        .strip();
         Path script =
                 Files.writeString(
                         directory.resolve("worker.py"),
@@ -208,14 +201,7 @@ class GateOnReplicasIT {
                                         "\\S.* Your job\\..*",
                                         JOB.replace("FILE", directory.resolve("db").toString())));
         return new Child(
-                new ProcessBuilder(
-                                Commands.of(
-                                        environment + "/bin/python",
-                                        script,
-                                        "127.0.0.1",
-                                        port,
-                                        "$share/billing/meters/#"))
-                        .redirectErrorStream(true),
+                WorkerPackages.python(script, "billing", "127.0.0.1:" + port),
                 directory.resolve("worker.txt"));
     }
 

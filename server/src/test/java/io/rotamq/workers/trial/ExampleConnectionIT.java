@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.Guard;
 import io.rotamq.testkit.TestBroker;
 import io.rotamq.testkit.process.Child;
@@ -40,9 +41,9 @@ class ExampleConnectionIT {
     @Test
     void connectsAgainAfterServerUnavailable() throws IOException {
         try (TestBroker broker = refusingOnce(ReasonCode.SERVER_UNAVAILABLE)) {
-            Child worker = start(broker, "$share/pool/jobs");
+            Child worker = start(broker, create(broker, "jobs"));
             try {
-                worker.await("its subscription", () -> broker.groups() == 1);
+                worker.awaitOutput("working on");
             } finally {
                 worker.kill();
             }
@@ -58,8 +59,10 @@ class ExampleConnectionIT {
 
     @Test
     void failsIfItsSubscriptionIsRefused() throws IOException {
-        try (TestBroker broker = TestBroker.guarded()) {
-            assertFails(start(broker, Guard.FORBIDDEN + "jobs"), "refuses the subscription");
+        try (TestBroker broker = TestBroker.guarded(settings())) {
+            assertFails(
+                    start(broker, create(broker, Guard.FORBIDDEN + "jobs")),
+                    "needs an access rule");
         }
     }
 
@@ -72,14 +75,30 @@ class ExampleConnectionIT {
         }
     }
 
-    private static TestBroker refusingOnce(ReasonCode code) {
+    private static String create(TestBroker broker, String filter) {
+        Cli.output("groups", "create", "pool", filter, "--admin", broker.admin().url());
+        return "pool";
+    }
+
+    private String[] settings() {
+        return new String[] {
+            "admin.enabled=true",
+            "admin.port=0",
+            "storage.enabled=true",
+            "storage.reserve=0",
+            "node.data=" + directory.resolve("data")
+        };
+    }
+
+    private TestBroker refusingOnce(ReasonCode code) {
         AtomicInteger connects = new AtomicInteger();
         return TestBroker.start(
                 (_, _) ->
                         connects.getAndIncrement() == 0
                                 ? new Authenticator.Result.Refused(code, "refused")
                                 : Authenticator.Result.ACCEPTED,
-                Authorizer.ALLOW_ALL);
+                Authorizer.ALLOW_ALL,
+                settings());
     }
 
     private Child start(TestBroker broker, String filter) throws IOException {

@@ -40,11 +40,11 @@ class ExampleErrorIT {
                     example.command(
                             new WorkerProgram.Assignment(
                                     brokers.ports(0), filter, URI.create("job"), directory));
-            Path script = Path.of(command.command().get(1));
+            Path script = Path.of(command.command().get(command.command().size() - 3));
             String job =
                     example == ShippedWorker.PYTHON
-                            ? "raise ValueError(payload.decode())"
-                            : "throw new Error(payload.toString());";
+                            ? "raise ValueError(job.payload.decode())"
+                            : "throw new Error(job.payload.toString());";
             Files.writeString(
                     script, Files.readString(script).replaceFirst("\\S.*\\('job', .*", job));
             Child worker = new Child(command, directory.resolve("log"));

@@ -28,8 +28,12 @@ class NodeKillsIT {
                 : List.of(ShippedWorker.RUNNER_HTTP);
     }
 
+    static List<ShippedWorker> ofPlainGroups() {
+        return workers().stream().filter(ShippedWorker::takesPlainGroups).toList();
+    }
+
     @ParameterizedTest
-    @MethodSource("workers")
+    @MethodSource("ofPlainGroups")
     void aPlainGroupPassesFromAKilledWorkerToOneAtAnotherNode(ShippedWorker worker)
             throws IOException {
         brokers.restore();
@@ -38,7 +42,7 @@ class NodeKillsIT {
 
     @Tag("full")
     @ParameterizedTest
-    @MethodSource("workers")
+    @MethodSource("ofPlainGroups")
     void aPlainGroupLosesNothingWithItsOnlyWorkerAndThatWorkersNode(ShippedWorker worker)
             throws IOException {
         brokers.restore();

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.config.Assignment;
 import io.rotamq.server.cli.Main;
 import io.rotamq.testkit.process.BrokerLauncher;
-import io.rotamq.testkit.process.Child;
 import io.rotamq.testkit.process.Commands;
+import io.rotamq.workers.contract.WorkerPackages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,39 +17,30 @@ enum ShippedWorker implements WorkerProgram {
     PYTHON {
         @Override
         public ProcessBuilder command(Assignment to) throws IOException {
-            String environment =
-                    new Child(
-                                    new ProcessBuilder("../scripts/install/python-environment")
-                                            .redirectError(ProcessBuilder.Redirect.INHERIT),
-                                    Files.createTempFile(to.directory(), "python", ".txt"))
-                            .awaitExit()
-                            .strip();
-            Path script =
-                    withJob(
-                            to,
-                            "python/worker.py",
-                            ".py",
-                            "from urllib.request import urlopen; urlopen('%s', payload).close()");
-            return new ProcessBuilder(
-                    Commands.of(
-                            environment + "/bin/python",
-                            script,
-                            "127.0.0.1",
-                            to.ports().getFirst(),
-                            to.filter()));
+            String job = "from urllib.request import urlopen; urlopen('%s', job.payload).close()";
+            Path script = withJob(to, "../examples/python/worker.py", ".py", job);
+            return WorkerPackages.python(script, to.filter(), "127.0.0.1:" + to.ports().getFirst());
         }
     },
     NODE {
         @Override
         public ProcessBuilder command(Assignment to) throws IOException {
-            return node(
-                    to,
+            WorkerPackages.installNode(to.directory());
+            Path script =
                     withJob(
                             to,
-                            "node/worker.js",
+                            "../examples/node/worker.js",
                             ".mjs",
-                            "if (!(await fetch('%s', { method: 'POST', body: payload })).ok) throw"
-                                    + " new Error();"));
+                            POST.replace("payload", "job.payload"));
+            return new ProcessBuilder(
+                    Commands.of("node", script, to.filter(), "127.0.0.1:" + to.ports().getFirst()));
+        }
+    },
+    /** Follows the manual's steps for explicit settlement with MQTT.js alone. */
+    BARE_NODE {
+        @Override
+        public ProcessBuilder command(Assignment to) throws IOException {
+            return node(to, withJob(to, "src/test/resources/workers/bare-worker.js", ".mjs", POST));
         }
     },
     RUNNER_HTTP {
@@ -65,12 +56,17 @@ enum ShippedWorker implements WorkerProgram {
         }
     };
 
+    private static final String POST =
+            "if (!(await fetch('%s', { method: 'POST', body: payload })).ok) throw new Error();";
+
+    /** The packages work only in durable groups. */
+    boolean takesPlainGroups() {
+        return this != PYTHON && this != NODE;
+    }
+
     /** Runs a script that imports MQTT.js. */
     static ProcessBuilder node(Assignment to, Path script) throws IOException {
-        Path modules = to.directory().resolve("node_modules");
-        if (!Files.isSymbolicLink(modules)) {
-            Files.createSymbolicLink(modules, Path.of("src/test/js/node_modules").toAbsolutePath());
-        }
+        WorkerPackages.installNode(to.directory());
         return new ProcessBuilder(
                 Commands.of(
                         "node", script, "mqtt://127.0.0.1:" + to.ports().getFirst(), to.filter()));
@@ -78,7 +74,7 @@ enum ShippedWorker implements WorkerProgram {
 
     private static Path withJob(Assignment to, String example, String suffix, String job)
             throws IOException {
-        String source = Files.readString(Path.of("../examples", example));
+        String source = Files.readString(Path.of(example));
         String filled = source.replaceFirst("\\S.* Your job\\..*", job.formatted(to.endpoint()));
         assertThat(filled).isNotEqualTo(source);
         return Files.writeString(Files.createTempFile(to.directory(), "worker", suffix), filled);

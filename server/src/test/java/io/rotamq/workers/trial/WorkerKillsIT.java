@@ -42,7 +42,7 @@ class WorkerKillsIT {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = "BARE_NODE", mode = EnumSource.Mode.EXCLUDE)
     void losesAndReordersNothingWhenWorkersAreKilled(ShippedWorker worker) throws IOException {
         KillTrial.run(brokers, worker, KillTrial.Kind.STREAM, directory)
                 .assertNothingLostOrReordered();
@@ -61,7 +61,7 @@ class WorkerKillsIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"PYTHON", "NODE", "RUNNER_HTTP"})
+    @EnumSource(names = {"BARE_NODE", "RUNNER_HTTP"})
     void aPlainGroupLosesNothingWhenItsOnlyWorkerIsKilled(ShippedWorker worker) throws IOException {
         ReplacementTrial.run(brokers, worker, directory, false);
     }
