@@ -1,0 +1,32 @@
+// Does instant jobs, and prints their rate and its memory: rate.js bare|package GROUP PORT JOBS
+import mqtt from "mqtt";
+import { work } from "../../clients/node/src/index.js";
+
+const CONCURRENCY = 64;
+const [mode, group, port, jobs] = process.argv.slice(2);
+const total = Number(jobs);
+const warmUp = Math.floor(total / 10);
+const resident = () => Math.round(process.memoryUsage.rss() / 2 ** 20);
+let done = 0;
+let warm = [0, 0];
+
+function count() {
+  if (++done === warmUp) warm = [performance.now(), resident()];
+  if (done === total) {
+    console.log("%d %d %d", Math.round(((total - warmUp) * 1000) / (performance.now() - warm[0])), warm[1], resident());
+  }
+}
+
+if (mode === "bare") {
+  const userProperties = { "rotamq-settle": "explicit", "rotamq-concurrency": String(CONCURRENCY) };
+  const client = mqtt.connect(`mqtt://127.0.0.1:${port}`, { protocolVersion: 5, properties: { userProperties } });
+  /** @type {import("node:net").Socket} */ (client.stream).setNoDelay();
+  client.subscribe(`$share/${group}/jobs/#`, { qos: 1 }).on("message", (_topic, _payload, { properties }) => {
+    client.publish(String(properties?.userProperties?.["rotamq-settle"]), "done");
+    count();
+    if (done === total) client.end();
+  });
+} else {
+  const logger = { info() {}, warn: console.error };
+  await work(group, count, { broker: `127.0.0.1:${port}`, concurrency: CONCURRENCY, untilEmpty: true, logger });
+}

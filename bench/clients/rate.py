@@ -1,0 +1,64 @@
+"""Does instant jobs, and prints their rate and its memory: rate.py bare|threads|tasks GROUP PORT JOBS"""
+
+import os
+import socket
+import sys
+import time
+from pathlib import Path
+from typing import Any
+
+from paho.mqtt.client import Client, MQTTMessage, MQTTv5
+from paho.mqtt.enums import CallbackAPIVersion
+from paho.mqtt.packettypes import PacketTypes
+from paho.mqtt.properties import Properties
+
+import rotamq
+
+CONCURRENCY = 64
+mode, group, port, total = sys.argv[1], sys.argv[2], int(sys.argv[3]), int(sys.argv[4])
+done = 0
+warm = (0.0, 0)
+
+
+def resident() -> int:
+    return int(Path("/proc/self/statm").read_text().split()[1]) * os.sysconf("SC_PAGE_SIZE") >> 20
+
+
+def count(_job: object) -> None:
+    """The first tenth warms up."""
+    global done, warm
+    done = number = done + 1
+    if number == total // 10:
+        warm = time.perf_counter(), resident()
+    elif number == total:
+        print(round((total - total // 10) / (time.perf_counter() - warm[0])), warm[1], resident())
+
+
+async def count_in_task(job: object) -> None:
+    count(job)
+
+
+def settle(client: Client, _data: Any, message: MQTTMessage) -> None:
+    client.publish(dict(getattr(message.properties, "UserProperty", []))["rotamq-settle"], "done")
+    count(message)
+    if done == total:
+        client.disconnect()
+
+
+def run_bare() -> None:
+    client = Client(CallbackAPIVersion.VERSION2, protocol=MQTTv5)
+    client.on_message = settle
+    properties = Properties(PacketTypes.CONNECT)
+    properties.UserProperty = [("rotamq-settle", "explicit"), ("rotamq-concurrency", str(CONCURRENCY))]
+    client.connect("127.0.0.1", port, properties=properties)
+    opened: Any = client.socket()
+    opened.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    client.subscribe(f"$share/{group}/jobs/#", 1)
+    client.loop_forever()
+
+
+if mode == "bare":
+    run_bare()
+else:
+    handler = count if mode == "threads" else count_in_task
+    rotamq.work(group, handler, broker=f"127.0.0.1:{port}", concurrency=CONCURRENCY, until_empty=True)
