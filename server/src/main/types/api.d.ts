@@ -134,7 +134,7 @@ declare namespace Api {
     failing?: { jobs: number; "oldest-seconds": number } | null;
     retries?: string;
     partitions?: number | null;
-    change?: { key: string; filter: string; partitions: number } | null;
+    change?: { key: string; filter: string; partitions: number; "earlier-jobs": number } | null;
     problems: Problem[];
     advice?: Problem[];
     strategy: string;

@@ -109,7 +109,13 @@ function purgeButton(group, page) {
   return actionButton({
     label: "Purge backlog",
     destructive: true,
-    question: () => ["Discard all messages in the backlog of ", name(groupName(group)), "? This cannot be undone."],
+    question: () => [
+      group.change
+        ? `Discard the ${plural(group.change["earlier-jobs"], "job")} from before the change of `
+        : `Discard all messages, now ${group.waiting.messages}, in the backlog of `,
+      name(groupName(group)),
+      "? This cannot be undone.",
+    ],
     async run() {
       /** @type {{ purged: number }} */
       const { purged } = await change("DELETE", "/group/backlog", { query: groupId(group) });
