@@ -169,6 +169,9 @@ final class Plan {
         }
         refuseFixed(declared, before, different.keySet());
         tryOut(declared, catalog.merge(wanted));
+        readers(wanted.name())
+                .filter(BrokerState.Group::changing)
+                .forEach(each -> passOn(wanted, each.stream()));
         AdminRequest patch = AdminRequest.patch(path(wanted.name()), Map.of(), different);
         Change change =
                 new Change(
@@ -182,6 +185,26 @@ final class Plan {
                 && state.messages(wanted.name()) != 0) {
             lowering.add(change);
         }
+    }
+
+    /**
+     * A changing group's new stream gets the retention and the gate that its old one has by then.
+     */
+    private void passOn(StreamDefinition old, String name) {
+        StreamDefinition next = catalog.find(name).orElseThrow();
+        catalog =
+                catalog.with(
+                        new StreamDefinition(
+                                next.id(),
+                                name,
+                                next.topics(),
+                                next.partitions(),
+                                next.key(),
+                                old.retention(),
+                                false,
+                                next.subscriptions(),
+                                old.gate(),
+                                next.slots()));
     }
 
     private void refuseFixed(

@@ -301,7 +301,8 @@ public record Pools(Streams streams, StreamService service) {
                     StreamDefinition rest = StreamService.without(current, name, group);
                     boolean unused =
                             rest.subscriptions().isEmpty()
-                                    && rest.retention().untilAcknowledged()
+                                    && (rest.retention().untilAcknowledged()
+                                            || current.get(name).isRetiring())
                                     && !rest.clientSubscriptions()
                                     && !service.isInFile(name);
                     return unused ? current.with(rest).without(name) : current.with(rest);
