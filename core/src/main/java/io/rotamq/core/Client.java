@@ -1,12 +1,12 @@
 package io.rotamq.core;
 
-import org.jspecify.annotations.Nullable;
-import io.rotamq.core.port.EventType;
 import io.rotamq.core.connection.ClientConnection;
+import io.rotamq.core.port.EventType;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.MqttException;
 import io.rotamq.mqtt.Packet;
+import org.jspecify.annotations.Nullable;
 
 /** The transport's handle on one connection. Called on the loop of the shard that accepted it. */
 public final class Client {

@@ -1,6 +1,5 @@
 package io.rotamq.server;
 
-import io.rotamq.formats.jni.UnpackedLibraries;
 import io.rotamq.api.ApiModule;
 import io.rotamq.api.Nodes;
 import io.rotamq.config.settings.Configuration;
@@ -8,6 +7,7 @@ import io.rotamq.config.sharing.SharingRules;
 import io.rotamq.core.Node;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
+import io.rotamq.formats.jni.UnpackedLibraries;
 import io.rotamq.replication.Replication;
 import io.rotamq.server.backup.ClusterBackup;
 import io.rotamq.server.folder.NodeServices;

@@ -1,7 +1,5 @@
 package io.rotamq.access;
 
-import java.util.List;
-import io.rotamq.testkit.process.EtcdProcess;
 import static io.rotamq.server.api.ApiBroker.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,8 +7,10 @@ import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.SubscribePacket;
 import io.rotamq.testkit.WillMessage;
+import io.rotamq.testkit.process.EtcdProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,8 +1,7 @@
 package io.rotamq.access;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import io.rotamq.testkit.WillMessage;
 import static io.rotamq.server.api.ApiBroker.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -14,6 +13,7 @@ import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
 import io.rotamq.testkit.SubscribePacket;
 import io.rotamq.testkit.Type;
+import io.rotamq.testkit.WillMessage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,6 +1,5 @@
 package io.rotamq.access;
 
-import io.rotamq.worker.event.Event;
 import static io.rotamq.workers.runner.RunningWork.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +7,7 @@ import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
 import io.rotamq.worker.Worker;
+import io.rotamq.worker.event.Event;
 import io.rotamq.worker.gate.Gate;
 import io.rotamq.worker.store.MemoryStore;
 import io.rotamq.worker.testkit.Adapter;

@@ -1,12 +1,12 @@
 package io.rotamq.commands.bridge;
 
-import io.rotamq.commands.terminal.Figures;
 import io.rotamq.commands.group.DeadLettersCommand;
 import io.rotamq.commands.remote.AdminClient;
 import io.rotamq.commands.remote.ListOptions;
 import io.rotamq.commands.remote.RemoteCommand;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
+import io.rotamq.commands.terminal.Figures;
 import io.rotamq.commands.terminal.JsonTables;
 import io.rotamq.commands.terminal.Table;
 import io.rotamq.commands.terminal.WidthOption;

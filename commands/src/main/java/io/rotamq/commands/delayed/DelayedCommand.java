@@ -1,11 +1,11 @@
 package io.rotamq.commands.delayed;
 
-import io.rotamq.commands.terminal.Figures;
 import io.rotamq.commands.remote.AdminClient;
 import io.rotamq.commands.remote.ListOptions;
 import io.rotamq.commands.remote.RemoteCommand;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
+import io.rotamq.commands.terminal.Figures;
 import io.rotamq.commands.terminal.WidthOption;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

@@ -1,11 +1,11 @@
 package io.rotamq.commands.status;
 
-import io.rotamq.commands.terminal.Figures;
 import io.rotamq.commands.remote.AdminClient;
 import io.rotamq.commands.remote.ApiCommand;
 import io.rotamq.commands.remote.RemoteCommand;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
+import io.rotamq.commands.terminal.Figures;
 import io.rotamq.commands.terminal.Table;
 import io.rotamq.commands.terminal.WidthOption;
 import java.io.PrintWriter;

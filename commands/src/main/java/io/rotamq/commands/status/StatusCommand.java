@@ -1,9 +1,9 @@
 package io.rotamq.commands.status;
 
-import io.rotamq.commands.terminal.Figures;
 import io.rotamq.commands.remote.AdminClient;
 import io.rotamq.commands.remote.RemoteCommand;
 import io.rotamq.commands.terminal.CommandContext;
+import io.rotamq.commands.terminal.Figures;
 import io.rotamq.commands.terminal.JsonTables;
 import io.rotamq.commands.terminal.Table;
 import java.time.Instant;

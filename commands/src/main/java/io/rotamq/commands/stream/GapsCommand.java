@@ -1,10 +1,10 @@
 package io.rotamq.commands.stream;
 
-import io.rotamq.commands.terminal.Figures;
 import io.rotamq.commands.remote.AdminClient;
 import io.rotamq.commands.remote.JsonApiCommand;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
+import io.rotamq.commands.terminal.Figures;
 import io.rotamq.commands.terminal.Table;
 import java.util.HashMap;
 import java.util.List;

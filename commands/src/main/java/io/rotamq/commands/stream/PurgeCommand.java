@@ -1,17 +1,17 @@
 package io.rotamq.commands.stream;
 
-import java.util.HashMap;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.stream.Collectors;
 import io.rotamq.commands.group.PurgeOptions;
-import io.rotamq.commands.terminal.Table;
 import io.rotamq.commands.remote.AdminClient;
 import io.rotamq.commands.remote.JsonApiCommand;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.JobCounts;
+import io.rotamq.commands.terminal.Table;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -1,6 +1,5 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.port.EventType;
 import io.rotamq.core.access.BridgeSessions;
 import io.rotamq.core.client.DisconnectReason;
 import io.rotamq.core.client.Disconnection;
@@ -13,6 +12,7 @@ import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.port.Operation;
 import io.rotamq.core.presence.ConnectionEvent;

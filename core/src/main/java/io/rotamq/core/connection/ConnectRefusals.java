@@ -1,6 +1,5 @@
 package io.rotamq.core.connection;
 
-import org.jspecify.annotations.Nullable;
 import io.rotamq.core.client.DisconnectReason;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Counter;
@@ -15,6 +14,7 @@ import io.rotamq.mqtt.MqttException;
 import io.rotamq.mqtt.ProtocolVersion;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.UnsupportedVersionException;
+import org.jspecify.annotations.Nullable;
 
 /** Refuses connections that have no session yet, and counts and logs that. Owned by one shard. */
 final class ConnectRefusals {

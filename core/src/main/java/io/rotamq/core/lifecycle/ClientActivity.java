@@ -1,8 +1,8 @@
 package io.rotamq.core.lifecycle;
 
-import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.port.Operation;

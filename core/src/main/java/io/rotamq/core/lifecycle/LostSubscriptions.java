@@ -1,6 +1,5 @@
 package io.rotamq.core.lifecycle;
 
-import java.util.Collection;
 import io.rotamq.core.client.Disconnection;
 import io.rotamq.core.client.Traffic;
 import io.rotamq.core.loop.EventLoop;
@@ -11,6 +10,7 @@ import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
+import java.util.Collection;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package io.rotamq.core.lifecycle;
 
-import io.rotamq.core.port.EventType;
 import io.rotamq.core.client.Refusal;
+import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.port.Operation;
 import io.rotamq.mqtt.Internal;

@@ -1,10 +1,7 @@
 package io.rotamq.core.lifecycle;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
-import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.port.Operation;
 import io.rotamq.core.access.BridgeSessions;
+import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Authorizer.Decision;
@@ -12,6 +9,7 @@ import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.port.Meter;
+import io.rotamq.core.port.Operation;
 import io.rotamq.core.publish.TopicPermissions;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
@@ -22,6 +20,8 @@ import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.IntStream;

@@ -1,6 +1,5 @@
 package io.rotamq.core.lifecycle;
 
-import io.rotamq.mqtt.Connect;
 import io.rotamq.core.client.Disconnection;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.SessionRecord;
@@ -12,6 +11,7 @@ import io.rotamq.core.presence.ShardPresence;
 import io.rotamq.core.session.AckHandler;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.share.Member;
+import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Will;

@@ -1,8 +1,8 @@
 package io.rotamq.core.migration;
 
-import io.rotamq.core.lifecycle.LostSubscriptions;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.SessionSnapshot;
+import io.rotamq.core.lifecycle.LostSubscriptions;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;

@@ -1,6 +1,5 @@
 package io.rotamq.core.publish;
 
-import java.util.List;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.Meter;
@@ -15,6 +14,7 @@ import io.rotamq.mqtt.Puback;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.TopicName;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One publish without an MQTT session, until it is answered. Owned by its shard. */

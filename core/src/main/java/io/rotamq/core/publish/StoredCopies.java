@@ -1,12 +1,12 @@
 package io.rotamq.core.publish;
 
-import org.jspecify.annotations.Nullable;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.stream.Stream;
 import io.rotamq.core.stream.log.AppendListener;
 import java.util.HashSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The streams that have a message which the broker itself repeats, so that one stream's refusals do

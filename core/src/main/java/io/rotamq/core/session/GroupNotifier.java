@@ -1,7 +1,6 @@
 package io.rotamq.core.session;
 
 import io.rotamq.core.job.ExplicitDeliveries;
-import java.util.function.LongUnaryOperator;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Group;
@@ -9,6 +8,7 @@ import io.rotamq.core.share.Member;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Notifies a session's groups, and other nodes, when its connection or credit changes. Owned by the

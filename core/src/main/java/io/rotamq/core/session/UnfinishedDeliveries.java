@@ -1,7 +1,6 @@
 package io.rotamq.core.session;
 
 import io.rotamq.core.durable.MessageRef;
-import io.rotamq.core.strategy.Message;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.retry.Failure;
@@ -15,6 +14,7 @@ import io.rotamq.core.share.KeyLock;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.share.RedeliveryOffer;
+import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;

@@ -1,9 +1,5 @@
 package io.rotamq.core.stream;
 
-import io.rotamq.core.stream.model.Placement;
-import java.util.function.Consumer;
-import io.rotamq.mqtt.topic.SubscriptionFilter;
-import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Group;
@@ -16,12 +12,15 @@ import io.rotamq.core.stream.log.AppendListener;
 import io.rotamq.core.stream.log.Fingerprint;
 import io.rotamq.core.stream.log.PartitionWriter;
 import io.rotamq.core.stream.log.PublishAttempt;
+import io.rotamq.core.stream.model.Placement;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -30,6 +29,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.rotamq.core.trace;
 
-import io.rotamq.mqtt.Publish;
 import io.rotamq.core.trace.TraceEvent.Field;
 import io.rotamq.core.trace.TraceEvent.Step;
+import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
 import java.util.EnumMap;

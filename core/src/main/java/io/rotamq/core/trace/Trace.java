@@ -1,11 +1,10 @@
 package io.rotamq.core.trace;
 
-import io.rotamq.mqtt.Publish;
-import io.rotamq.mqtt.Internal;
-import java.util.function.Predicate;
 import io.rotamq.core.trace.TraceEvent.Copy;
 import io.rotamq.core.trace.TraceEvent.Field;
 import io.rotamq.core.trace.TraceEvent.Step;
+import io.rotamq.mqtt.Internal;
+import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** One node's recording of one trace. All shards add to it under its monitor. */

@@ -1,11 +1,11 @@
 package io.rotamq.core.stream;
 
-import io.rotamq.core.stream.catalog.MixedCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.StreamClient.Answer;
+import io.rotamq.core.stream.catalog.MixedCluster;
 import io.rotamq.core.stream.change.NewDefinition;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.SubscriptionType;

@@ -1,11 +1,11 @@
 package io.rotamq.core.stream;
 
-import java.util.ArrayList;
-import io.rotamq.core.client.Refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.client.Refusal;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.ReasonCode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;

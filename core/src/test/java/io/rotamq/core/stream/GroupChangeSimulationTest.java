@@ -1,7 +1,5 @@
 package io.rotamq.core.stream;
 
-import io.rotamq.core.stream.model.SubscriptionDefinition.Change;
-import io.rotamq.mqtt.topic.SubscriptionFilter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.GroupOption;
@@ -16,11 +14,13 @@ import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
+import io.rotamq.core.stream.model.SubscriptionDefinition.Change;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.purge.PurgeRequest;
 import io.rotamq.core.stream.seek.SeekRequest;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.UserProperties;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,10 +1,5 @@
 package io.rotamq.core.stream;
 
-import io.rotamq.core.stream.purge.LetterOrigin;
-import io.rotamq.core.stream.purge.PurgeRequest;
-import java.util.Map;
-import io.rotamq.core.stream.peer.Encoder;
-import io.rotamq.core.stream.peer.Decoder;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
@@ -23,9 +18,14 @@ import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.parking.ParkingPolicy.Limits;
+import io.rotamq.core.stream.peer.Decoder;
+import io.rotamq.core.stream.peer.Encoder;
+import io.rotamq.core.stream.purge.LetterOrigin;
 import io.rotamq.core.stream.purge.PurgeReply;
+import io.rotamq.core.stream.purge.PurgeRequest;
 import io.rotamq.core.stream.seek.SeekRequest;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;

@@ -1,13 +1,13 @@
 package io.rotamq.server.admin;
 
-import io.rotamq.cluster.supervisor.SupervisorStatus;
-import java.util.ArrayList;
 import io.helidon.http.Status;
 import io.helidon.webserver.http.Handler;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
+import io.rotamq.cluster.supervisor.SupervisorStatus;
 import io.rotamq.server.status.Membership;
 import io.rotamq.server.status.Phase;
+import java.util.ArrayList;
 import java.util.List;
 
 /**

@@ -1,9 +1,8 @@
 package io.rotamq.server.cli;
 
-import io.rotamq.formats.jni.UnpackedLibraries;
-import io.rotamq.commands.terminal.Figures;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
+import io.rotamq.commands.terminal.Figures;
 import io.rotamq.commands.terminal.Table;
 import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.core.durable.Content;
@@ -13,6 +12,7 @@ import io.rotamq.core.port.Store.Kind;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.core.stream.CatalogRecord;
 import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.formats.jni.UnpackedLibraries;
 import io.rotamq.storage.StoreView;
 import io.rotamq.storage.cold.ColdUsage;
 import java.nio.file.Path;

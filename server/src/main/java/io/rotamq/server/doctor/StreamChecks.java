@@ -1,6 +1,5 @@
 package io.rotamq.server.doctor;
 
-import io.rotamq.formats.jni.UnpackedLibraries;
 import io.rotamq.config.settings.Configuration;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
@@ -8,6 +7,7 @@ import io.rotamq.core.stream.CatalogRecord;
 import io.rotamq.core.stream.catalog.CatalogVersion;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.formats.jni.UnpackedLibraries;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.server.stream.lifecycle.ConfiguredStreams;
 import io.rotamq.storage.StoreView;

@@ -1,14 +1,14 @@
 package io.rotamq.server.net;
 
-import io.rotamq.core.port.Operation;
-import io.rotamq.core.port.ConnectionInfo;
-import io.rotamq.core.port.Identity;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.EventType;
+import io.rotamq.core.port.Identity;
+import io.rotamq.core.port.Operation;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;

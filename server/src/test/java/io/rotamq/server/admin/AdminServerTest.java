@@ -3,12 +3,12 @@ package io.rotamq.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rotamq.formats.address.Peer;
-import io.rotamq.cluster.supervisor.SupervisorStatus;
 import io.rotamq.api.MetricsSource;
+import io.rotamq.cluster.supervisor.SupervisorStatus;
 import io.rotamq.config.settings.AdminAccess;
 import io.rotamq.config.settings.Listener;
 import io.rotamq.core.port.EventLog;
+import io.rotamq.formats.address.Peer;
 import io.rotamq.replication.ReplicationStatus;
 import io.rotamq.replication.ReplicationStatus.Member;
 import io.rotamq.replication.ReplicationStatus.ReplicaState;

@@ -1,8 +1,5 @@
 package io.rotamq.server.api;
 
-import org.awaitility.Awaitility;
-import org.awaitility.core.ThrowingRunnable;
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.server.api.GroupsModel.Definition;
@@ -23,10 +20,13 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
 import tools.jackson.databind.JsonNode;
 
 /** A broker in a process of its own, which is compared with a {@link GroupsModel} from outside. */

@@ -2,6 +2,7 @@ package io.rotamq.workers.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.BrokerProcess;
 import io.rotamq.testkit.ClusterNode;
 import io.rotamq.testkit.process.FreePort;
@@ -14,7 +15,6 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import io.rotamq.testkit.Admin;
 
 /**
  * The runner and the packages when their broker goes away. They share each outage, which is slow.

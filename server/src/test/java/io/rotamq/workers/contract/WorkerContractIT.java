@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.Await;
+import io.rotamq.testkit.BrokerProcess;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Property;
 import io.rotamq.testkit.Props;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
-import io.rotamq.testkit.BrokerProcess;
 import io.rotamq.testkit.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;

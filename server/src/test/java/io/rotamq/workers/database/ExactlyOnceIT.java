@@ -4,8 +4,8 @@ import static io.rotamq.workers.database.DatabasePool.INSERT;
 import static io.rotamq.workers.database.DatabasePool.TABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.testkit.process.Child;
 import io.rotamq.testkit.TestBroker;
+import io.rotamq.testkit.process.Child;
 import io.rotamq.testkit.process.Commands;
 import io.rotamq.worker.testkit.Fixtures;
 import io.rotamq.worker.testkit.PgBouncer;

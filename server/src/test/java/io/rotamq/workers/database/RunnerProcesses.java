@@ -1,11 +1,11 @@
 package io.rotamq.workers.database;
 
-import java.nio.file.Files;
 import io.rotamq.server.cli.Main;
 import io.rotamq.testkit.process.BrokerLauncher;
 import io.rotamq.testkit.process.Child;
 import io.rotamq.testkit.process.Commands;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

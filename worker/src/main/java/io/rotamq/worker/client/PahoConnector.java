@@ -1,12 +1,12 @@
 package io.rotamq.worker.client;
 
-import org.eclipse.paho.mqttv5.common.packet.UserProperty;
-import java.util.Objects;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.io.IOException;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
+import org.eclipse.paho.mqttv5.common.packet.UserProperty;
 
 /** Connects through {@code org.eclipse.paho:org.eclipse.paho.mqttv5.client}. */
 public final class PahoConnector implements Connector {

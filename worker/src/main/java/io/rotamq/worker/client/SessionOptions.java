@@ -1,7 +1,7 @@
 package io.rotamq.worker.client;
 
-import java.util.Map;
 import java.time.Duration;
+import java.util.Map;
 
 /** The CONNECT fields that a worker sets. */
 public record SessionOptions(String clientId, int receiveMaximum, Duration sessionExpiry) {

@@ -1,15 +1,15 @@
 package io.rotamq.core.stream.cluster;
 
-import io.rotamq.core.stream.peer.PeerMessage.Placed;
-import java.util.ArrayList;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.peer.PeerMessage.Append;
 import io.rotamq.core.stream.peer.PeerMessage.AppendResult;
 import io.rotamq.core.stream.peer.PeerMessage.Appended;
+import io.rotamq.core.stream.peer.PeerMessage.Placed;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;

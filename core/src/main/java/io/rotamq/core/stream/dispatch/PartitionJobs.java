@@ -1,6 +1,5 @@
 package io.rotamq.core.stream.dispatch;
 
-import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.retry.Failure;
 import io.rotamq.core.retry.FailureReason;
@@ -16,6 +15,7 @@ import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.parking.ParkedJobs;
 import io.rotamq.mqtt.Internal;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.rotamq.core.stream.log;
 
 import io.rotamq.core.stream.model.Placement;
-import org.jspecify.annotations.Nullable;
 import io.rotamq.mqtt.Internal;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Waits for a message to be committed to its stream. One method is called, once. */
 @FunctionalInterface

@@ -1,12 +1,12 @@
 package io.rotamq.core.stream.log;
 
 import io.rotamq.core.stream.model.Placement;
-import java.util.function.Consumer;
 import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Who waits for each record of a batch. */

@@ -1,8 +1,7 @@
 package io.rotamq.core.stream.peer;
 
-import io.rotamq.core.stream.model.Placement;
-import io.rotamq.core.stream.peer.PeerMessage.Placed;
 import io.rotamq.core.stream.log.PublishAttempt;
+import io.rotamq.core.stream.model.Placement;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.peer.PeerMessage.Append;
 import io.rotamq.core.stream.peer.PeerMessage.AppendResult;
@@ -21,6 +20,7 @@ import io.rotamq.core.stream.peer.PeerMessage.HeldKey;
 import io.rotamq.core.stream.peer.PeerMessage.Members;
 import io.rotamq.core.stream.peer.PeerMessage.PermitDemand;
 import io.rotamq.core.stream.peer.PeerMessage.PermitGrant;
+import io.rotamq.core.stream.peer.PeerMessage.Placed;
 import io.rotamq.core.stream.peer.PeerMessage.Purged;
 import io.rotamq.core.stream.peer.PeerMessage.Refusal;
 import io.rotamq.core.stream.peer.PeerMessage.Reply;

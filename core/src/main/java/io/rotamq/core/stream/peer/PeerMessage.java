@@ -1,7 +1,7 @@
 package io.rotamq.core.stream.peer;
 
-import io.rotamq.core.stream.model.Placement;
 import io.rotamq.core.job.JobResult;
+import io.rotamq.core.stream.model.Placement;
 import io.rotamq.core.stream.model.RecordRange;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;

@@ -1,10 +1,10 @@
 package io.rotamq.core.stream.purge;
 
-import java.util.Map;
-import java.util.TreeMap;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
 import io.rotamq.mqtt.Internal;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The committed result of a {@link PurgeRequest}.

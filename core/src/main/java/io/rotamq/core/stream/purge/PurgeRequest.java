@@ -1,11 +1,11 @@
 package io.rotamq.core.stream.purge;
 
-import java.util.ArrayList;
 import io.rotamq.core.choice.RoutingKeyText;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
 import io.rotamq.mqtt.Internal;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,22 +1,21 @@
 package io.rotamq.server.api.publish;
 
-import org.jspecify.annotations.Nullable;
-import java.util.List;
-import java.util.Objects;
-import io.rotamq.core.publish.PublishedJob;
 import io.helidon.http.Status;
 import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiRequest;
 import io.rotamq.api.Caller;
 import io.rotamq.api.Route;
 import io.rotamq.core.Submissions;
+import io.rotamq.core.publish.PublishedJob;
 import io.rotamq.core.stream.delay.DelayedTopic;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.status.Phase;
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
@@ -24,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code POST /publish}: publishes one message, and answers when a client would have got its
