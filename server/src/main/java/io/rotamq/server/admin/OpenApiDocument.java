@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -109,7 +110,11 @@ final class OpenApiDocument {
     private static void complete(ObjectNode operation, Route route) {
         Role role = route.role();
         if (role != null) {
-            operation.putArray("security").addObject().putArray("token").add(role.label());
+            ArrayNode alternatives = operation.putArray("security");
+            // Clients that know only two roles read the first alternative.
+            for (Role each : role == Role.PUBLISHER ? List.of(Role.ADMIN, role) : List.of(role)) {
+                alternatives.addObject().putArray("token").add(each.label());
+            }
         }
         operation
                 .withObjectProperty("responses")

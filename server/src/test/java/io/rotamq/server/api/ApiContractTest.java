@@ -37,9 +37,7 @@ class ApiContractTest {
                                                                 + " "
                                                                 + path
                                                                 + " "
-                                                                + operation
-                                                                        .at("/security/0/token/0")
-                                                                        .asString(""))));
+                                                                + leastRole(operation))));
         assertThat(described)
                 .containsExactlyInAnyOrderElementsOf(
                         api.broker.adminRoutes().stream()
@@ -173,5 +171,11 @@ class ApiContractTest {
                         api.send("PATCH", "/api/v1/sharing", "{}", "Content-Type", "text/plain")
                                 .statusCode())
                 .isEqualTo(415);
+    }
+
+    private static String leastRole(JsonNode operation) {
+        return operation
+                .at("/security/" + (operation.path("security").size() - 1) + "/token/0")
+                .asString("");
     }
 }
