@@ -6,8 +6,11 @@ import io.rotamq.api.Selections;
 import io.rotamq.api.paging.MergedList;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.dispatch.JobSnapshot;
+import io.rotamq.core.stream.failure.JobId;
 import io.rotamq.core.stream.jobs.JobFilter;
 import io.rotamq.core.stream.jobs.JobRequest.Action;
+import io.rotamq.core.stream.model.Position;
+import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.Internal;
@@ -59,7 +62,27 @@ public record JobRequests(Streams streams, StreamService service) {
     public Map<String, ?> show(ApiRequest request, SubscriptionFilter group)
             throws StreamException, ApiException {
         String id = request.required("id");
-        return JobViews.of(JobFate.of(loadedJobs(group), service.deadLetters(), id));
+        GroupJobs jobs = loadedJobs(group);
+        JobSnapshot later = laterJob(jobs, jobs.parse("id", id));
+        return JobViews.of(
+                later != null
+                        ? new JobFate(later, null)
+                        : JobFate.of(jobs, service.deadLetters(), id));
+    }
+
+    /** A job that waits for the end of its group's change; null if the id names none. */
+    private @Nullable JobSnapshot laterJob(GroupJobs jobs, JobId id) throws StreamException {
+        for (StreamDefinition stream : streams.catalog().laterStreams(jobs.subscription())) {
+            if (stream.id() == id.stream() && id.partition() < stream.partitions()) {
+                Position from = new Position.Offset(id.offset());
+                return service.read(stream.name(), id.partition(), from, 1).stream()
+                        .filter(record -> record.offset() == id.offset())
+                        .map(record -> JobSnapshot.waiting(id, record))
+                        .findFirst()
+                        .orElse(null);
+            }
+        }
+        return null;
     }
 
     public Map<String, ?> retry(ApiRequest request, SubscriptionFilter group)

@@ -209,6 +209,17 @@ class RedefineGroupIT {
     }
 
     @Test
+    void aLaterJobIsFoundByTheIdThatItsPublisherWasTold() {
+        succeed("groups create @ @/# --key topic");
+        publish("a", "1");
+        succeed("groups set @ --partitions 2");
+        String message = named("{\"topic\": \"@/b\", \"payload\": \"later\", \"qos\": 1}");
+        String id = api.call("POST", "/publish", message).at("/jobs/0/id").asString();
+
+        assertThat(succeed("groups job @ " + id).out()).contains("waiting", named("@/b"), "later");
+    }
+
+    @Test
     void deletingItsStreamCountsTheLaterJobsToo() {
         succeed("groups create @ @/# --key topic");
         publish("a", "1");

@@ -55,6 +55,12 @@ public record JobSnapshot(
                 id, partition, offset, State.FINISHED, record, 0, null, null, -1, false);
     }
 
+    /** One that is at its first place, and was never sent. */
+    public static JobSnapshot waiting(JobId id, StreamRecord record) {
+        return new JobSnapshot(
+                id, id.partition(), id.offset(), State.WAITING, record, 0, null, null, -1, false);
+    }
+
     JobSnapshot dropped(@Nullable StreamRecord shown) {
         return new JobSnapshot(
                 id, partition, offset, State.DROPPED, shown, 0, null, null, -1, false);
