@@ -239,7 +239,7 @@ public final class SubscribeHandler {
     private void reportRefusal(Answer answer, SubscribeRequest request, ConnectionState peer) {
         String detail = answer.problem() + ": " + request.filter();
         loop.meter().refuse(Operation.SUBSCRIBE, answer.code(), peer.identity, detail);
-        peer.session().subscriptionEditor().denied(request.filter());
+        peer.session().subscriptionEditor().denied(request.filter(), answer.code());
     }
 
     /** As late as possible, since a race may still decide what the group is. */

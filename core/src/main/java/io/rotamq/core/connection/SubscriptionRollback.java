@@ -66,7 +66,7 @@ final class SubscriptionRollback {
             String filter = subscribe.requests().get(each.getKey()).filter();
             codes.set(each.getKey(), refusal.code());
             details = Details.reason(refusal.reason());
-            session.subscriptionEditor().denied(filter);
+            session.subscriptionEditor().denied(filter, refusal.code());
             meter.refuse(
                     Operation.SUBSCRIBE,
                     refusal.code(),

@@ -11,6 +11,7 @@ import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.Internal;
+import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.SubscribeRequest;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -81,11 +82,12 @@ public final class SubscriptionEditor {
         return state.execute(SessionCommands.subscribe(state, filter, grant, keys));
     }
 
-    /** Notes that the client wants a subscription that the broker has refused or ended. */
+    /** Notes a refused subscription. A worker that finds its group full keeps its session. */
     @Internal
-    public void denied(String filter) {
+    public void denied(String filter, ReasonCode code) {
         SubscriptionFilter parsed = SubscriptionFilter.parse(filter);
-        state.deniedGroup |= parsed != null && parsed.isShared();
+        state.deniedGroup |=
+                parsed != null && parsed.isShared() && code != ReasonCode.QUOTA_EXCEEDED;
     }
 
     /** Removes a subscription that its client still wants; false if there was none. */
