@@ -154,7 +154,7 @@ class StreamGateIT {
                 .contains("as many waiting messages");
 
         assertThat(rotamq("streams gaps billing"))
-                .containsPattern("m1 +- +2 to 3 +2 +\\d+ +stopped");
+                .containsPattern("m1 +- +2 to 3 +2 +[\\d.]+m?s +stopped");
         assertThat(api.get("/streams/billing/gaps?key=m1").at("/items/0/next").asInt())
                 .isEqualTo(2);
         assertThat(rotamq("groups list")).contains("Stream billing has stopped 1 key at a gap");
