@@ -291,7 +291,7 @@ public final class ClusterShard {
 
     void linkUp(Peer peer, long incarnation, long stream) {
         peer.retryAnswers(cluster.ports().link());
-        deliveries.linkUp(peer, incarnation);
+        deliveries.linkUp(peer, incarnation, stream);
         plainForwarder.linkUp(peer, incarnation, stream);
         credits.linkUp(peer);
         if (isFirst()) {

@@ -32,6 +32,12 @@ class SeveralNodesTest {
         assertThat(receptions).as("messages received").isGreaterThan(seeds);
     }
 
+    /** A commit releases a key's next message after the link has broken and come back. */
+    @Test
+    void keepsAKeysOrderWhenTheLinkReturnsBeforeItsShardHasHeardOfTheBreak() {
+        assertThat(SeedRunner.run(Plan.of(211), 500)).isPositive();
+    }
+
     /** A restarted node gives up its copy while the record, with a will, names its dead process. */
     @Test
     void publishesTheWillOfARecordWhoseCopyIsGivenUp() {

@@ -73,6 +73,9 @@ public final class RemoteDeliveries {
 
         boolean up;
 
+        /** The number of the link stream that {@link #linkUp} has prepared. */
+        long stream;
+
         Stream<ToMember> all() {
             return Stream.of(gated, recent.values(), doubtful.values()).flatMap(Collection::stream);
         }
@@ -241,7 +244,9 @@ public final class RemoteDeliveries {
                         session.node(),
                         delivery.member.group().toString(),
                         session.clientId());
+        // On a newer stream it would overtake the deliveries that linkUp has yet to resend.
         if (queue.up
+                && session.peer().isOnStream(queue.stream)
                 && queue.recent.size() < RequestIds.MAXIMUM_IN_FLIGHT
                 && link.send(session.node(), frame(delivery)) == Link.Sent.QUEUED) {
             shard.meter().count(Counter.CLUSTER_DIRECTED);
@@ -409,9 +414,10 @@ public final class RemoteDeliveries {
     }
 
     /** Handles a new link stream: resends to the same process, and gives up on an earlier one. */
-    public void linkUp(Peer peer, long incarnation) {
+    public void linkUp(Peer peer, long incarnation, long stream) {
         linkDown(peer);
         PeerQueue queue = queue(peer);
+        queue.stream = stream;
         queue.up = true;
         for (ToMember delivery : new ArrayList<>(queue.doubtful.values())) {
             if (delivery.incarnation != incarnation) {
