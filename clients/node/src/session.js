@@ -127,6 +127,7 @@ export class Session {
   /** After UNSUBSCRIBE, the jobs that wait here go back without a failed attempt. */
   async #leave() {
     await this.connection.unsubscribe(this.#filter);
+    this.settlements.returnWaiting();
     while (this.#dispatcher.running.size > 0 || this.settlements.replying > 0) await this.#pause();
     await this.connection.unsubscribe(LOOKUP_TOPIC); // its answer shows that the broker has read all results
     await this.connection.disconnect();

@@ -59,6 +59,17 @@ export class Settlements {
     this.unsettled.clear();
   }
 
+  /** Frees them for other workers, unless they must stay behind a running job of their partition. */
+  returnWaiting() {
+    if (this.#isPipelined()) return;
+    for (const delivery of this.unsettled) {
+      if (delivery.started) continue;
+      this.unsettled.delete(delivery);
+      this.#dispatcher.release([delivery], "the worker is stopping");
+      this.#connection.publish(delivery.settleTopic, "return");
+    }
+  }
+
   #isPipelined() {
     const order = this.group["group-order"];
     return order !== "none" && order !== "key";

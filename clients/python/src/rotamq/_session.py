@@ -127,6 +127,7 @@ class Session:
     async def _leave(self) -> None:
         """After UNSUBSCRIBE, the jobs that wait here go back without a failed attempt."""
         await self.connection.unsubscribe(self._filter)
+        self._settlements.return_waiting()
         while self._dispatcher.running or self._settlements.replying:
             await self._pause()
         await self.connection.unsubscribe(LOOKUP_TOPIC)  # its answer shows that the broker has read all results

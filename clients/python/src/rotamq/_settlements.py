@@ -52,6 +52,15 @@ class Settlements:
         self._dispatcher.release(list(self.unsettled))
         self.unsettled.clear()
 
+    def return_waiting(self) -> None:
+        """Frees them for other workers, unless they must stay behind a running job of their partition."""
+        if self._is_pipelined():
+            return
+        for delivery in [each for each in self.unsettled if not each.started]:
+            del self.unsettled[delivery]
+            self._dispatcher.release([delivery])
+            self._connection.publish(delivery.settle_topic, b"return")
+
     def _is_pipelined(self) -> bool:
         return self.group.get("group-order") not in ("none", "key")
 

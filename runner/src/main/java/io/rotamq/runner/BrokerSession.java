@@ -144,7 +144,7 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
             case PUBLISH -> deliver((MqttPublishMessage) packet);
             case PUBACK -> accepted().publishes().answered(packet);
             case AUTH -> LoginRenewal.answered(packet, status);
-            case UNSUBACK -> unsubscribing = false;
+            case UNSUBACK -> unsubscribed();
             case PINGRESP -> {}
             case DISCONNECT -> end(Kind.ofDisconnect(packet), Packets.reason(packet));
             default -> end(Kind.LOST, "unexpected " + packet.fixedHeader().messageType());
@@ -204,6 +204,16 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
             send(MqttMessage.PINGREQ);
         } else if (keepAlive.arePingsAnswered()) {
             disconnect();
+        }
+    }
+
+    /** No further job comes now. Those that wait here need not wait for the running ones. */
+    private void unsubscribed() {
+        unsubscribing = false;
+        if (leaving == Kind.DRAINED
+                && terms().explicit()
+                && terms().order() != Terms.Order.DELIVERIES) {
+            dispatcher.withdrawWaiting().forEach(accepted().settlements()::returnUnstarted);
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,14 +125,23 @@ final class Dispatcher {
 
     /** Gives up the deliveries that wait behind one in its partition, and returns them. */
     List<ReceivedJob> withdrawSuccessors(ReceivedJob first) {
-        List<ReceivedJob> successors =
+        return withdraw(each -> each.follows(first));
+    }
+
+    /** The same for all that have not started. */
+    List<ReceivedJob> withdrawWaiting() {
+        return withdraw(_ -> true);
+    }
+
+    private List<ReceivedJob> withdraw(Predicate<ReceivedJob> which) {
+        List<ReceivedJob> waiting =
                 held.all()
-                        .filter(each -> each.run == null && each.follows(first))
+                        .filter(each -> each.run == null && which.test(each))
                         .sorted(Comparator.comparingLong(ReceivedJob::offset))
                         .toList();
-        successors.forEach(held::remove);
-        successors.forEach(each -> each.withdrawn = true);
-        return successors;
+        waiting.forEach(held::remove);
+        waiting.forEach(each -> each.withdrawn = true);
+        return waiting;
     }
 
     /** Gives up all deliveries, and stops waiting for any. */

@@ -165,6 +165,11 @@ final class Settlements {
         handBack(delivery, PartitionOrder.RETURN_DELAY);
     }
 
+    void returnUnstarted(ReceivedJob delivery) {
+        status.returned.incrementAndGet();
+        settle(delivery, new Result(RETURN, null));
+    }
+
     /** Gives a job back without an attempt, to come again after the delay. */
     void handBack(ReceivedJob delivery, Duration delay) {
         settle(delivery, new Result(RETURN + " " + delay.toMillis() + "ms", null));

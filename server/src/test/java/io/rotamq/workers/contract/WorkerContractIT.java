@@ -168,7 +168,7 @@ class WorkerContractIT {
 
     @ParameterizedTest
     @EnumSource
-    void atSigtermItFinishesTheRunningJobAndTheWaitingOneLosesNoAttempt(WorkerKind kind)
+    void atSigtermItFinishesTheRunningJobAndReturnsTheWaitingOneAtOnce(WorkerKind kind)
             throws IOException {
         create();
         group.publish("a", "hold");
@@ -185,11 +185,12 @@ class WorkerContractIT {
 
         worker.process.signal("TERM");
         worker.awaitLog("stopping; jobs still running: 1");
+        // The waiting job goes to another worker while the long one still runs.
+        group.start(kind).await("start done 1", "end done");
         worker.release("hold");
 
         worker.assertExits(0);
         assertThat(worker.events()).containsExactly("start hold 1", "end hold");
-        assertOneJobWaitsWithoutAFailure("b");
     }
 
     @ParameterizedTest
