@@ -207,13 +207,10 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
         }
     }
 
-    /** No further job comes now. Those that wait here need not wait for the running ones. */
     private void unsubscribed() {
         unsubscribing = false;
-        if (leaving == Kind.DRAINED
-                && terms().explicit()
-                && terms().order() != Terms.Order.DELIVERIES) {
-            dispatcher.withdrawWaiting().forEach(accepted().settlements()::returnUnstarted);
+        if (leaving == Kind.DRAINED) {
+            accepted().settlements().returnWaiting(terms());
         }
     }
 

@@ -165,9 +165,14 @@ final class Settlements {
         handBack(delivery, PartitionOrder.RETURN_DELAY);
     }
 
-    void returnUnstarted(ReceivedJob delivery) {
-        status.returned.incrementAndGet();
-        settle(delivery, new Result(RETURN, null));
+    /** Frees them for other workers, unless they must stay behind a running job. */
+    void returnWaiting(Terms terms) {
+        if (terms.explicit() && terms.order() != Terms.Order.DELIVERIES) {
+            for (ReceivedJob delivery : dispatcher.withdrawWaiting()) {
+                status.returned.incrementAndGet();
+                settle(delivery, new Result(RETURN, null));
+            }
+        }
     }
 
     /** Gives a job back without an attempt, to come again after the delay. */
