@@ -26,7 +26,7 @@ describe() {
 
 # Tests spend much of their time waiting, so this many JVMs share two cores.
 capacity=4
-cluster=(etcd-server etcd-client mosquitto-clients openssl)
+cluster=(etcd-server etcd-client mosquitto-clients openssl python3)
 namespaces=(util-linux mount iproute2)
 
 suite unit default 2 "the simulations, and the unit tests of every module but the server"

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.storage.integrity.DurableFiles;
 import io.rotamq.testkit.BrokerProcess;
+import io.rotamq.testkit.RecoveryCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

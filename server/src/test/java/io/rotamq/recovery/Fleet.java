@@ -11,6 +11,7 @@ import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
+import io.rotamq.testkit.RecoveryCluster;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashSet;

@@ -7,6 +7,7 @@ import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.Await;
 import io.rotamq.testkit.BrokerProcess;
+import io.rotamq.testkit.RecoveryCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -11,6 +11,7 @@ import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
+import io.rotamq.testkit.RecoveryCluster;
 import io.rotamq.testkit.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.RecoveryCluster;
 import io.rotamq.worker.Worker;
 import io.rotamq.worker.client.HiveMqConnector;
 import io.rotamq.worker.event.StreamPosition;

@@ -3,6 +3,7 @@ package io.rotamq.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.testkit.BrokerProcess;
+import io.rotamq.testkit.RecoveryCluster;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;

@@ -2,6 +2,7 @@ package io.rotamq.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.testkit.process.SlowDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ public class ClusterNode {
     private volatile @Nullable BrokerProcess process;
     private volatile @Nullable TestBroker broker;
     private volatile @Nullable Admin admin;
+    private volatile @Nullable SlowDisk disk;
 
     protected ClusterNode(TestCluster owner, String name) {
         this.owner = owner;
@@ -39,6 +41,15 @@ public class ClusterNode {
     public ClusterNode inOwnProcess() {
         hasOwnProcess = true;
         return this;
+    }
+
+    /** From the next start on, the syncs of its process and of its etcd can be delayed. */
+    public synchronized SlowDisk disk() {
+        if (disk == null) {
+            disk = new SlowDisk(owner.directory.resolve(name + "-syncs"));
+            inOwnProcess();
+        }
+        return disk;
     }
 
     /** Returns when it listens. These settings win, for this start only. */
@@ -57,7 +68,8 @@ public class ClusterNode {
             return;
         }
         try {
-            BrokerProcess started = BrokerProcess.start(owner.data(name), all);
+            List<String> wrapper = disk == null ? List.of() : disk.wrapper();
+            BrokerProcess started = BrokerProcess.start(wrapper, owner.data(name), all);
             admin = started.admin();
             process = started;
         } catch (IOException e) {

@@ -1,13 +1,10 @@
-package io.rotamq.recovery;
+package io.rotamq.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.formats.address.Peer;
 import io.rotamq.server.folder.ClusterFolder;
 import io.rotamq.storage.integrity.DurableFiles;
-import io.rotamq.testkit.Admin;
-import io.rotamq.testkit.ClusterNode;
-import io.rotamq.testkit.TestCluster;
 import io.rotamq.testkit.process.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,14 +19,14 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /** Broker processes with three replicas and an etcd, each of which can lose its data. */
-final class RecoveryCluster extends TestCluster {
+public final class RecoveryCluster extends TestCluster {
     private final Map<String, Integer> ports = new HashMap<>();
     private final Map<String, Integer> peers = new TreeMap<>();
 
     /** The folder's configuration; null without a folder. */
     private Path file;
 
-    RecoveryCluster(Path directory) {
+    public RecoveryCluster(Path directory) {
         super(
                 directory,
                 "log.level=info",
@@ -44,7 +41,7 @@ final class RecoveryCluster extends TestCluster {
     }
 
     /** From their next start on, the nodes use a new folder and run their own etcd. */
-    void useFolder(String... nodes) throws IOException {
+    public void useFolder(String... nodes) throws IOException {
         Path folder = directory.resolve("conf");
         ClusterFolder.create(folder, Peer.parseAll("unused=127.0.0.1"), List.of());
         file = folder.resolve(ClusterFolder.CONFIGURATION);
@@ -62,14 +59,14 @@ final class RecoveryCluster extends TestCluster {
     }
 
     /** Puts nodes into {@code cluster.peers}, each at a new address. */
-    void list(String... nodes) throws IOException {
+    public void list(String... nodes) throws IOException {
         for (String node : nodes) {
             peers.put(node, FreePort.takeRange(Peer.PORTS));
         }
         editFolder();
     }
 
-    void unlist(String... nodes) throws IOException {
+    public void unlist(String... nodes) throws IOException {
         List.of(nodes).forEach(peers::remove);
         editFolder();
     }
@@ -109,33 +106,33 @@ final class RecoveryCluster extends TestCluster {
     }
 
     /** Until a launched node has a peer id, and so has begun to look for its cluster. */
-    void awaitLaunched(String node) {
+    public void awaitLaunched(String node) {
         eventually()
                 .untilAsserted(() -> assertThat(data(node).resolve("replication/groups")).exists());
     }
 
-    void wipe(String... nodes) throws IOException {
+    public void wipe(String... nodes) throws IOException {
         for (String node : nodes) {
             DurableFiles.delete(data(node));
         }
     }
 
-    void wipeEtcd() {
+    public void wipeEtcd() {
         etcd.kill();
         etcd.wipe();
         etcd.restart();
     }
 
-    String url(String name) {
+    public String url(String name) {
         return node(name).admin().url();
     }
 
-    Admin.Ready ready(String name) {
+    public Admin.Ready ready(String name) {
         return node(name).admin().ready();
     }
 
     /** Of every Raft group as each running node knows it. An election changes them. */
-    List<String> terms() {
+    public List<String> terms() {
         return running().stream()
                 .map(node -> node.cluster().at("/replication/groups"))
                 .flatMap(groups -> groups.findValuesAsString("term").stream())
@@ -143,12 +140,12 @@ final class RecoveryCluster extends TestCluster {
     }
 
     /** Until every replica has every entry. */
-    void awaitReplicated() {
+    public void awaitReplicated() {
         awaitReplicas(all -> assertThat(all.findValues("lag")).allMatch(lag -> lag.asLong() <= 0));
     }
 
     /** For traffic, under which a follower learns of each commit only with the next entry. */
-    void awaitInSync() {
+    public void awaitInSync() {
         awaitReplicas(
                 all ->
                         assertThat(all.path("groups").findValuesAsString("state"))
