@@ -3,7 +3,6 @@ package io.rotamq.server.drain;
 import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiRequest;
 import io.rotamq.config.parser.NumericTypes;
-import io.rotamq.config.parser.RateType;
 import io.rotamq.config.parser.ValueType;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,10 +15,8 @@ import java.time.Duration;
  */
 record DrainOrder(boolean drain, String rate, double perSecond, long delayMillis) {
     static final DrainOrder CANCEL = new DrainOrder(false, "", 0, 0);
-    static final String DEFAULT_RATE = "100/s";
 
     private static final String DEFAULT_DELAY = "10s";
-    private static final String RATES = "a rate such as 100/s or 5/10s";
     private static final ValueType<Duration> DELAY =
             NumericTypes.duration(Duration.ZERO, Duration.ofHours(1));
 
@@ -28,19 +25,8 @@ record DrainOrder(boolean drain, String rate, double perSecond, long delayMillis
         return new DrainOrder(
                 true,
                 rate.strip(),
-                perSecond(rate.isBlank() ? DEFAULT_RATE : rate.strip()),
+                DisconnectPace.perSecond(rate),
                 millis(delay.isBlank() ? DEFAULT_DELAY : delay.strip()));
-    }
-
-    private static double perSecond(String rate) throws ApiException {
-        try {
-            return new RateType(false)
-                    .parse(rate, Path.of(""))
-                    .orElseThrow(() -> ApiRequest.invalid("rate", rate, RATES))
-                    .perSecond();
-        } catch (ValueType.InvalidValue e) {
-            throw ApiRequest.invalid("rate", rate, RATES);
-        }
     }
 
     private static long millis(String delay) throws ApiException {

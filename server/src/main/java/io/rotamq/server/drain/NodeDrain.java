@@ -26,10 +26,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeDrain implements MetricsSource {
     private static final Logger LOG = LoggerFactory.getLogger(NodeDrain.class);
-    private static final long STEP_MILLIS = 100;
-
-    /** What a slow step has missed beyond this is not made up for, since that would be a burst. */
-    private static final double BURST_SECONDS = 0.2;
 
     private final NodeAdmin admin;
     private final IntSupplier connections;
@@ -64,7 +60,7 @@ public final class NodeDrain implements MetricsSource {
             running.start();
         } else if (!order.rate().isEmpty()) {
             running.rate = order.rate();
-            running.perSecond = order.perSecond();
+            running.pace.changeTo(order.perSecond());
             running.step();
         }
         return status;
@@ -101,19 +97,14 @@ public final class NodeDrain implements MetricsSource {
         final ScheduledExecutorService timer =
                 Executors.newSingleThreadScheduledExecutor(
                         Thread.ofVirtual().name("rotamq-drain").factory());
+        final DisconnectPace pace;
         String rate;
-        double perSecond;
-
-        /** In nanoseconds; in the future during the delay. */
-        private long allowedUntil;
-
-        private double allowance;
         private boolean onlyWorkersLeft;
 
         Running(DrainOrder order) {
-            rate = order.rate().isEmpty() ? DrainOrder.DEFAULT_RATE : order.rate();
-            perSecond = order.perSecond();
-            allowedUntil = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(order.delayMillis());
+            rate = order.rate().isEmpty() ? DisconnectPace.DEFAULT_RATE : order.rate();
+            long delay = TimeUnit.MILLISECONDS.toNanos(order.delayMillis());
+            pace = new DisconnectPace(order.perSecond(), System.nanoTime() + delay);
         }
 
         void start() {
@@ -121,7 +112,10 @@ public final class NodeDrain implements MetricsSource {
             step();
             var _ =
                     timer.scheduleWithFixedDelay(
-                            this::step, STEP_MILLIS, STEP_MILLIS, TimeUnit.MILLISECONDS);
+                            this::step,
+                            DisconnectPace.STEP_MILLIS,
+                            DisconnectPace.STEP_MILLIS,
+                            TimeUnit.MILLISECONDS);
         }
 
         void step() {
@@ -129,20 +123,13 @@ public final class NodeDrain implements MetricsSource {
                 if (timer.isShutdown()) {
                     return;
                 }
-                refill();
+                pace.refill(System.nanoTime());
                 try {
                     report(stepShards());
                 } catch (ApiException e) {
                     LOG.warn("The drain waits for a busy shard");
                 }
             }
-        }
-
-        private void refill() {
-            long elapsed = Math.max(0, System.nanoTime() - allowedUntil);
-            allowedUntil += elapsed;
-            allowance =
-                    Math.min(allowance + perSecond * elapsed / 1e9, 1 + perSecond * BURST_SECONDS);
         }
 
         private DrainStatus stepShards() throws ApiException {
@@ -152,9 +139,9 @@ public final class NodeDrain implements MetricsSource {
             int finishing = 0;
             long disconnected = 0;
             for (ShardDrain shard : shards) {
-                int limit = (int) allowance;
+                int limit = pace.allowed();
                 ShardDrain.Step step = Futures.call(then -> shard.step(limit, withWorkers, then));
-                allowance -= step.used();
+                pace.use(step.used());
                 clients += step.clients();
                 workers += step.workers();
                 finishing += step.finishing();
