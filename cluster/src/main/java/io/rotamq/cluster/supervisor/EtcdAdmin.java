@@ -13,6 +13,7 @@ import io.etcd.jetcd.api.MemberAddRequest;
 import io.etcd.jetcd.api.MemberListRequest;
 import io.etcd.jetcd.api.MemberPromoteRequest;
 import io.etcd.jetcd.api.MemberRemoveRequest;
+import io.etcd.jetcd.api.MoveLeaderRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.StatusResponse;
@@ -88,6 +89,14 @@ record EtcdAdmin(Connections connections, Peer member) {
                 ClusterGrpc.getMemberRemoveMethod(),
                 MemberRemoveRequest.newBuilder().setID(id).build(),
                 CHANGE);
+    }
+
+    /** Fails unless this member leads. Returns when it knows that the other does. */
+    void moveLeader(long id) throws IOException {
+        call(
+                MaintenanceGrpc.getMoveLeaderMethod(),
+                MoveLeaderRequest.newBuilder().setTargetID(id).build(),
+                Connections.TIMEOUT);
     }
 
     void compact(long revision) throws IOException {

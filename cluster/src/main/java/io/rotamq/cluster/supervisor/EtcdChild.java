@@ -83,7 +83,7 @@ final class EtcdChild {
                         : "");
     }
 
-    /** SIGTERM lets a leader hand over; SIGKILL follows after {@code patience}. */
+    /** SIGTERM lets it close its database; SIGKILL follows after {@code patience}. */
     void stop(Duration patience) throws InterruptedException {
         // Unlike the process's own method, this leaves the watchdog's pipe open.
         process.toHandle().destroy();

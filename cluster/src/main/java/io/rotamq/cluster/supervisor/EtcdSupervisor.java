@@ -74,8 +74,15 @@ public final class EtcdSupervisor implements AutoCloseable {
                     "{} is not in cluster.peers: it runs no etcd, and uses the peers'",
                     settings.node());
         } else {
-            local = new LocalMember(self, settings, connections, Objects.requireNonNull(files));
+            local =
+                    new LocalMember(
+                            self,
+                            settings,
+                            connections,
+                            Objects.requireNonNull(files),
+                            () -> reports);
             connections.serve(self, local::report);
+            local.leadership().start();
         }
         thread = Thread.ofPlatform().name("rotamq-supervisor").daemon().unstarted(this::run);
     }
@@ -106,6 +113,29 @@ public final class EtcdSupervisor implements AutoCloseable {
 
     public SupervisorStatus status() {
         return status;
+    }
+
+    /**
+     * While it is demoted, the local member hands etcd's leadership to a serving voter that is not,
+     * if there is one. Does not block.
+     */
+    public void setDemoted(boolean demoted) {
+        if (local == null) {
+            return;
+        }
+        if (demoted) {
+            local.leadership().demote(Leadership.Reason.REQUESTED);
+        } else {
+            local.leadership().restore(Leadership.Reason.REQUESTED);
+        }
+    }
+
+    /**
+     * Whether the local member leads although another could. After a demotion it is true until the
+     * member has been asked. Does not block.
+     */
+    public boolean leads() {
+        return local != null && local.leadership().canHandOver();
     }
 
     /**
@@ -308,7 +338,8 @@ public final class EtcdSupervisor implements AutoCloseable {
                         String.join("; ", problems),
                         members,
                         local == null ? 0 : local.restarts(),
-                        local == null ? 0 : local.databaseBytes());
+                        local == null ? 0 : local.databaseBytes(),
+                        leader());
         long now = System.nanoTime();
         if (waiting.isEmpty()) {
             served.countDown();
@@ -317,6 +348,20 @@ public final class EtcdSupervisor implements AutoCloseable {
             warnAfter = now + WARNING_PERIOD.toNanos();
             LOG.warn("etcd: {}{}", waiting, failures.isEmpty() ? "" : " " + failures);
         }
+    }
+
+    private String leader() {
+        Set<Long> named =
+                allReports()
+                        .map(MemberReport::leader)
+                        .filter(id -> id != 0)
+                        .collect(Collectors.toSet());
+        // The reports disagree for a moment after a change.
+        return allReports()
+                .filter(report -> named.equals(Set.of(report.id())))
+                .map(report -> report.self().name())
+                .findFirst()
+                .orElse("");
     }
 
     private List<SupervisorStatus.Member> members() {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,11 +22,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A listed peer's own etcd member: carries out the {@link Plan}. Confined to the supervisor's
- * thread, except for {@link #report}.
+ * thread, except for {@link #report} and {@link #leadership}.
  */
 final class LocalMember {
     private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
     private static final Duration HAND_OVER = Duration.ofSeconds(2);
+    private static final Duration CLEAN_EXIT = Duration.ofSeconds(2);
     private static final long TURN_MILLIS = 60_000;
     private static final String CATCHING_UP = "the local member is catching up";
 
@@ -34,11 +36,18 @@ final class LocalMember {
     private final MemberFiles files;
     private final RestartingEtcd etcd;
     private final EtcdAdmin own;
+    private final Leadership leadership;
     private final Chores chores;
     private volatile MemberReport report;
     private long databaseBytes;
 
-    LocalMember(Peer self, SupervisorSettings settings, Connections connections, MemberFiles files)
+    /** {@code others} are the latest reports of the peers that answer. */
+    LocalMember(
+            Peer self,
+            SupervisorSettings settings,
+            Connections connections,
+            MemberFiles files,
+            Supplier<List<MemberReport>> others)
             throws IOException {
         this.self = self;
         this.connections = connections;
@@ -47,6 +56,7 @@ final class LocalMember {
         etcd.requireFreePorts(
                 self, List.of(Peer.Port.ETCD_CLIENT, Peer.Port.ETCD_PEER, Peer.Port.SUPERVISOR));
         own = new EtcdAdmin(connections, self);
+        leadership = new Leadership(own, this::report, others);
         chores = new Chores(own, settings.quota());
         report =
                 new MemberReport(
@@ -58,7 +68,11 @@ final class LocalMember {
     }
 
     MemberReport report() {
-        return report;
+        return report.withDemoted(leadership.isDemoted());
+    }
+
+    Leadership leadership() {
+        return leadership;
     }
 
     long restarts() {
@@ -76,7 +90,7 @@ final class LocalMember {
             return;
         }
         if (!etcd.isRunning()) {
-            setHealth(false);
+            setNotServing();
             if (files.read() == null) { // deleted while the node ran
                 discard();
                 return;
@@ -90,12 +104,12 @@ final class LocalMember {
             status = own.status();
         } catch (IOException e) {
             LOG.debug("The local etcd does not serve: {}", e.getMessage());
-            setHealth(false);
+            setNotServing();
             etcd.didNotServe(self, others.stream().anyMatch(MemberReport::isServing));
             return;
         }
         etcd.served();
-        setHealth(true);
+        report = report.withHealth(MemberReport.Health.SERVING, "", status.getLeader());
         databaseBytes = status.getDbSize();
         List<Peer> voters = voters(members, stored);
         if (stored.role() != Role.VOTER || !voters.equals(stored.voters().peers())) {
@@ -126,21 +140,10 @@ final class LocalMember {
                 .orElse(member.peer());
     }
 
-    private void setHealth(boolean serving) {
+    private void setNotServing() {
         MemberReport.Health health =
-                serving
-                        ? MemberReport.Health.SERVING
-                        : etcd.isDamaged()
-                                ? MemberReport.Health.DAMAGED
-                                : MemberReport.Health.WAITING;
-        report =
-                new MemberReport(
-                        self,
-                        report.listed(),
-                        report.ticket(),
-                        report.membership(),
-                        health,
-                        etcd.fault());
+                etcd.isDamaged() ? MemberReport.Health.DAMAGED : MemberReport.Health.WAITING;
+        report = report.withHealth(health, etcd.fault(), 0);
     }
 
     /** Takes the next step; returns why the member does not serve, or nothing. */
@@ -304,7 +307,14 @@ final class LocalMember {
         files.write(membership);
         report =
                 new MemberReport(
-                        self, report.listed(), report.ticket(), membership, report.health());
+                        self,
+                        report.listed(),
+                        report.ticket(),
+                        membership,
+                        report.health(),
+                        "",
+                        report.leader(),
+                        false);
     }
 
     private static String newTicket() {
@@ -312,7 +322,13 @@ final class LocalMember {
     }
 
     void stop() throws InterruptedException {
-        setHealth(false);
-        etcd.stop(HAND_OVER);
+        leadership.demote(Leadership.Reason.STOP);
+        try {
+            var _ = leadership.awaitHandOver(HAND_OVER);
+        } finally {
+            leadership.close();
+        }
+        setNotServing();
+        etcd.stop(CLEAN_EXIT);
     }
 }

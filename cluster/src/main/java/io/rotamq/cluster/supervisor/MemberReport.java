@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  *     names its members by their tickets, so a wiped disk cannot take its former vote again
  * @param membership null without one
  * @param fault why its etcd does not run; empty if it does, or if that is unknown
+ * @param leader the id of the member that led when it last served; 0 if that is unknown
+ * @param demoted whether it should neither lead nor be used by clients
  */
 record MemberReport(
         Peer self,
@@ -19,7 +21,9 @@ record MemberReport(
         String ticket,
         @Nullable EtcdMembership membership,
         Health health,
-        String fault) {
+        String fault,
+        long leader,
+        boolean demoted) {
 
     MemberReport(
             Peer self,
@@ -27,7 +31,15 @@ record MemberReport(
             String ticket,
             @Nullable EtcdMembership membership,
             Health health) {
-        this(self, listed, ticket, membership, health, "");
+        this(self, listed, ticket, membership, health, "", 0, false);
+    }
+
+    MemberReport withHealth(Health health, String fault, long leader) {
+        return new MemberReport(self, listed, ticket, membership, health, fault, leader, demoted);
+    }
+
+    MemberReport withDemoted(boolean demoted) {
+        return new MemberReport(self, listed, ticket, membership, health, fault, leader, demoted);
     }
 
     enum Health {
@@ -50,6 +62,26 @@ record MemberReport(
                         && membership.self().equals(self)
                 ? membership
                 : null;
+    }
+
+    /** etcd's id of the member; 0 if it has none yet. */
+    long id() {
+        return membership == null ? 0 : membership.id();
+    }
+
+    boolean leads() {
+        return leader != 0 && leader == id();
+    }
+
+    /** Whether it is fit to take the leadership from that member. */
+    boolean canSucceed(MemberReport other) {
+        return health == Health.SERVING
+                && !demoted
+                && membership != null
+                && membership.role() == EtcdMembership.Role.VOTER
+                && other.membership != null
+                && membership.isIn(other.membership.founding())
+                && id() != other.id();
     }
 
     long generation() {

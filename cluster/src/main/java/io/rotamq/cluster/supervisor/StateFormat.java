@@ -34,11 +34,20 @@ final class StateFormat {
         EtcdMembership membership = report.membership();
         return lines(
                         Map.of(
-                                "self", report.self(),
-                                "listed", list(report.listed()),
-                                "ticket", report.ticket(),
-                                "health", report.health(),
-                                "fault", report.fault().replaceAll("\\R", " ")))
+                                "self",
+                                report.self(),
+                                "listed",
+                                list(report.listed()),
+                                "ticket",
+                                report.ticket(),
+                                "health",
+                                report.health(),
+                                "leader",
+                                report.leader(),
+                                "demoted",
+                                report.demoted(),
+                                "fault",
+                                report.fault().replaceAll("\\R", " ")))
                 + (membership == null ? "" : write(membership));
     }
 
@@ -71,7 +80,9 @@ final class StateFormat {
                 get(fields, "ticket"),
                 fields.containsKey("member") ? membership(text) : null,
                 MemberReport.Health.valueOf(get(fields, "health")),
-                fields.getOrDefault("fault", ""));
+                fields.getOrDefault("fault", ""),
+                Long.parseLong(fields.getOrDefault("leader", "0")),
+                Boolean.parseBoolean(fields.get("demoted")));
     }
 
     private static String list(List<Peer> peers) {

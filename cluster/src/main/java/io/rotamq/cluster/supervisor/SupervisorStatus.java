@@ -10,9 +10,15 @@ import java.util.List;
  * @param members the voters, and the listed peers that are none
  * @param restarts how often the local member has ended or was killed
  * @param databaseBytes of the local member; 0 if there is none
+ * @param leader the node whose member leads; empty if that is not known
  */
 public record SupervisorStatus(
-        String problem, List<Member> members, long restarts, long databaseBytes) {
+        String problem, List<Member> members, long restarts, long databaseBytes, String leader) {
+
+    public SupervisorStatus(
+            String problem, List<Member> members, long restarts, long databaseBytes) {
+        this(problem, members, restarts, databaseBytes, "");
+    }
 
     /** A peer's member. */
     public record Member(Peer peer, State state) {}

@@ -122,7 +122,9 @@ class PlanTest {
                                 PEERS.get(0),
                                 PEERS),
                         Health.DAMAGED,
-                        "it ended with exit status 2");
+                        "it ended with exit status 2",
+                        -7,
+                        true);
 
         for (MemberReport report : List.of(founded, empty(1))) {
             assertThat(StateFormat.report(StateFormat.write(report) + "later-key value\n"))

@@ -99,6 +99,21 @@ public final class NodeServices implements AutoCloseable {
         return Optional.ofNullable(etcd).map(PeersEtcd::supervisor);
     }
 
+    /**
+     * Keeps etcd's leadership away from this node's member, as long as another is fit to lead. Does
+     * not block, and does nothing with an external etcd.
+     */
+    public void setDemoted(boolean demoted) {
+        if (etcd != null) {
+            etcd.setDemoted(demoted);
+        }
+    }
+
+    /** Whether this node's member may lead etcd although another could. Does not block. */
+    public boolean leadsEtcd() {
+        return etcd != null && etcd.supervisor().leads();
+    }
+
     /** What is wrong now; empty if nothing is. */
     public String problem() {
         return Stream.of(etcd == null ? "" : etcd.problem(), certificates.problem())

@@ -37,6 +37,9 @@ final class PeersEtcd implements AutoCloseable {
     /** Not empty while no supervisor runs. */
     private volatile String failure = "";
 
+    /** Guarded by this. */
+    private boolean demoted;
+
     // Confined to the timer.
     private List<Peer> inUse;
     private List<Peer> lastRead = List.of();
@@ -59,6 +62,16 @@ final class PeersEtcd implements AutoCloseable {
 
     EtcdSupervisor supervisor() {
         return supervisor;
+    }
+
+    synchronized void setDemoted(boolean demoted) {
+        this.demoted = demoted;
+        supervisor.setDemoted(demoted);
+    }
+
+    private synchronized void use(EtcdSupervisor next) {
+        next.setDemoted(demoted);
+        supervisor = next;
     }
 
     /** What is wrong now; empty if nothing is. */
@@ -108,7 +121,7 @@ final class PeersEtcd implements AutoCloseable {
 
     private void start() {
         try {
-            supervisor = starter.start(inUse);
+            use(starter.start(inUse));
             failure = "";
         } catch (IOException e) {
             failure = "etcd cannot start again: " + e.getMessage();

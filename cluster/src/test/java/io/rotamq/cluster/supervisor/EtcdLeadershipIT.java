@@ -1,0 +1,55 @@
+package io.rotamq.cluster.supervisor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.etcd.jetcd.api.StatusResponse;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Which member leads the peers' etcd. */
+class EtcdLeadershipIT extends SupervisedPeers {
+    @Test
+    void theLeadershipAvoidsDemotedMembersUnlessAllAre() throws IOException {
+        startThreeWithAKey();
+        String first = awaitLeader();
+        List<String> others = peers.keySet().stream().filter(name -> !name.equals(first)).toList();
+        String second = others.getFirst();
+        String third = others.getLast();
+        eventually().until(running.get(first)::leads);
+
+        running.get(second).setDemoted(true);
+        running.get(first).setDemoted(true);
+        eventually().until(() -> !running.get(first).leads());
+        assertThat(leads(third)).isTrue();
+        eventually().until(() -> running.get(second).status().leader().equals(third));
+
+        long term = status(third).getRaftTerm();
+        running.get(third).setDemoted(true);
+        eventually().until(() -> !running.get(third).leads());
+        assertThat(status(third).getRaftTerm()).isEqualTo(term);
+
+        running.get(second).setDemoted(false);
+        eventually().until(() -> leads(second));
+
+        running.get(third).setDemoted(false);
+        stop(second);
+        assertThat(leads(third)).isTrue();
+    }
+
+    private String awaitLeader() {
+        return eventually()
+                .until(() -> running.get("a").status().leader(), name -> !name.isEmpty());
+    }
+
+    private boolean leads(String node) throws IOException {
+        StatusResponse status = status(node);
+        return status.getLeader() == status.getHeader().getMemberId();
+    }
+
+    private StatusResponse status(String node) throws IOException {
+        try (Connections connections = new Connections(settings("client"))) {
+            return new EtcdAdmin(connections, peers.get(node)).status();
+        }
+    }
+}
