@@ -196,7 +196,7 @@ final class Coordinator implements ControlLoop.Step {
 
     private boolean isSet(PeerRecord.Flag flag) {
         return switch (flag) {
-            case LEADS_SLOTS -> slots.isServing();
+            case LEADS_SLOTS -> slots.isEligible();
             case LEADS_NODE_STORES -> stores.isServing();
             // Under a plan no node defers to another, and each group's record makes it wait.
             case RESTORING -> bootstrap.isRestoring() && !founding.followsPlan();

@@ -48,6 +48,7 @@ public final class Replication implements AutoCloseable {
         this.local = local;
         this.loop = loop;
         slots = new SlotLeadership(local, loop::wake);
+        local.host().onLeaderChange(slots::leaderChanged);
         stores = new ReplicatedNodeStores(local);
         coordinator = new Coordinator(local, slots, stores, founders);
         loop.start("rotamq-replication", coordinator);
@@ -321,6 +322,18 @@ public final class Replication implements AutoCloseable {
         } catch (IOException e) {
             throw new StoreException("cannot back up to " + backup + ": " + e.getMessage(), e);
         }
+    }
+
+    /** While it is demoted, this node hands over its slots, and takes none back. */
+    @Internal
+    public void setDemoted(boolean demoted) {
+        slots.setDemoted(demoted);
+    }
+
+    /** The slots that this node leads although another node could. */
+    @Internal
+    public List<String> movableSlots() {
+        return slots.movable();
     }
 
     /** Moves the slots that this node leads to others, before an orderly stop. Blocks briefly. */

@@ -9,6 +9,7 @@ import io.rotamq.replication.raft.GroupWriter;
 import io.rotamq.replication.raft.Replica;
 import io.rotamq.replication.raft.StorePhase;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -25,15 +26,15 @@ final class SlotLeadership implements Slots, AutoCloseable {
     private static final Duration RESIGN_WAIT = Duration.ofSeconds(2);
 
     private final LocalPeer local;
-    private final Runnable demandChanged;
+    private final Runnable wakeCoordinator;
 
-    /** Never slower, because nothing wakes it after an election. */
     private final ControlLoop loop = new ControlLoop(ControlLoop.PERIOD);
 
     private final Map<GroupName, Term> open = new ConcurrentHashMap<>();
     private final Set<GroupName> moving = ConcurrentHashMap.newKeySet();
     private final Map<Integer, String> leaders = new ConcurrentHashMap<>();
     private volatile boolean serving;
+    private volatile boolean demoted;
     private volatile Demand demand = Demand.UNMAPPED;
 
     private static final class Term {
@@ -48,15 +49,15 @@ final class SlotLeadership implements Slots, AutoCloseable {
         }
     }
 
-    SlotLeadership(LocalPeer local, Runnable demandChanged) {
+    SlotLeadership(LocalPeer local, Runnable wakeCoordinator) {
         this.local = local;
-        this.demandChanged = demandChanged;
+        this.wakeCoordinator = wakeCoordinator;
     }
 
     @Override
     public void start(Listener listener) {
         serving = true;
-        demandChanged.run();
+        wakeCoordinator.run();
         loop.start(
                 "rotamq-slots",
                 () -> local.topology().slotNames().forEach(slot -> update(slot, listener)));
@@ -75,7 +76,7 @@ final class SlotLeadership implements Slots, AutoCloseable {
     @Override
     public void require(Demand next) {
         demand = next;
-        demandChanged.run();
+        wakeCoordinator.run();
     }
 
     /** How many slots the cluster needs; 0 if this node serves none. */
@@ -92,6 +93,21 @@ final class SlotLeadership implements Slots, AutoCloseable {
 
     boolean isServing() {
         return serving;
+    }
+
+    void setDemoted(boolean now) {
+        demoted = now;
+        wakeCoordinator.run();
+    }
+
+    /** Whether this node should lead. One that should not still serves the slots that it has. */
+    boolean isEligible() {
+        return serving && !demoted;
+    }
+
+    /** A group has another leader, or its leader has become ready. Any thread. */
+    void leaderChanged() {
+        loop.wake();
     }
 
     boolean isOpen(GroupName group) {
@@ -119,6 +135,7 @@ final class SlotLeadership implements Slots, AutoCloseable {
             open.remove(slot);
             LOG.info("No longer leading {}", slot);
             listener.revoked(term.leadership);
+            wakeCoordinator.run(); // which transfers the leadership
         } else if (!wanted && term.resigned == null) {
             CompletableFuture<Boolean> resigned =
                     new CompletableFuture<Boolean>()
@@ -172,12 +189,16 @@ final class SlotLeadership implements Slots, AutoCloseable {
             serving = false;
             loop.wake();
             new Interval(RESIGN_WAIT.multipliedBy(2))
-                    .await(
-                            () ->
-                                    open.isEmpty()
-                                            && local.topology().slotNames().stream()
-                                                    .noneMatch(this::canMove));
+                    .await(() -> open.isEmpty() && movable().isEmpty());
         }
+    }
+
+    /** The slots that this node leads although another node could. */
+    List<String> movable() {
+        return local.topology().slotNames().stream()
+                .filter(this::canMove)
+                .map(GroupName::toString)
+                .toList();
     }
 
     private boolean canMove(GroupName slot) {

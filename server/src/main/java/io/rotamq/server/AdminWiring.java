@@ -19,10 +19,10 @@ import io.rotamq.server.api.publish.HttpPublisher;
 import io.rotamq.server.api.resource.ClientRoutes;
 import io.rotamq.server.api.resource.OverviewRoutes;
 import io.rotamq.server.api.resource.RetainedRoutes;
-import io.rotamq.server.clock.ClockMonitor;
 import io.rotamq.server.dashboard.DashboardRoutes;
 import io.rotamq.server.delayed.DelayedMetrics;
 import io.rotamq.server.delayed.DelayedRoutes;
+import io.rotamq.server.demotion.Demotion;
 import io.rotamq.server.doctor.DoctorRoutes;
 import io.rotamq.server.drain.DrainRoutes;
 import io.rotamq.server.drain.NodeDrain;
@@ -75,7 +75,10 @@ final class AdminWiring {
     private final Configuration configuration;
     private final Node node;
     private final EventLoops loops;
-    private final ClockMonitor clock;
+
+    @SuppressWarnings("unused")
+    private final Demotion demotion;
+
     private final NodeDrain drain;
     private final NodeCertificates certificates;
     private final @Nullable DataStore data;
@@ -94,8 +97,8 @@ final class AdminWiring {
             @Nullable DataStore data,
             @Nullable ClusterMembership membership,
             @Nullable Adoptions adoptions,
-            ClockMonitor clock) {
-        this.clock = clock;
+            Demotion demotion) {
+        this.demotion = demotion;
         this.adoptions = adoptions;
         this.configuration = configuration;
         this.node = node;
@@ -260,7 +263,6 @@ final class AdminWiring {
                                 configuration.limits().memory()));
         sources.add(new StreamMetrics(streams));
         sources.add(new DelayedMetrics(node.streams().delayed()));
-        sources.add(clock);
         sources.add(drain);
         sources.add(certificates);
         sources.add(new EtcdMetrics(NodeServices.of(configuration)));

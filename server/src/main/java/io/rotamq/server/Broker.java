@@ -21,6 +21,7 @@ import io.rotamq.server.admission.Admission;
 import io.rotamq.server.adoption.Adoptions;
 import io.rotamq.server.clock.ClockMonitor;
 import io.rotamq.server.clock.SteadyClock;
+import io.rotamq.server.demotion.Demotion;
 import io.rotamq.server.folder.NodeServices;
 import io.rotamq.server.logging.RateLimitedEventLog;
 import io.rotamq.server.net.BoundEndpoint;
@@ -64,6 +65,7 @@ public final class Broker implements RunningBroker {
     private final @Nullable ClusterMembership membership;
     private final RateLimitedEventLog events;
     private final ClockMonitor clock;
+    private final Demotion demotion;
     private @Nullable AccessWiring access;
     private @Nullable NodeSharing sharing;
     private volatile Phase phase = Phase.STARTING;
@@ -76,6 +78,7 @@ public final class Broker implements RunningBroker {
     private List<Endpoint> listening = List.of();
 
     private Broker(
+            Configuration configuration,
             Node node,
             EventLoops loops,
             StorageWiring storage,
@@ -84,6 +87,10 @@ public final class Broker implements RunningBroker {
         this.clock = clock;
         this.events = events;
         this.membership = storage.membership();
+        this.demotion =
+                new Demotion(
+                        membership == null ? null : membership.replication(),
+                        NodeServices.of(configuration));
         this.node = node;
         this.streamLifecycle = new StreamLifecycle(node.streams(), node.cluster());
         this.loops = loops;
@@ -183,7 +190,7 @@ public final class Broker implements RunningBroker {
                         ports,
                         seed,
                         membership == null ? null : membership.ports());
-        Broker broker = new Broker(node, loops, storage, events, clock);
+        Broker broker = new Broker(configuration, node, loops, storage, events, clock);
         broker.admin = admin;
         broker.access = access;
         clock.start();
@@ -325,6 +332,7 @@ public final class Broker implements RunningBroker {
     @Override
     public void stop() {
         phase = Phase.STOPPING;
+        demotion.set(Demotion.Reason.STOP, true);
         if (adoptions != null) {
             adoptions.close();
         }
@@ -428,7 +436,8 @@ public final class Broker implements RunningBroker {
             bound.add(new Endpoint(endpoint.name(), endpoint.host(), endpoint.port()));
         }
         adminWiring =
-                new AdminWiring(configuration, node, loops, data, membership, adoptions, clock);
+                new AdminWiring(configuration, node, loops, data, membership, adoptions, demotion);
+        adminWiring.measure(clock);
         if (access != null) {
             access.addRoutes(adminWiring, node);
             access.warnIfNobodyCanLogIn();

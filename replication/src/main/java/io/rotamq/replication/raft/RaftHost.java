@@ -48,6 +48,7 @@ public final class RaftHost implements AutoCloseable {
     private final Map<UUID, FaultHistory> faults = new ConcurrentHashMap<>();
     private final Function<UUID, StorageSettings> stores;
     private final ReplicaMonitor monitor = new ReplicaMonitor(replicas.values());
+    private volatile Runnable leaderChanged = () -> {};
 
     /**
      * Listens, and restarts the replicas that the directory holds, except those with a {@link
@@ -84,7 +85,9 @@ public final class RaftHost implements AutoCloseable {
                                         machines.compute(
                                                 group.getUuid(),
                                                 (id, closed) ->
-                                                        new StoreStateMachine(stores.apply(id))))
+                                                        new StoreStateMachine(
+                                                                stores.apply(id),
+                                                                () -> leaderChanged.run())))
                         .build();
         RaftServerConfigKeys.setStorageDir(properties, List.of(this.directory.toFile()));
         try {
@@ -195,6 +198,11 @@ public final class RaftHost implements AutoCloseable {
                 DurableFiles.delete(group);
             }
         }
+    }
+
+    /** Runs on Ratis' threads when a group has another leader, or its leader becomes ready. */
+    public void onLeaderChange(Runnable action) {
+        leaderChanged = action;
     }
 
     public int port() {

@@ -20,6 +20,8 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -42,6 +44,7 @@ final class StoreStateMachine extends BaseStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(StoreStateMachine.class);
 
     private final StorageSettings settings;
+    private final Runnable leaderChanged;
     private final AtomicLong bytesSinceSnapshot = new AtomicLong();
     private final WriteGate gate = new WriteGate();
     private volatile @Nullable RaftStorage storage;
@@ -54,8 +57,9 @@ final class StoreStateMachine extends BaseStateMachine {
     /** The open stores on the database, which must not outlive it; guarded by this. */
     private final Map<GroupWriter, RocksDbStore> stores = new HashMap<>();
 
-    StoreStateMachine(StorageSettings settings) {
+    StoreStateMachine(StorageSettings settings, Runnable leaderChanged) {
         this.settings = settings;
+        this.leaderChanged = leaderChanged;
     }
 
     @Override
@@ -133,6 +137,16 @@ final class StoreStateMachine extends BaseStateMachine {
         bytesSinceSnapshot.addAndGet(data.size());
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
         return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
+    @Override
+    public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
+        leaderChanged.run();
+    }
+
+    @Override
+    public void notifyLeaderReady() {
+        leaderChanged.run();
     }
 
     /** Ratis leaves the replica running, but fails every later write of its log. */

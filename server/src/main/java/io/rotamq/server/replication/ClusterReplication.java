@@ -10,6 +10,7 @@ import io.rotamq.core.registry.Registry;
 import io.rotamq.core.replica.NodeStores;
 import io.rotamq.core.replica.Slots;
 import io.rotamq.formats.address.Peer;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.replication.ClusterConflictException;
 import io.rotamq.replication.DataDirectory;
 import io.rotamq.replication.MajorityRecovery;
@@ -50,11 +51,16 @@ public final class ClusterReplication implements AutoCloseable {
     private final IntFunction<String> advertise;
     private final Slots slots = new LazySlots();
     private final CompletableFuture<Boolean> fenced = new CompletableFuture<>();
+
+    /** A second lock, because starting and closing hold the first while they wait for the disk. */
+    private final Object demotionLock = new Object();
+
     private @Nullable StorageSettings storage;
     private @Nullable EtcdRegistry registry;
     private boolean stopping;
     private volatile @Nullable Replication running;
     private volatile String startFailure = "";
+    private volatile boolean demoted;
     private volatile Slots.Demand demand = Slots.Demand.UNMAPPED;
 
     /**
@@ -250,6 +256,7 @@ public final class ClusterReplication implements AutoCloseable {
         }
         registry = session;
         running = replication;
+        applyDemotion();
         LOG.info(
                 "Replicating at {} with cluster.replicas {}",
                 replication.status().address(),
@@ -287,6 +294,19 @@ public final class ClusterReplication implements AutoCloseable {
     /** What is wrong now; empty if nothing is. */
     public String problem() {
         return running().map(Replication::problem).orElse(startFailure);
+    }
+
+    /** See {@link Replication#setDemoted}. Also holds for a replication that starts later. */
+    @Internal
+    public void setDemoted(boolean now) {
+        demoted = now;
+        applyDemotion();
+    }
+
+    private void applyDemotion() {
+        synchronized (demotionLock) {
+            running().ifPresent(replication -> replication.setDemoted(demoted));
+        }
     }
 
     /** Moves the slots that this node leads to others, before an orderly stop. Blocks briefly. */
