@@ -1,4 +1,4 @@
-// Does instant jobs, and prints their rate and its memory: rate.js bare|package GROUP PORT JOBS
+// Does instant jobs, and prints their rate, CPU and its memory: rate.js bare|package GROUP PORT JOBS
 import mqtt from "mqtt";
 import { work } from "../../clients/node/src/index.js";
 
@@ -6,14 +6,20 @@ const CONCURRENCY = 64;
 const [mode, group, port, jobs] = process.argv.slice(2);
 const total = Number(jobs);
 const warmUp = Math.floor(total / 10);
+const half = Math.floor(total / 2);
 const resident = () => Math.round(process.memoryUsage.rss() / 2 ** 20);
 let done = 0;
-let warm = [0, 0];
+let warm = { time: 0, cpu: process.cpuUsage() };
+/** @type {number[]} */
+const memory = [];
 
 function count() {
-  if (++done === warmUp) warm = [performance.now(), resident()];
+  if (++done === warmUp) warm = { time: performance.now(), cpu: process.cpuUsage() };
+  if (done === warmUp || done === half || done === total) memory.push(resident());
   if (done === total) {
-    console.log("%d %d %d", Math.round(((total - warmUp) * 1000) / (performance.now() - warm[0])), warm[1], resident());
+    const { user, system } = process.cpuUsage(warm.cpu);
+    const rate = ((total - warmUp) * 1000) / (performance.now() - warm.time);
+    console.log([rate, (user + system) / (total - warmUp), ...memory].map(Math.round).join(" "));
   }
 }
 

@@ -1,4 +1,4 @@
-"""Does instant jobs, and prints their rate and its memory: rate.py bare|threads|tasks GROUP PORT JOBS"""
+"""Does instant jobs, and prints their rate, CPU and its memory: rate.py bare|threads|tasks GROUP PORT JOBS"""
 
 import os
 import socket
@@ -17,7 +17,8 @@ import rotamq
 CONCURRENCY = 64
 mode, group, port, total = sys.argv[1], sys.argv[2], int(sys.argv[3]), int(sys.argv[4])
 done = 0
-warm = (0.0, 0)
+warm = (0.0, 0.0)
+memory: list[int] = []
 
 
 def resident() -> int:
@@ -28,10 +29,14 @@ def count(_job: object) -> None:
     """The first tenth warms up."""
     global done, warm
     done = number = done + 1
+    if number in (total // 10, total // 2, total):
+        memory.append(resident())
     if number == total // 10:
-        warm = time.perf_counter(), resident()
+        warm = time.perf_counter(), time.process_time()
     elif number == total:
-        print(round((total - total // 10) / (time.perf_counter() - warm[0])), warm[1], resident())
+        jobs = total - total // 10
+        rate = jobs / (time.perf_counter() - warm[0])
+        print(round(rate), round((time.process_time() - warm[1]) * 1e6 / jobs), *memory)
 
 
 async def count_in_task(job: object) -> None:

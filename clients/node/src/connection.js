@@ -44,6 +44,7 @@ export class Connection {
   #queued = [];
   /** How many more publishes the broker's Receive Maximum allows. */
   #credit = 65_535;
+  #corked = false;
 
   /** @param {Settings} settings @param {(packet: IPublishPacket) => void} received @param {() => void} ended */
   constructor(settings, received, ended) {
@@ -56,7 +57,11 @@ export class Connection {
   open(address, userProperties) {
     const client = (this.#client = this.#dial(address, userProperties));
     if (client.stream instanceof Socket) client.stream.setNoDelay();
-    client.on("message", (_topic, _payload, packet) => this.end || this.#received(packet));
+    client.on("message", (_topic, _payload, packet) => {
+      if (this.end) return;
+      this.#batchAcknowledgements(client.stream);
+      this.#received(packet);
+    });
     client.on("close", () => this.close(new Lost("the connection was closed")));
     client.on("error", (error) => this.close(this.#failure(error)));
     client.on("disconnect", ({ reasonCode, properties }) =>
@@ -98,7 +103,7 @@ export class Connection {
    */
   publish(topic, payload, properties, then) {
     if (this.end) return;
-    if (!then) return void this.#client?.publish(topic, payload, { properties });
+    if (!then) return void this.#client?.publish(topic, payload, properties && { properties });
     this.#queued.push(() =>
       this.#client?.publish(topic, payload, { qos: 1, properties }, (error, ack) => {
         if (this.end) return;
@@ -149,6 +154,21 @@ export class Connection {
     } catch (error) {
       throw new Lost(error instanceof Error ? error.message : String(error)); // a file is being replaced
     }
+  }
+
+  /**
+   * MQTT.js would write each PUBACK on its own. It handles the packets of one read in a chain of ticks, so a
+   * microtask runs after the last of them, and before their handlers.
+   * @param {MqttClient["stream"]} stream
+   */
+  #batchAcknowledgements(stream) {
+    if (this.#corked) return;
+    this.#corked = true;
+    stream.cork();
+    queueMicrotask(() => {
+      this.#corked = false;
+      stream.uncork();
+    });
   }
 
   /** @param {Error & { code?: unknown }} error */

@@ -2,6 +2,7 @@
 import { printable } from "./text.js";
 
 /** @import { IPublishPacket } from "mqtt" */
+/** @import { UserProperties } from "./connection.js" */
 /** @typedef {{ failed: boolean, value: unknown }} Outcome what the handler has returned or thrown */
 
 /** Without a deadline, an extension still tells the broker that the job is not stuck. */
@@ -11,24 +12,38 @@ const BROKERS = new Set(
   "stream partition offset key job-id time publisher attempt stream-id ack-timeout-ms rotamq-settle".split(" "),
 );
 
+/** A publisher may use the broker's names, but its properties come first. @param {string | string[]} values */
+function last(values) {
+  return Array.isArray(values) ? values[values.length - 1] : values;
+}
+
+/** @param {UserProperties} all */
+function publishersOf(all) {
+  /** @type {Record<string, string>} */
+  const properties = Object.create(null);
+  for (const name of Object.keys(all)) {
+    const values = all[name];
+    if (!BROKERS.has(name)) properties[name] = last(values);
+    else if (Array.isArray(values)) properties[name] = values[values.length - 2];
+  }
+  return properties;
+}
+
 /** @typedef {import("../index.js").Job} PublicJob */
 /** @implements {PublicJob} */
 class Job {
   #controller;
 
-  /**
-   * @param {IPublishPacket} packet @param {Record<string, string>} brokers @param {Record<string, string>} properties
-   * @param {AbortController} controller
-   */
-  constructor(packet, brokers, properties, controller) {
-    this.id = brokers["job-id"];
-    this.key = brokers.key ?? "";
+  /** @param {IPublishPacket} packet @param {UserProperties} all @param {AbortController} controller */
+  constructor(packet, all, controller) {
+    this.id = last(all["job-id"]);
+    this.key = last(all.key) ?? "";
     this.topic = packet.topic;
     this.payload = /** @type {Buffer} */ (packet.payload);
-    this.attempt = Number(brokers.attempt);
-    this.time = new Date(brokers.time);
-    this.publisher = brokers.publisher ?? "";
-    this.properties = properties;
+    this.attempt = Number(last(all.attempt));
+    this.time = new Date(last(all.time));
+    this.publisher = last(all.publisher) ?? "";
+    this.properties = publishersOf(all);
     this.#controller = controller;
   }
 
@@ -54,29 +69,17 @@ export class Delivery {
 
   /** @param {IPublishPacket} packet @param {boolean} ordered @param {(delivery: Delivery, outcome: Outcome) => void} ended */
   constructor(packet, ordered, ended) {
-    /** @type {Record<string, string>} */
-    const brokers = {};
-    /** @type {Record<string, string>} */
-    const properties = Object.create(null);
     const all = packet.properties?.userProperties ?? {};
-    for (const name in all) {
-      const value = all[name];
-      const values = typeof value === "string" ? [value] : value;
-      let last = values.length - 1;
-      // A publisher may use the broker's names, but its properties come first.
-      if (BROKERS.has(name)) brokers[name] = values[last--];
-      if (last >= 0) properties[name] = values[last];
-    }
-    this.job = new Job(packet, brokers, properties, this.controller);
+    this.job = new Job(packet, all, this.controller);
     /** Deliveries with the same one run one after another. */
     this.queue = ordered ? this.job.key : this.job.id;
     this.ended = ended;
-    this.settleTopic = brokers["rotamq-settle"];
-    this.partition = Number(brokers.partition);
-    this.offset = Number(brokers.offset);
+    this.settleTopic = last(all["rotamq-settle"]);
+    this.partition = Number(last(all.partition));
+    this.offset = Number(last(all.offset));
     this.responseTopic = packet.properties?.responseTopic;
     this.correlationData = packet.properties?.correlationData;
-    this.extendEvery = Number(brokers["ack-timeout-ms"]) / 3 || REPORT_MILLIS;
+    this.extendEvery = Number(last(all["ack-timeout-ms"])) / 3 || REPORT_MILLIS;
     this.extendAt = performance.now() + this.extendEvery;
   }
 
