@@ -1,5 +1,5 @@
 // Runs jobs side by side, and those of one key in order.
-import { Retry } from "./errors.js";
+import { Dead, Retry } from "./errors.js";
 
 /** @import { Handler } from "../index.js" */
 /** @import { Delivery, Outcome } from "./delivery.js" */
@@ -19,6 +19,7 @@ export class Dispatcher {
   #queues = new Map();
   /** The heads of the queues that have no running job. @type {Set<Delivery>} */
   #ready = new Set();
+  #totals = { done: 0, retried: 0, dead: 0, abandoned: 0 };
 
   /** @param {Settings} settings @param {Handler} handler */
   constructor(settings, handler) {
@@ -60,6 +61,12 @@ export class Dispatcher {
         this.#cancel(delivery, new DOMException(this.#tooLong(), "TimeoutError"));
       }
     }
+  }
+
+  /** For the end, when a job that still runs is abandoned too. */
+  totals() {
+    const { done, retried, dead, abandoned } = this.#totals;
+    return `${done} done, ${retried} retried, ${dead} dead, ${abandoned + this.running.size} abandoned`;
   }
 
   #tooLong() {
@@ -110,6 +117,8 @@ export class Dispatcher {
     this.#remove(delivery);
     // A handler that sees the signal may simply return, with its work half done.
     if (delivery.timedOut) outcome = { failed: true, value: new Retry(this.#tooLong()) };
+    const result = !outcome.failed ? "done" : outcome.value instanceof Dead ? "dead" : "retried";
+    this.#totals[delivery.released ? "abandoned" : result]++;
     if (!delivery.released) delivery.ended(delivery, outcome);
     this.#startJobs();
   }

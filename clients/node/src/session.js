@@ -50,6 +50,11 @@ export class Session {
     }
   }
 
+  /** From the SUBSCRIBE on. To drop the connection would then cost a job an attempt. */
+  mayHaveJobs() {
+    return this.#filter !== "";
+  }
+
   /** @param {Address} address */
   async #join(address) {
     const { concurrency, prefetch, group, clientId, log } = this.#settings;

@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createSecureContext } from "node:tls";
 import { inspect } from "node:util";
+import { closest } from "./spelling.js";
 
 /** @import { Logger, Options } from "../index.js" */
 /** @typedef {{ host: string, port: number, tls: boolean, name: string }} Address */
@@ -65,6 +66,9 @@ export class Settings {
   constructor(group, options) {
     if (typeof group !== "string" || !group) {
       throw new TypeError(`group: ${inspect(group)}; allowed: the name of a durable group`);
+    }
+    if (typeof options !== "object" || options === null || Array.isArray(options)) {
+      throw new TypeError('options: allowed is an object, such as { broker: "localhost" }');
     }
     const own = checked(options);
     const given = (this.#given = { ...saved(own), ...own });
@@ -141,7 +145,9 @@ function checked(options) {
   const entries = Object.entries(options).filter(([, value]) => value !== undefined && value !== null);
   for (const [name, value] of entries) {
     if (!Object.hasOwn(RULES, name)) {
-      throw new TypeError(`${name}: unknown option; allowed: ${Object.keys(RULES).join(", ")}`);
+      const similar = closest(name, Object.keys(RULES));
+      const advice = similar ? `did you mean ${similar}?` : `allowed: ${Object.keys(RULES).join(", ")}`;
+      throw new TypeError(`${name}: unknown option; ${advice}`);
     }
     const [test, allowed] = RULES[/** @type {keyof Options} */ (name)];
     const shown = name === "password" || name === "key" ? typeof value : inspect(value);

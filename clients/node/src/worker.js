@@ -56,6 +56,7 @@ class Worker {
     } finally {
       clearInterval(timer);
     }
+    this.#settings.log.info(`stopped: ${this.#dispatcher.totals()}`);
     const unfinished = this.#unfinished || running.size;
     if (unfinished) {
       throw new WorkError(`stopped with unfinished jobs, which go back to the group: ${unfinished}; see drainTimeout`);
@@ -115,7 +116,7 @@ class Worker {
       this.#dispatcher.release(running, "the worker stops, and its drainTimeout has passed");
     }
     // The connection stays until the jobs have stopped, so that no other worker overlaps them.
-    if (!this.#session?.joined || now >= this.#drainEnds + STOP_GRACE) {
+    if (!this.#session?.mayHaveJobs() || now >= this.#drainEnds + STOP_GRACE) {
       this.#session?.connection.close(new Lost("stopped"));
     }
   }

@@ -13,6 +13,13 @@ import rotamq
 stop = threading.Event()
 
 
+class Unfinished(Exception):
+    """It is false, as an empty collection of errors would be."""
+
+    def __len__(self) -> int:
+        return 0
+
+
 def note(event: str) -> None:
     with open("events", "a", encoding="utf-8") as events:
         events.write(f"{event}\n")
@@ -22,7 +29,7 @@ def finish(job: rotamq.Job) -> object:
     name = job.payload.decode()
     match name.partition("-")[0]:
         case "fail" if job.attempt == 1:
-            raise ValueError("not yet")
+            raise Unfinished("not yet")
         case "later" if job.attempt == 1:
             raise rotamq.Retry("busy", after=3600)
         case "broken":

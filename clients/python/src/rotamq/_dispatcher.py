@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from queue import SimpleQueue
 from typing import Any
 
-from ._job import Job, Retry
+from ._job import Dead, Job, Retry
 from ._settings import Settings
 from ._text import log, printable
 
@@ -61,14 +61,18 @@ class Dispatcher:
         self._ready: deque[Delivery] = deque()
         """The heads of the queues that have no running job."""
         self._for_threads: SimpleQueue[Delivery | None] = SimpleQueue()
+        self._from_threads: deque[tuple[Delivery, object, BaseException | None]] = deque()
         self._threads = 0
+        self._will_start = False
+        self._will_collect = False
+        self._totals = {"done": 0, "retried": 0, "dead": 0, "abandoned": 0}
 
     def submit(self, delivery: Delivery) -> None:
         queue = self._queues.setdefault(delivery.queue, deque())
         queue.append(delivery)
         if len(queue) == 1:
             self._ready.append(delivery)
-            self._start_jobs()
+            self._start_soon()
 
     def release(self, deliveries: list[Delivery]) -> None:
         """Gives up deliveries that the broker hands out again. A running one keeps its slot and key until it ends."""
@@ -78,7 +82,7 @@ class Dispatcher:
                 self._cancel(delivery)
             elif delivery in self._queues.get(delivery.queue, ()):
                 self._remove(delivery)
-        self._loop.call_soon(self._start_jobs)
+        self._start_soon()
 
     def check_deadlines(self) -> None:
         now = self._loop.time()
@@ -89,6 +93,11 @@ class Dispatcher:
             else:
                 delivery.timed_out = True
                 self._cancel(delivery)
+
+    def totals(self) -> str:
+        """For the end, when a job that still runs is abandoned too."""
+        totals = self._totals | {"abandoned": self._totals["abandoned"] + len(self.running)}
+        return ", ".join(f"{count} {result}" for result, count in totals.items())
 
     def close(self) -> None:
         self.stopping = True
@@ -112,7 +121,14 @@ class Dispatcher:
         elif was_head:
             self._ready.append(queue[0])
 
+    def _start_soon(self) -> None:
+        """After the other packets of this turn, or the threads would take the GIL at each read of the socket."""
+        if not self._will_start:
+            self._will_start = True
+            self._loop.call_soon(self._start_jobs)
+
     def _start_jobs(self) -> None:
+        self._will_start = False
         while self._ready and (self._ready[0].released or self._has_free_slot()):
             delivery = self._ready.popleft()
             if not delivery.released:
@@ -141,8 +157,16 @@ class Dispatcher:
                 result = self._handler(delivery.job)
             except BaseException as raised:  # even SystemExit is only a failed attempt
                 error = raised
-            with contextlib.suppress(RuntimeError):  # the worker has given the job up, and its loop is closed
-                self._loop.call_soon_threadsafe(self._returned, delivery, result, error)
+            self._from_threads.append((delivery, result, error))
+            if not self._will_collect:  # waking the loop is a system call
+                self._will_collect = True
+                with contextlib.suppress(RuntimeError):  # the worker has given the job up, and its loop is closed
+                    self._loop.call_soon_threadsafe(self._collect)
+
+    def _collect(self) -> None:
+        self._will_collect = False
+        while self._from_threads:
+            self._loop.call_soon(self._returned, *self._from_threads.popleft())
 
     def _returned(self, delivery: Delivery, result: object, error: BaseException | None) -> None:
         if isinstance(result, Awaitable):  # as from a lambda around an async function, which has not run yet
@@ -159,7 +183,7 @@ class Dispatcher:
 
         def done(task: asyncio.Task[tuple[object, BaseException | None]]) -> None:
             error = Retry("its task was cancelled") if task.cancelled() else task.exception()
-            self._finish(delivery, *((None, error) if error else task.result()))
+            self._finish(delivery, *(task.result() if error is None else (None, error)))
 
         delivery.task = task = self._loop.create_task(run())
         task.add_done_callback(done)
@@ -173,6 +197,9 @@ class Dispatcher:
         if delivery.timed_out:
             # A handler that sees `cancelled` may simply return, with its work half done.
             result, error = None, Retry(f"it ran for longer than the timeout of {self._settings.timeout:g} s")
-        if not delivery.released:
+        if delivery.released:
+            self._totals["abandoned"] += 1
+        else:
+            self._totals["done" if error is None else "dead" if isinstance(error, Dead) else "retried"] += 1
             delivery.ended(delivery, result, error)
         self._start_jobs()

@@ -37,6 +37,8 @@ class Retry(Exception):
     """A failed attempt whose job comes again after `after` seconds, in place of the group's back-off."""
 
     def __init__(self, reason: str = "", *, after: float | None = None) -> None:
+        if isinstance(reason, int | float):
+            raise TypeError("the delay needs its name, as in Retry(after=30)")
         if after is not None and not 0 <= after <= _MAX_DELAY:
             raise ValueError(f"after: {after!r}; allowed: 0 to {_MAX_DELAY} seconds")
         super().__init__(reason)

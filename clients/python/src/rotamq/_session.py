@@ -47,6 +47,10 @@ class Session:
         finally:
             self.connection.close(Lost("stopped"))
 
+    def may_have_jobs(self) -> bool:
+        """From the SUBSCRIBE on. To drop the connection would then cost a job an attempt."""
+        return bool(self._filter)
+
     def tick(self) -> None:
         self.connection.keep_alive()
         self._settlements.extend()

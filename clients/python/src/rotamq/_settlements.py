@@ -14,7 +14,9 @@ from ._order import PartitionOrder
 from ._settings import Settings
 from ._text import cause, log, printable, trace
 
-_BROKERS = "stream partition offset key job-id time publisher attempt stream-id ack-timeout-ms rotamq-settle".split()
+_BROKERS = frozenset(
+    "stream partition offset key job-id time publisher attempt stream-id ack-timeout-ms rotamq-settle".split()
+)
 _REPORT_SECONDS = 20
 """Without a deadline, an extension still tells the broker that the job is not stuck."""
 _ENVELOPE_BYTES = 512
@@ -104,12 +106,12 @@ class Settlements:
         self._hold_back_successors(delivery)
 
     def _ended(self, delivery: Delivery, result: object, error: BaseException | None) -> None:
-        if error:
+        if error is not None:  # an exception that has a length can be false
             log.warning(
                 "%s %s: %s%s", "dead" if isinstance(error, Dead) else "retry", delivery, cause(error), trace(error)
             )
         limit = int(self.group.get("group-max-attempts", 0))
-        is_final = not error or isinstance(error, Dead) or 0 < limit <= delivery.job.attempt
+        is_final = error is None or isinstance(error, Dead) or 0 < limit <= delivery.job.attempt
         topic = delivery.response_topic
         if topic is not None and is_final and any(topic_matches_sub(each, topic) for each in self._settings.reply):
             self._reply(delivery, topic, result, error)
@@ -127,7 +129,7 @@ class Settlements:
             log.warning("cannot reply to %s: it exceeds the broker's Maximum Packet Size", delivery)
             self._settle(delivery, error)
             return
-        payload, problem = b"", cause(error) if error else ""
+        payload, problem = b"", "" if error is None else cause(error)
         try:
             payload = _encode(result, min(room, self._settings.max_reply_size))
         except (TypeError, ValueError, RecursionError) as unfit:
@@ -148,7 +150,7 @@ class Settlements:
         if delivery not in self.unsettled:
             return
         del self.unsettled[delivery]
-        if not error:
+        if error is None:
             self._connection.publish(delivery.settle_topic, b"done")
             return
         text = printable(cause(error), max(32, min(1024, self._connection.max_packet_size - _ENVELOPE_BYTES)))

@@ -16,7 +16,7 @@ def printable(text: str, max_bytes: int = 1024) -> str:
 def cause(error: BaseException) -> str:
     if isinstance(error, Dead | Retry):
         return printable(str(error)) or type(error).__name__
-    return printable(traceback.format_exception_only(error)[-1].strip())
+    return printable("".join(traceback.format_exception_only(error)).strip())
 
 
 def trace(error: BaseException) -> str:

@@ -27,14 +27,26 @@ def work(group: str, handler: Handler, **options: Unpack[Options]) -> None:
     A job is done when the handler returns, and has failed when it raises. A plain function runs on up to `concurrency`
     threads, and an `async def` as tasks. Raises ValueError or TypeError for a bad option, and `WorkError`.
     """
-    asyncio.run(work_async(group, handler, **options))
+    settings = _checked(group, handler, options)
+    try:
+        asyncio.run(_run(settings, handler))
+    except WorkError as error:
+        # The event loop's frames would only bury the cause.
+        raise error.with_traceback(None) from None
 
 
 async def work_async(group: str, handler: Handler, **options: Unpack[Options]) -> None:
     """The same as `work`, on the running event loop. Cancelling it cancels the running jobs."""
+    await _run(_checked(group, handler, options), handler)
+
+
+def _checked(group: str, handler: Handler, options: Options) -> Settings:
     if not callable(handler) or inspect.isgeneratorfunction(handler) or inspect.isasyncgenfunction(handler):
         raise TypeError(f"handler: {handler!r}; allowed: a function that takes a job, and does not yield")
-    settings = Settings(group, options)
+    return Settings(group, options)
+
+
+async def _run(settings: Settings, handler: Handler) -> None:
     worker = _Worker(settings, Dispatcher(settings, handler))
     with contextlib.nullcontext() if settings.stop else _stopped_by_signals(worker):
         await worker.run()
@@ -64,6 +76,7 @@ class _Worker:
         finally:
             self._timer.cancel()
             self._dispatcher.close()
+        log.info("stopped: %s", self._dispatcher.totals())
         if unfinished := self._unfinished or len(self._dispatcher.running):
             raise WorkError(
                 f"stopped with unfinished jobs, which go back to the group: {unfinished}; see drain_timeout"
@@ -126,7 +139,7 @@ class _Worker:
             self._unfinished = len(running)
             self._dispatcher.release(list(running))
         # The connection stays until the jobs have stopped, so that no other worker overlaps them.
-        if self._session and (not self._session.joined or now >= self._drain_ends + STOP_GRACE):
+        if self._session and (not self._session.may_have_jobs() or now >= self._drain_ends + STOP_GRACE):
             self._session.connection.close(Lost("stopped"))
 
 

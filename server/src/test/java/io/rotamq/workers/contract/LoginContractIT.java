@@ -126,7 +126,7 @@ class LoginContractIT {
                 "broker=PLAIN username=ann password=wrong | user name or password",
                 "broker=mqtts://SECURE | TLS failed",
                 "broker=SECURE ca-file=../ca.pem | TLS failed",
-                "broker=PLAIN concurency=2 | concurency: unknown option",
+                "broker=PLAIN concurency=2 | concurency: unknown option; did you mean concurrency?",
                 "broker=PLAIN concurrency=0 | concurrency: 0; allowed: a whole number from 1 to"
                         + " 10000",
                 "broker=PLAIN reply=a/#/b | allowed: topic filters",

@@ -72,7 +72,10 @@ class WorkerContractIT {
 
         ContractWorker worker = group.start(kind, "until-empty=true");
 
-        worker.assertExits(0, "working on " + group.filter());
+        worker.assertExits(
+                0,
+                "working on " + group.filter(),
+                "stopped: 3 done, 3 retried, 1 dead, 0 abandoned");
         assertThat(worker.events())
                 .containsExactly(
                         "start done 1",
@@ -203,9 +206,29 @@ class WorkerContractIT {
 
         worker.process.signal("TERM");
 
-        worker.assertExits(1, "unfinished jobs");
+        worker.assertExits(1, "unfinished jobs", "stopped: 0 done, 0 retried, 0 dead, 1 abandoned");
         assertThat(worker.events()).containsExactly("start hold 1", "cancelled hold");
         assertOneJobWaitsWithoutAFailure("a");
+    }
+
+    @ParameterizedTest
+    @MethodSource(LANGUAGES)
+    void aStopWhileItJoinsCostsNoAttempt(WorkerKind kind) throws IOException {
+        create();
+        group.publish("a", "done");
+        try (LateSubackProxy proxy = new LateSubackProxy(broker.port())) {
+            ContractWorker worker = group.start(kind, "broker=127.0.0.1:" + proxy.port());
+            TestCluster.eventually().until(() -> group.jobs().contains("\"state\":\"running\""));
+
+            worker.process.signal("TERM");
+            worker.awaitLog("stopping");
+            proxy.release();
+
+            worker.assertExits(0);
+            assertThat(worker.events()).isEmpty();
+        }
+        assertOneJobWaitsWithoutAFailure("a");
+        group.start(kind).await("start done 1");
     }
 
     private void assertOneJobWaitsWithoutAFailure(String key) {
