@@ -59,6 +59,8 @@ public final class OwnedPartitions {
     /** Bounds the acknowledgements that a crash can forget, and the precision of timeouts. */
     private static final long TICK_MILLIS = 150;
 
+    private static final int HAND_OVER_LEVEL = 5;
+
     private static final EventType STORAGE_FAILED = EventType.warning("stream_storage_failed");
 
     private final StreamShard home;
@@ -153,8 +155,27 @@ public final class OwnedPartitions {
     }
 
     public boolean hasInFlight(Partition partition) {
-        return subscriptions.values().stream().anyMatch(each -> each.hasInFlight(partition))
-                || (delayed != null && delayed.isReleasing());
+        return subscriptions.values().stream().anyMatch(each -> each.hasInFlight(partition));
+    }
+
+    /** Whether a delayed message is being released, which the next leader would repeat. */
+    public boolean isReleasing() {
+        return delayed != null && delayed.isReleasing();
+    }
+
+    /** Whether a dead letter is on its way, whose job the next leader would deliver again. */
+    public boolean isGivingUp(Partition partition) {
+        return subscriptions.values().stream().anyMatch(each -> each.isGivingUp(partition));
+    }
+
+    /** Whether every node can take part in {@link #handOver}. */
+    public boolean canHandOver() {
+        return home.streams().allNodesHave(HAND_OVER_LEVEL);
+    }
+
+    /** Leaves the jobs in flight to the next leader, by the cursors that are saved next. */
+    public void handOver(Partition partition) {
+        subscriptions.values().forEach(each -> each.handOver(partition));
     }
 
     /** That of this node's latest term as the leader. */

@@ -2,9 +2,16 @@ package io.rotamq.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.parking.ParkingPolicy;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -55,6 +62,94 @@ class LeaderTransferSimulationTest {
         }
         world.pass(5_000);
         return worker.payloads();
+    }
+
+    /** Jobs outlast several leaders, or end at any moment of a move; some fail once. */
+    @ParameterizedTest
+    @EnumSource
+    void noAttemptIsRepeatedHoweverLongItRunsAndWhereverItsWorkerIs(SubscriptionType type) {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            Random random = new Random(seed * 0x9E3779B97F4A7C15L);
+            StreamCluster world = new StreamCluster(random);
+            world.declare(type, 3, StreamWorld.withAffinity(StreamWorld.policy(0, 0), type, seed));
+            if (seed % 4 == 3) {
+                world.limitParking(new ParkingPolicy.Limits(2, 2 << 20, 0, 1_000));
+            }
+            Pool pool = new Pool(world, random);
+            world.publish(5, StreamWorld.keys(12));
+            pool.runWhileLeadersMove();
+            assertThat(pool.repeated).as("seed %d", seed).isEmpty();
+            assertThat(pool.done).as("seed %d", seed).hasSize(60);
+        }
+    }
+
+    /** A worker on each node. */
+    private static final class Pool {
+        final Set<String> done = new HashSet<>();
+        final List<String> repeated = new ArrayList<>();
+        private final Set<String> running = new HashSet<>();
+        private final Map<String, Integer> failures = new HashMap<>();
+        private final List<StreamClient> workers = new ArrayList<>();
+        private final StreamCluster world;
+        private final Random random;
+
+        Pool(StreamCluster world, Random random) {
+            this.world = world;
+            this.random = random;
+            for (String node : StreamCluster.NAMES) {
+                StreamClient worker =
+                        world.at(node).connect("at-" + node, 1 + random.nextInt(4), 0);
+                worker.observer = this::received;
+                worker.subscribe(StreamWorld.GROUP, 1);
+                workers.add(worker);
+                world.settle();
+            }
+        }
+
+        private void received(Seen job) {
+            boolean expected = job.attempt() == failures.getOrDefault(job.payload(), 0) + 1;
+            if (!running.add(job.payload()) || done.contains(job.payload()) || !expected) {
+                repeated.add(job.payload() + ", attempt " + job.attempt());
+            }
+        }
+
+        void runWhileLeadersMove() {
+            for (int step = 0; step < 5 * STEPS; step++) {
+                int lot = random.nextInt(1_000);
+                if (lot < 4) {
+                    world.slots.transfer(
+                            random.nextInt(StreamCluster.NAMES.size()), anyNode(random));
+                } else if (lot < 10) {
+                    answerOne(workers.get(random.nextInt(workers.size())));
+                } else if (lot < 11) {
+                    world.pass(2_000);
+                } else if (lot < 25) {
+                    world.tick(random.nextInt(20));
+                } else {
+                    world.step(random, "");
+                }
+            }
+            world.await(
+                    () -> {
+                        workers.forEach(this::answerOne);
+                        return running.isEmpty() && world.status().lag() == 0;
+                    });
+        }
+
+        private void answerOne(StreamClient worker) {
+            if (worker.unanswered.isEmpty()) {
+                return;
+            }
+            Seen job = worker.unanswered.get(random.nextInt(worker.unanswered.size()));
+            boolean succeeds = job.attempt() > 1 || random.nextInt(5) > 0;
+            running.remove(job.payload());
+            if (succeeds) {
+                done.add(job.payload());
+            } else {
+                failures.merge(job.payload(), 1, Integer::sum);
+            }
+            worker.answer(job, succeeds);
+        }
     }
 
     private static String anyNode(Random random) {

@@ -103,12 +103,45 @@ final class PartitionLeaders {
         }
     }
 
-    void resign(int slot, Callback<List<List<Long>>> then) {
-        SlotTerms resigned = led.remove(slot);
-        Callback.all(
-                resigned == null ? List.of() : List.copyOf(resigned.terms().values()),
-                PartitionTerm::resign,
-                then);
+    void prepareToResign(Slots.Leadership leadership, Callback<List<Boolean>> then) {
+        Callback.all(termsOf(leadership), PartitionTerm::prepareToResign, then);
+    }
+
+    void resign(Slots.Leadership leadership, Callback<List<List<Long>>> then) {
+        List<PartitionTerm> terms = termsOf(leadership);
+        led.values().removeIf(each -> each.leadership().equals(leadership));
+        Callback.all(terms, PartitionTerm::resign, then);
+    }
+
+    /** None if that leadership has ended. */
+    private List<PartitionTerm> termsOf(Slots.Leadership leadership) {
+        SlotTerms slot = led.get(leadership.slot());
+        return slot != null && slot.leadership().equals(leadership)
+                ? List.copyOf(slot.terms().values())
+                : List.of();
+    }
+
+    /**
+     * Runs {@code then} once every node knows this node's claims, and its earlier results have
+     * arrived, or it has failed to reply.
+     */
+    void fence(Runnable then) {
+        peers.broadcast(peers.ownClaims());
+        Encoder question = new Encoder().number(RequestHandler.FENCE);
+        Callback.<StreamPeer, Boolean>all(
+                List.copyOf(peers.all()),
+                (peer, done) ->
+                        requests.ask(
+                                peer,
+                                question,
+                                ServedPartition.DRAIN_MILLIS,
+                                Callback.of(_ -> done.done(true), _ -> done.done(false))),
+                Callback.of(_ -> then.run(), _ -> then.run()));
+    }
+
+    /** In a later task, which follows those that send the subscriptions' pending results. */
+    void answerFence(Callback<Encoder> reply) {
+        loop.execute(() -> reply.done(new Encoder()));
     }
 
     void revoked(int slot) {

@@ -312,6 +312,7 @@ final class PartitionTerm implements MoveSource.Owner, MoveTarget.Source {
                         then::failed);
         served = null;
         last.resign(
+                leaders::fence,
                 done.after(
                         _ ->
                                 log.takeover(
@@ -336,12 +337,20 @@ final class PartitionTerm implements MoveSource.Owner, MoveTarget.Source {
         leaders.copied(index, offset);
     }
 
+    void prepareToResign(Callback<Boolean> then) {
+        if (served == null) {
+            then.done(true);
+        } else {
+            served.prepareToResign(() -> then.done(true));
+        }
+    }
+
     void resign(Callback<List<Long>> then) {
         over = true;
         if (served == null) {
             then.done(List.of());
         } else {
-            served.resign(then);
+            served.resign(leaders::fence, then);
         }
     }
 

@@ -36,6 +36,7 @@ final class RequestHandler {
     static final int CUTOVER = 6;
     static final int IMPORT = 7;
     static final int MOVE = 16;
+    static final int FENCE = 17;
     static final int GAPS = 20;
     static final int DELAYED = 30;
     static final int JOBS = 40;
@@ -91,6 +92,7 @@ final class RequestHandler {
                                 DeadLetterRequest.read(in),
                                 reply.after(result -> reply.done(result.writeTo(new Encoder()))));
                 case MOVE -> leaders.answerMove(in, reply);
+                case FENCE -> leaders.answerFence(reply);
                 case CUTOVER -> cutovers.answer(in, reply);
                 case IMPORT ->
                         imports.measure(

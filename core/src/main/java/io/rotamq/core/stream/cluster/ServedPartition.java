@@ -6,13 +6,16 @@ import io.rotamq.core.stream.model.Callback;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A partition that this node appends to and dispatches. Owned by the stream's shard. */
 final class ServedPartition {
-    /** How long an orderly change of leader waits for consumers, to repeat no delivery. */
-    private static final long DRAIN_MILLIS = 1_000;
+    /** How long an orderly change of leader waits for other nodes, to repeat no delivery. */
+    static final long DRAIN_MILLIS = 1_000;
+
+    private static final long PREPARE_MILLIS = 500;
 
     final Partition partition;
 
@@ -25,6 +28,7 @@ final class ServedPartition {
     private final Map<String, AppendReceiver> receivers = new HashMap<>();
     private boolean claimed;
     private boolean withdrawn;
+    private boolean fenced;
 
     /**
      * @param claim announces this node's epoch for the partition, or 0
@@ -70,14 +74,36 @@ final class ServedPartition {
         return records;
     }
 
-    /** Stops in order; the callback follows the commit of the cursors. */
-    void resign(Callback<List<Long>> then) {
-        withdraw();
+    /**
+     * Lets the delayed messages and dead letters that are on their way arrive. They may be for this
+     * very slot, so all its partitions still take appends.
+     */
+    void prepareToResign(Runnable then) {
         owned.resign(partition);
         waits.until(
-                () -> !owned.hasInFlight(partition),
+                () -> !owned.isReleasing() && !owned.isGivingUp(partition), PREPARE_MILLIS, then);
+    }
+
+    /**
+     * Stops in order; the callback follows the commit of the cursors. Running jobs pass to the next
+     * leader. Beside a node of an earlier release they are awaited instead.
+     *
+     * @param fence runs its argument once no node sends further results here
+     */
+    void resign(Consumer<Runnable> fence, Callback<List<Long>> then) {
+        withdraw();
+        owned.resign(partition);
+        boolean handsOver = owned.canHandOver();
+        if (handsOver) {
+            fence.accept(() -> fenced = true);
+        }
+        waits.until(
+                () -> (handsOver ? fenced : !owned.hasInFlight(partition)) && !owned.isReleasing(),
                 DRAIN_MILLIS,
                 () -> {
+                    if (handsOver) {
+                        owned.handOver(partition);
+                    }
                     owned.saveCursors(partition, then);
                     owned.detach(partition);
                 });

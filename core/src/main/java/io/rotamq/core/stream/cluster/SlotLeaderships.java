@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The slots that this node leads. Passes their changes to the streams on the first shard. */
@@ -60,7 +61,7 @@ public final class SlotLeaderships {
     /** Gives up all partitions for good. */
     void close(Runnable done) {
         closed = true;
-        Callback.all(List.copyOf(led.keySet()), this::resign, always(done));
+        Callback.all(List.copyOf(led.values()), this::resign, always(done));
     }
 
     private void elect(ClusterStream stream, Slots.Leadership leadership) {
@@ -69,13 +70,28 @@ public final class SlotLeaderships {
         }
     }
 
-    private void resign(int slot, Callback<List<Boolean>> then) {
-        led.remove(slot);
+    private void resign(Slots.Leadership leadership, Callback<List<Boolean>> then) {
+        led.remove(leadership.slot());
+        List<ClusterStream> all = List.copyOf(streams);
+        onEach(
+                all,
+                (leaders, done) -> leaders.prepareToResign(leadership, always(done)),
+                always(
+                        () ->
+                                onEach(
+                                        all,
+                                        (leaders, done) -> leaders.resign(leadership, always(done)),
+                                        then)));
+    }
+
+    private static void onEach(
+            List<ClusterStream> all,
+            BiConsumer<PartitionLeaders, Runnable> step,
+            Callback<List<Boolean>> then) {
         Callback.all(
-                List.copyOf(streams),
+                all,
                 (stream, done) ->
-                        stream.post(
-                                () -> stream.leaders.resign(slot, always(() -> done.done(true)))),
+                        stream.post(() -> step.accept(stream.leaders, () -> done.done(true))),
                 then);
     }
 
@@ -98,7 +114,7 @@ public final class SlotLeaderships {
             if (closed) {
                 done.run();
             } else {
-                loop.execute(() -> resign(leadership.slot(), always(done)));
+                loop.execute(() -> resign(leadership, always(done)));
             }
         }
 

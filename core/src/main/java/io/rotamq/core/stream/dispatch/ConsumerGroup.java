@@ -3,9 +3,12 @@ package io.rotamq.core.stream.dispatch;
 import io.rotamq.core.job.JobRules;
 import io.rotamq.core.stream.idle.WorkerActivity;
 import io.rotamq.core.stream.pace.Pace;
+import io.rotamq.core.stream.peer.PeerMessage.Attempt;
+import io.rotamq.core.stream.peer.PeerMessage.AttemptResult;
 import io.rotamq.mqtt.Internal;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The share group that a durable subscription serves. */
@@ -51,6 +54,17 @@ public interface ConsumerGroup {
     default Set<String> heldKeys(int partition) {
         return Set.of();
     }
+
+    /**
+     * Whether a consumer still has that delivery of an earlier leader. It is known once this node
+     * {@link #mayDispatch}.
+     */
+    default boolean isRunning(Attempt attempt) {
+        return false;
+    }
+
+    /** Sets what takes the results of such deliveries, on the stream's shard. */
+    default void onResult(Consumer<AttemptResult> listener) {}
 
     /**
      * The client that another node chose as a partition's active consumer. Changes only with the

@@ -1,14 +1,21 @@
 package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.port.Log;
+import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.log.PurgedRecords;
 import io.rotamq.core.stream.log.SparseOffsets;
+import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.parking.UnfinishedOffsets;
 import io.rotamq.core.stream.progress.PartitionProgress;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongConsumer;
 
 /**
@@ -38,6 +45,13 @@ final class Cursor implements PartitionProgress.Position {
 
     /** The delayed offsets that are being given up, so that no due time ends their delay. */
     private final Set<Long> withheld = new HashSet<>();
+
+    /**
+     * The offsets that were in flight when a leader resigned, until their result is known. Each is
+     * stored as an entry of {@link #attempts} with its bits inverted, which earlier releases never
+     * look up.
+     */
+    private final NavigableSet<Long> handedOver = new TreeSet<>();
 
     /** The first offset that was never read. */
     private long next;
@@ -92,6 +106,7 @@ final class Cursor implements PartitionProgress.Position {
         scan = 0;
         withheld.forEach(delayed::remove);
         withheld.clear();
+        handedOver.clear();
     }
 
     /** Makes everything from this offset on unread, to be stored and loaded again. */
@@ -131,6 +146,7 @@ final class Cursor implements PartitionProgress.Position {
     private void forget(long offset) {
         if (delayed.remove(offset)) {
             withheld.remove(offset);
+            handedOver.remove(offset);
         }
         if (!attempts.isEmpty()) {
             attempts.remove(offset);
@@ -181,6 +197,35 @@ final class Cursor implements PartitionProgress.Position {
     void withhold(long offset) {
         delayed.add(offset);
         withheld.add(offset);
+    }
+
+    /** Notes for the next leader that an offset is in flight. */
+    void handOver(long offset) {
+        handedOver.add(offset);
+        revision++;
+    }
+
+    /** Withholds what an earlier leader has handed over; before a dispatcher begins. */
+    void withholdHandedOver() {
+        handedOver.removeIf(offset -> !isUnacknowledged(offset));
+        handedOver.forEach(this::withhold);
+    }
+
+    /** A view, in ascending order. */
+    Set<Long> handedOver() {
+        return Collections.unmodifiableSet(handedOver);
+    }
+
+    /** The attempt at that offset has ended. It stays withheld. */
+    void endHandOver(long offset) {
+        handedOver.remove(offset);
+        revision++;
+    }
+
+    /** Undoes {@link #withhold}. */
+    void release(long offset) {
+        withheld.remove(offset);
+        delayed.remove(offset);
     }
 
     boolean isWithheld(long offset) {
@@ -300,11 +345,12 @@ final class Cursor implements PartitionProgress.Position {
                         1
                                 + Long.BYTES
                                 + unacknowledged.encodedSize()
-                                + attempts.size() * 2 * Long.BYTES);
+                                + (attempts.size() + handedOver.size()) * 2 * Long.BYTES);
         unacknowledged.writeTo(out.put(VERSION).putLong(next));
         attempts.forEach(
                 (offset, each) ->
                         out.putLong(offset).putInt(each.deliveries()).putInt(each.failures()));
+        handedOver.forEach(offset -> out.putLong(~offset).putLong(0));
         return out.array();
     }
 
@@ -320,8 +366,26 @@ final class Cursor implements PartitionProgress.Position {
         Cursor cursor = new Cursor(in.getLong());
         cursor.unacknowledged.readFrom(in);
         while (in.hasRemaining()) {
-            cursor.attempts.put(in.getLong(), new Attempts(in.getInt(), in.getInt()));
+            long offset = in.getLong();
+            Attempts ended = new Attempts(in.getInt(), in.getInt());
+            if (offset < 0) {
+                cursor.handedOver.add(~offset);
+            } else {
+                cursor.attempts.put(offset, ended);
+            }
         }
         return cursor;
+    }
+
+    /** The stored cursor of that name, or else a new one at {@code start}. */
+    static void load(Partition partition, String name, Position start, Callback<Cursor> then) {
+        Callback<Long> resolved = then.after(offset -> then.done(new Cursor(offset)));
+        Callback<Optional<Log.Cursor>> found =
+                then.after(
+                        saved ->
+                                saved.ifPresentOrElse(
+                                        cursor -> then.done(decode(cursor)),
+                                        () -> partition.resolve(start, resolved)));
+        partition.log().cursor(name, found);
     }
 }

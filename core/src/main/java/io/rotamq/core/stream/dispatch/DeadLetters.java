@@ -55,14 +55,12 @@ public final class DeadLetters {
 
     /** Works in a later task, since a session may be in the middle of a call. */
     void giveUp(RecordDelivery delivery, FailedAttempt last, Failure failure) {
-        Job job =
-                new Job(
-                        delivery.dispatcher,
-                        delivery.offset,
-                        failure,
-                        last,
-                        () -> delivery.dispatcher.finish(delivery));
-        context.loop.execute(() -> load(job));
+        giveUp(
+                delivery.dispatcher,
+                delivery.offset,
+                failure,
+                last,
+                () -> delivery.dispatcher.finish(delivery));
     }
 
     /**
@@ -71,8 +69,19 @@ public final class DeadLetters {
      *
      * @param finished run after the letter's commit, or once the job or the dispatcher is gone
      */
-    void giveUp(PartitionDispatcher dispatcher, long offset, Failure failure, Runnable finished) {
-        context.loop.execute(() -> load(new Job(dispatcher, offset, failure, null, finished)));
+    void giveUp(
+            PartitionDispatcher dispatcher,
+            long offset,
+            Failure failure,
+            @Nullable FailedAttempt last,
+            Runnable finished) {
+        dispatcher.givingUp++;
+        Runnable ended =
+                () -> {
+                    dispatcher.givingUp--;
+                    finished.run();
+                };
+        context.loop.execute(() -> load(new Job(dispatcher, offset, failure, last, ended)));
     }
 
     private void load(Job job) {

@@ -48,6 +48,7 @@ public final class DurableSubscription {
     private final ConsumerGroup group;
     private final InFlight deliveries;
     private final DeadLetters deadLetters;
+    private final HandedOverJobs handedOver;
     private final long streamId;
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
@@ -78,6 +79,7 @@ public final class DurableSubscription {
         group.configure(JobRules.of(streamId, definition));
         this.deadLetters = new DeadLetters(context, sink);
         this.deliveries = new InFlight(context, deadLetters, this::replayForWorker);
+        this.handedOver = new HandedOverJobs(context, deliveries, deadLetters);
     }
 
     public SubscriptionDefinition definition() {
@@ -92,6 +94,7 @@ public final class DurableSubscription {
      */
     public void open(Partition partition, Position start, Callback<Long> then) {
         group.onChange(context.wake);
+        group.onResult(each -> handedOver.ended(byPartition[each.attempt().partition()], each));
         context.pace.onPermit(context.wake);
         context.pace.configure(context.options());
         Runnable retry = () -> open(partition, start, Callback.of(_ -> {}, context::storageFailed));
@@ -110,8 +113,9 @@ public final class DurableSubscription {
                             }
                             then.failed(problem);
                         });
-        loadCursor(
+        Cursor.load(
                 partition,
+                context.definition().cursorName(),
                 start,
                 loaded.after(
                         cursor -> {
@@ -141,27 +145,9 @@ public final class DurableSubscription {
         return found != null && found.reader.partition == partition ? found : null;
     }
 
-    private void loadCursor(Partition partition, Position start, Callback<Cursor> then) {
-        partition
-                .log()
-                .cursor(
-                        context.definition().cursorName(),
-                        then.after(
-                                saved ->
-                                        saved.ifPresentOrElse(
-                                                cursor -> then.done(Cursor.decode(cursor)),
-                                                () ->
-                                                        partition.resolve(
-                                                                start,
-                                                                then.after(
-                                                                        offset ->
-                                                                                then.done(
-                                                                                        new Cursor(
-                                                                                                offset)))))));
-    }
-
     private PartitionDispatcher install(PartitionReader reader) {
         detach(reader.partition);
+        reader.cursor.withholdHandedOver();
         Runnable fetched =
                 () -> {
                     firstTurn = reader.partition.index();
@@ -178,6 +164,7 @@ public final class DurableSubscription {
         reader.followPurges();
         reader.followTrim();
         dispatcher.rebalance();
+        handedOver.releaseAbandoned(dispatcher);
         wake();
         return dispatcher;
     }
@@ -333,6 +320,7 @@ public final class DurableSubscription {
     private void refreshConsumers() {
         if (context.consumers.update(group)) {
             dispatchers.forEach(PartitionDispatcher::rebalance);
+            dispatchers.forEach(handedOver::releaseAbandoned);
         }
     }
 
@@ -402,6 +390,17 @@ public final class DurableSubscription {
     public boolean hasInFlight(Partition partition) {
         PartitionDispatcher dispatcher = find(partition);
         return dispatcher != null && dispatcher.inFlight() > 0;
+    }
+
+    /** Whether a dead letter of that partition is on its way. */
+    public boolean isGivingUp(Partition partition) {
+        PartitionDispatcher dispatcher = find(partition);
+        return dispatcher != null && dispatcher.givingUp > 0;
+    }
+
+    /** Leaves the jobs in flight to the next leader; the last save follows. */
+    public void handOver(Partition partition) {
+        handedOver.handOver(find(partition));
     }
 
     /** The first offset that it may read soon; the end if it is not delivering. */

@@ -291,6 +291,11 @@ final class InFlight {
             Cursor.Attempts attempts,
             FailureReason reason,
             JobResult result) {
+        return attempt(delivery.consumer.consumer.clientId(), attempts, reason, result);
+    }
+
+    FailedAttempt attempt(
+            String worker, Cursor.Attempts attempts, FailureReason reason, JobResult result) {
         String error =
                 switch (reason) {
                     case DISCONNECTED -> ErrorText.CONNECTION_LOST;
@@ -301,15 +306,11 @@ final class InFlight {
                                     : result.detail();
                 };
         return new FailedAttempt(
-                attempts.deliveries(),
-                context.loop.clock().wallMillis(),
-                delivery.consumer.consumer.clientId(),
-                reason,
-                error);
+                attempts.deliveries(), context.loop.clock().wallMillis(), worker, reason, error);
     }
 
     /** Whether the job is given up if it has failed so often by now. */
-    private boolean givesUp(PartitionReader reader, long offset, int failures) {
+    boolean givesUp(PartitionReader reader, long offset, int failures) {
         FailureRun run = reader.failing.run(offset);
         Clock clock = context.loop.clock();
         // Setting the clock forward gives no job up.
@@ -337,7 +338,7 @@ final class InFlight {
      * A job that only {@code retry-for} keeps, and that goes on ending connections, waits longer
      * than {@code max-retry-delay}: each try takes a worker's other jobs with it.
      */
-    private long backOff(int failures, FailureRun run) {
+    long backOff(int failures, FailureRun run) {
         GroupOptions options = context.options();
         if (run.losses() == 0) {
             return options.backOff(failures);

@@ -80,7 +80,11 @@ final class JobStatistics {
                                                 each -> each.offset, Collectors.toSet())));
         return dispatchers.stream()
                 .mapToLong(
-                        each -> each.reader.oldestAgeExcept(running.getOrDefault(each, Set.of())))
+                        each -> {
+                            Set<Long> offsets = new HashSet<>(each.reader.cursor.handedOver());
+                            offsets.addAll(running.getOrDefault(each, Set.of()));
+                            return each.reader.oldestAgeExcept(offsets);
+                        })
                 .max()
                 .orElse(0);
     }
@@ -120,8 +124,10 @@ final class JobStatistics {
 
     /**
      * @param evicted further blocked keys, which cannot be listed
+     * @param handedOver the heads that wait for a worker, and not for a retry
      */
-    static SubscriptionStatus.BlockedKeys blockedKeys(Collection<KeyQueue> keys, long evicted) {
+    static SubscriptionStatus.BlockedKeys blockedKeys(
+            Collection<KeyQueue> keys, long evicted, Set<Long> handedOver) {
         PriorityQueue<KeyQueue> oldest = new PriorityQueue<>(KeyQueue.OLDEST_FIRST.reversed());
         int blocked = 0;
         for (KeyQueue queue : keys) {
@@ -142,7 +148,9 @@ final class JobStatistics {
                                                 queue.key,
                                                 queue.head(),
                                                 queue.queued(),
-                                                queue.obstacle()))
+                                                handedOver.contains(queue.head())
+                                                        ? KeyQueue.UNACKNOWLEDGED
+                                                        : queue.obstacle()))
                         .toList());
     }
 

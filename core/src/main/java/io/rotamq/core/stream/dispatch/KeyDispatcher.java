@@ -342,9 +342,9 @@ final class KeyDispatcher extends PartitionDispatcher {
     }
 
     @Override
-    void removed(StreamRecord record) {
-        if (!delayed.restore(record.key(), record.offset())) {
-            delayEnded(record.offset());
+    void removed(String key, long offset) {
+        if (!delayed.restore(key, offset)) {
+            delayEnded(offset);
         }
     }
 
@@ -418,7 +418,8 @@ final class KeyDispatcher extends PartitionDispatcher {
 
     @Override
     SubscriptionStatus.BlockedKeys blockedKeys() {
-        return JobStatistics.blockedKeys(keys.values(), delayed.evicted());
+        return JobStatistics.blockedKeys(
+                keys.values(), delayed.evicted(), reader.cursor.handedOver());
     }
 
     @Override

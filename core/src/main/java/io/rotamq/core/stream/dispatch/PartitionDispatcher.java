@@ -32,6 +32,9 @@ abstract class PartitionDispatcher {
     private final DeliveryProperties properties;
     final Runnable fetched;
 
+    /** The dead letters that are on their way. */
+    int givingUp;
+
     private int inFlight;
     private int suspended;
     private long readAhead;
@@ -84,8 +87,8 @@ abstract class PartitionDispatcher {
     abstract long behind(StreamRecord record);
 
     /** A record that was {@linkplain #takeOut taken out} has been acknowledged. */
-    void removed(StreamRecord record) {
-        delayEnded(record.offset());
+    void removed(String key, long offset) {
+        delayEnded(offset);
     }
 
     /** Tries again what has failed. */
@@ -245,9 +248,13 @@ abstract class PartitionDispatcher {
     }
 
     final void finishTakenOut(StreamRecord record) {
-        if (!closed && reader.cursor.isWithheld(record.offset())) {
-            reader.cursor.acknowledge(record.offset());
-            removed(record);
+        finishWithheld(record.key(), record.offset());
+    }
+
+    final void finishWithheld(String key, long offset) {
+        if (!closed && reader.cursor.isWithheld(offset)) {
+            reader.cursor.acknowledge(offset);
+            removed(key, offset);
             context.wake.run();
         }
     }
@@ -309,7 +316,7 @@ abstract class PartitionDispatcher {
                 reader.partition.index(),
                 reader.cursor.position(),
                 reader.lag(),
-                inFlight,
+                inFlight + reader.cursor.handedOver().size(),
                 reader.oldestAge(),
                 active == null ? null : active.consumer.clientId(),
                 blockedKeys());

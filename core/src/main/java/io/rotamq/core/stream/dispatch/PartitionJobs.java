@@ -352,6 +352,7 @@ public final class PartitionJobs {
                         "",
                         true,
                         ""),
+                null,
                 () -> {
                     dispatcher.finishTakenOut(record);
                     whileOpen(then).done(record.offset());

@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 public final class KeyQueue {
     public static final Comparator<KeyQueue> OLDEST_FIRST = (a, b) -> Long.compare(a.head, b.head);
 
+    /** The {@link #obstacle} of a key whose head a worker has. */
+    public static final String UNACKNOWLEDGED = "unacknowledged";
+
     private static final long[] NONE = {};
 
     public final String key;
@@ -123,8 +126,8 @@ public final class KeyQueue {
     public String obstacle() {
         return switch (state) {
             case NEW, AVAILABLE -> "";
-            case IN_FLIGHT -> queued() > 0 ? "unacknowledged" : "";
-            case HELD -> "unacknowledged";
+            case IN_FLIGHT -> queued() > 0 ? UNACKNOWLEDGED : "";
+            case HELD -> UNACKNOWLEDGED;
             case SUSPENDED, DELAYED -> "retry";
             case UNOWNED -> "no_consumer";
         };

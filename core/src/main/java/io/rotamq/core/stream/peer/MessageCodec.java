@@ -7,6 +7,7 @@ import io.rotamq.core.stream.peer.PeerMessage.Append;
 import io.rotamq.core.stream.peer.PeerMessage.AppendResult;
 import io.rotamq.core.stream.peer.PeerMessage.Appended;
 import io.rotamq.core.stream.peer.PeerMessage.Assignment;
+import io.rotamq.core.stream.peer.PeerMessage.AttemptResults;
 import io.rotamq.core.stream.peer.PeerMessage.CatalogApplied;
 import io.rotamq.core.stream.peer.PeerMessage.CatalogUpdate;
 import io.rotamq.core.stream.peer.PeerMessage.Claims;
@@ -25,6 +26,7 @@ import io.rotamq.core.stream.peer.PeerMessage.Purged;
 import io.rotamq.core.stream.peer.PeerMessage.Refusal;
 import io.rotamq.core.stream.peer.PeerMessage.Reply;
 import io.rotamq.core.stream.peer.PeerMessage.Request;
+import io.rotamq.core.stream.peer.PeerMessage.RunningAttempts;
 import io.rotamq.core.stream.peer.PeerMessage.Sizes;
 import io.rotamq.core.stream.peer.PeerMessage.Superseded;
 import io.rotamq.mqtt.Publish;
@@ -90,6 +92,8 @@ final class MessageCodec {
             case Feedback m -> FeedbackCodec.write(out.number('d'), m);
             case Superseded m ->
                     out.number('U').number(m.subscription()).number(m.consumer()).number(m.id());
+            case RunningAttempts m -> AttemptCodec.write(out.number('J'), m);
+            case AttemptResults m -> AttemptCodec.write(out.number('j'), m);
             case PermitDemand m -> writeDemand(out.number('w'), m);
             case PermitGrant m ->
                     out.number('g').number(m.subscription()).number(m.term()).number(m.permits());
@@ -204,6 +208,8 @@ final class MessageCodec {
                             in.list(() -> new Dispatched(in.integer(), readPublish(in))));
             case 'd' -> FeedbackCodec.read(in);
             case 'U' -> new Superseded(in.number(), in.number(), in.number());
+            case 'J' -> AttemptCodec.readRunning(in);
+            case 'j' -> AttemptCodec.readResults(in);
             case 'w' -> readDemand(in);
             case 'g' -> new PermitGrant(in.number(), in.number(), in.integer());
             case 'E' -> new Evict(in.number(), in.number(), in.text());

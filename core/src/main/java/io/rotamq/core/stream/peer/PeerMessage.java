@@ -216,4 +216,29 @@ public sealed interface PeerMessage {
 
     /** The message of a delivery that has timed out has gone elsewhere. */
     record Superseded(long subscription, long consumer, long id) implements OfSubscription {}
+
+    /** One delivery of a job, by a name that every leader of its partition knows. */
+    @Internal
+    record Attempt(int partition, long offset, int number) {}
+
+    /**
+     * The deliveries of earlier leaders that the sender's consumers still have. It precedes the
+     * {@link Members} that accepts a new epoch.
+     */
+    @Internal
+    record RunningAttempts(long subscription, List<Attempt> attempts) implements OfSubscription {}
+
+    /** The results of such deliveries, for the current leaders. */
+    @Internal
+    record AttemptResults(long subscription, List<AttemptResult> results)
+            implements OfSubscription {}
+
+    /**
+     * How a delivery of an earlier leader has ended.
+     *
+     * @param checkpointName of the worker; empty if it has none
+     */
+    @Internal
+    record AttemptResult(
+            Attempt attempt, String key, String worker, String checkpointName, JobResult result) {}
 }

@@ -6,6 +6,8 @@ import io.rotamq.core.job.JobListener;
 import io.rotamq.core.job.JobResult;
 import io.rotamq.core.stream.binding.MemberConsumer;
 import io.rotamq.core.stream.peer.PeerMessage.Allowance;
+import io.rotamq.core.stream.peer.PeerMessage.Attempt;
+import io.rotamq.core.stream.peer.PeerMessage.AttemptResult;
 import io.rotamq.core.stream.peer.PeerMessage.Deliveries;
 import io.rotamq.core.stream.peer.PeerMessage.Dispatched;
 import io.rotamq.core.stream.peer.PeerMessage.HeldKey;
@@ -19,6 +21,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 
 /**
@@ -32,6 +35,8 @@ final class ConsumerQueue {
     private static final long MAX_QUEUED_BYTES = 4 << 20;
     private static final int MAX_GRANT = 1_024;
     private static final byte[] KEY = "key".getBytes(UTF_8);
+    private static final byte[] OFFSET = "offset".getBytes(UTF_8);
+    private static final byte[] ATTEMPT = "attempt".getBytes(UTF_8);
 
     final MemberConsumer consumer;
     final long rank;
@@ -106,11 +111,29 @@ final class ConsumerQueue {
         }
 
         HeldKey key() {
-            byte[] properties = message.publish().properties();
-            return new HeldKey(
+            return new HeldKey(message.partition(), property(KEY));
+        }
+
+        Attempt attempt() {
+            return new Attempt(
                     message.partition(),
-                    UserProperties.valueAt(
-                            properties, UserProperties.lastIndexOf(properties, KEY)));
+                    Long.parseLong(property(OFFSET)),
+                    Integer.parseInt(property(ATTEMPT)));
+        }
+
+        AttemptResult endedWith(JobResult result) {
+            return new AttemptResult(
+                    attempt(),
+                    property(KEY),
+                    consumer.clientId(),
+                    Objects.requireNonNullElse(consumer.checkpointName(), ""),
+                    result);
+        }
+
+        /** The leader's properties follow the publisher's. */
+        private String property(byte[] name) {
+            byte[] properties = message.publish().properties();
+            return UserProperties.valueAt(properties, UserProperties.lastIndexOf(properties, name));
         }
 
         Settlement settlement(JobResult result) {

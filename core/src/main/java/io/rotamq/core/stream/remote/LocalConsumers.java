@@ -10,11 +10,15 @@ import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.peer.CoalescedTask;
 import io.rotamq.core.stream.peer.PeerMessage.Allowance;
+import io.rotamq.core.stream.peer.PeerMessage.Attempt;
+import io.rotamq.core.stream.peer.PeerMessage.AttemptResult;
+import io.rotamq.core.stream.peer.PeerMessage.AttemptResults;
 import io.rotamq.core.stream.peer.PeerMessage.ConsumerInfo;
 import io.rotamq.core.stream.peer.PeerMessage.Deliveries;
 import io.rotamq.core.stream.peer.PeerMessage.Evict;
 import io.rotamq.core.stream.peer.PeerMessage.Feedback;
 import io.rotamq.core.stream.peer.PeerMessage.Members;
+import io.rotamq.core.stream.peer.PeerMessage.RunningAttempts;
 import io.rotamq.core.stream.peer.PeerMessage.Superseded;
 import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.core.stream.peer.StreamPeers;
@@ -29,7 +33,8 @@ import java.util.function.Predicate;
 /**
  * The consumers' side of a subscription: announces this node's consumers, gives them the deliveries
  * of current leaders, and reports the outcomes. A delivery that outlasts its leader is announced as
- * held, so that the next leader waits for it. Owned by the stream's shard.
+ * held, so that the next leader waits for it, and its result goes to that leader. Owned by the
+ * stream's shard.
  */
 final class LocalConsumers implements ConsumerQueue.Listener {
     private final StreamPeers peers;
@@ -42,10 +47,15 @@ final class LocalConsumers implements ConsumerQueue.Listener {
     private final Set<ConsumerQueue.Item> held = new LinkedHashSet<>();
     private final Set<ConsumerQueue.Item> overdue = new LinkedHashSet<>();
     private final Map<StreamPeer, Feedback> feedback = new LinkedHashMap<>();
+
+    /** The results of untracked deliveries, until their partition has a leader. */
+    private final List<AttemptResult> unreported = new ArrayList<>();
+
     private SubscriptionDefinition definition;
     private List<StreamConsumer> connected = List.of();
     private boolean changed = true;
     private boolean heldChanged;
+    private boolean announcedRunning;
     private boolean backlog;
     private boolean queued;
     private boolean stopped;
@@ -134,7 +144,8 @@ final class LocalConsumers implements ConsumerQueue.Listener {
 
     @Override
     public void ended(ConsumerQueue.Item item, JobResult result) {
-        if (!inFlight.remove(item)) {
+        boolean first = inFlight.remove(item);
+        if (!first) {
             overdue.remove(item);
         } else if (result.kind().isTimeout() && item.isUntracked()) {
             item.consumer().supersede(item);
@@ -146,9 +157,11 @@ final class LocalConsumers implements ConsumerQueue.Listener {
         changed |= (heldChanged && held.isEmpty()) || (stopped && inFlight.isEmpty());
         boolean shutdown =
                 stopped && (result.kind() == JobResult.Kind.LOST || result.isAmongOthers());
-        feedbackFor(item.leader())
-                .settlements()
-                .add(item.settlement(shutdown ? JobResult.Kind.RETURNED.result() : result));
+        JobResult reported = shutdown ? JobResult.Kind.RETURNED.result() : result;
+        feedbackFor(item.leader()).settlements().add(item.settlement(reported));
+        if (first && item.isUntracked()) {
+            unreported.add(item.endedWith(reported));
+        }
         flush.request();
     }
 
@@ -160,6 +173,7 @@ final class LocalConsumers implements ConsumerQueue.Listener {
     }
 
     private void flush() {
+        reportResults();
         refreshQueues();
         if (allNodes.hasQueued()) {
             group.expectBacklog();
@@ -203,7 +217,9 @@ final class LocalConsumers implements ConsumerQueue.Listener {
     private void announce() {
         changed = false;
         heldChanged = false;
+        queues.values().forEach(queue -> queue.report(this::allow));
         sendFeedback();
+        announceRunning();
         List<ConsumerInfo> consumers = new ArrayList<>();
         queues.forEach(
                 (rank, queue) ->
@@ -222,7 +238,32 @@ final class LocalConsumers implements ConsumerQueue.Listener {
                         held.stream().map(ConsumerQueue.Item::key).distinct().toList(),
                         backlog,
                         queued,
-                        stopped && inFlight.isEmpty()));
+                        stopped && inFlight.isEmpty() && unreported.isEmpty()));
+    }
+
+    private void announceRunning() {
+        List<Attempt> running =
+                inFlight.stream()
+                        .filter(ConsumerQueue.Item::isUntracked)
+                        .map(ConsumerQueue.Item::attempt)
+                        .toList();
+        if (announcedRunning || !running.isEmpty()) {
+            announcedRunning = !running.isEmpty();
+            peers.broadcast(new RunningAttempts(definition.id(), running));
+        }
+    }
+
+    /** Before the announcement that frees their keys. */
+    private void reportResults() {
+        if (unreported.isEmpty()) {
+            return;
+        }
+        Predicate<AttemptResult> hasLeader =
+                each -> peers.leader(each.attempt().partition()) != null;
+        List<AttemptResult> due = unreported.stream().filter(hasLeader).toList();
+        if (unreported.removeIf(hasLeader)) {
+            peers.broadcast(new AttemptResults(definition.id(), due));
+        }
     }
 
     private void allow(StreamPeer leader, Allowance allowance) {

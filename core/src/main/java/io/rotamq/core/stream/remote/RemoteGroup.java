@@ -10,9 +10,13 @@ import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.pace.Pace;
 import io.rotamq.core.stream.peer.PeerMessage.Allowance;
 import io.rotamq.core.stream.peer.PeerMessage.Assignment;
+import io.rotamq.core.stream.peer.PeerMessage.Attempt;
+import io.rotamq.core.stream.peer.PeerMessage.AttemptResult;
+import io.rotamq.core.stream.peer.PeerMessage.AttemptResults;
 import io.rotamq.core.stream.peer.PeerMessage.ConsumerInfo;
 import io.rotamq.core.stream.peer.PeerMessage.Feedback;
 import io.rotamq.core.stream.peer.PeerMessage.Members;
+import io.rotamq.core.stream.peer.PeerMessage.RunningAttempts;
 import io.rotamq.core.stream.peer.PeerMessage.Settlement;
 import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.core.stream.peer.StreamPeers;
@@ -25,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,9 +43,11 @@ final class RemoteGroup implements ConsumerGroup {
     private final EventLoop loop;
     private final Pace pace;
     private final Map<StreamPeer, NodeView> nodes = new LinkedHashMap<>();
+    private final Map<StreamPeer, Set<Attempt>> running = new HashMap<>();
     private final long[] acceptedEpochs;
     private SubscriptionDefinition definition;
     private Runnable wake = () -> {};
+    private Consumer<AttemptResult> results = _ -> {};
     private List<StreamConsumer> consumers = List.of();
     private Map<Integer, Set<String>> held = Map.of();
     private List<String> assignment = List.of();
@@ -114,6 +121,16 @@ final class RemoteGroup implements ConsumerGroup {
     }
 
     @Override
+    public boolean isRunning(Attempt attempt) {
+        return running.values().stream().anyMatch(each -> each.contains(attempt));
+    }
+
+    @Override
+    public void onResult(Consumer<AttemptResult> listener) {
+        results = listener;
+    }
+
+    @Override
     public @Nullable String assignee(int partition) {
         return assignment.isEmpty() ? null : assignment.get(partition);
     }
@@ -161,6 +178,7 @@ final class RemoteGroup implements ConsumerGroup {
                         .forEach(RemoteConsumer::lost);
             }
         }
+        running.keySet().removeIf(peer -> !peers.isOpen(peer));
         assignmentSent = false;
         refresh();
     }
@@ -187,6 +205,14 @@ final class RemoteGroup implements ConsumerGroup {
         proxies.values().removeIf(each -> each.isSettled() && !present.contains(each.rank()));
         nodes.put(from, new NodeView(members, proxies));
         refresh();
+    }
+
+    void receive(StreamPeer from, RunningAttempts message) {
+        running.put(from, Set.copyOf(message.attempts()));
+    }
+
+    void receive(AttemptResults message) {
+        message.results().forEach(results);
     }
 
     void receive(StreamPeer from, Assignment message) {
