@@ -54,6 +54,7 @@ declare namespace Api {
     "uptime-seconds": number;
     health: string;
     drain?: { draining: boolean } | null;
+    rebalance?: { left: number } | null;
     certificates?: { problem: { text: string; fix: string } | null }[] | null;
     admission?: { stage: string; problem: { text: string; fix: string } | null }[] | null;
     resources?: Record<`${"cpu" | "memory" | "disk"}-${"used" | "total"}`, number | null> | null;
@@ -414,6 +415,11 @@ declare namespace Api {
     etcd?: { serving: boolean; revision: number; members?: { node: string; state: string }[] };
     peers?: Peer[];
     replication?: Replication;
+  }
+  interface Rebalance {
+    outcome: string;
+    disconnected: number;
+    left: number;
   }
   interface Peer {
     node: string;

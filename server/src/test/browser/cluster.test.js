@@ -31,6 +31,15 @@ test("drains another node, and ends that", async (t) => {
   await button("Drain", row).waitFor();
 });
 
+test("rebalances the clients, and ends that", async (t) => {
+  for (let i = 0; i < 6; i++) await connect(t, `crowd-${i}`);
+  await open("cluster");
+  await confirm("Rebalance", { Rate: "1/1h" });
+  await see(/Rebalancing: \d+ clients left to disconnect/, card("Nodes"));
+  await confirm("End rebalance");
+  await button("Rebalance", card("Nodes")).waitFor();
+});
+
 // The first user closes the broker for good, so the tests with anonymous clients come before this one.
 test("a user and a rule added here reach the test client of N3, until the user is removed", async (t) => {
   await open("users");

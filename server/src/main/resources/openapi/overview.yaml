@@ -79,6 +79,7 @@ components:
         health: {type: string}
         shards: {type: integer}
         drain: {$ref: "#/components/schemas/Drain"}
+        rebalance: {$ref: "#/components/schemas/NodeRebalance"}
         admission:
           type: [array, "null"]
           description: The stages of a connect, in the order in which clients pass them. Null for a node of an older release.

@@ -21,7 +21,7 @@ export function clusterView(page) {
     patch(
       content,
       enabled && clusterStats(cluster),
-      card("Nodes", nodesTable(cluster, page)),
+      card("Nodes", nodesTable(cluster, page), enabled && rebalancing(cluster.nodes, page)),
       card("Resources", resourcesTable(cluster.nodes)),
       replication && [
         card("Raft groups", raftGroups(replication.groups)),
@@ -126,6 +126,46 @@ function drainButton(node, draining, page) {
       await change("POST", path, { body: { rate } });
       page.refresh();
       return `${node} is draining.`;
+    },
+  });
+}
+
+/** @param {Api.Node[]} nodes @param {Page} page */
+function rebalancing(nodes, page) {
+  const left = nodes.reduce((sum, { rebalance }) => sum + (rebalance?.left ?? 0), 0);
+  return left
+    ? h("div.pager", h("span", `Rebalancing: ${plural(left, "client")} left to disconnect`), endRebalanceButton(page))
+    : h("div.pager", rebalanceButton(page));
+}
+
+/** @param {Page} page */
+function rebalanceButton(page) {
+  return actionButton({
+    label: "Rebalance",
+    destructive: true,
+    question: () => "The fullest nodes disconnect their surplus clients, so that those spread over all nodes.",
+    fields: () => field("Rate", input("rate", { value: "100/s" }), "The newest connections go first. Workers stay."),
+    async run({ rate }) {
+      /** @type {Api.Rebalance} */
+      const { outcome, disconnected, left } = await change("POST", "/cluster/rebalance", { body: { rate } });
+      page.refresh();
+      if (outcome === "even") return "The clients are spread evenly, so none is disconnected.";
+      if (outcome === "running") return "A rebalance is running already.";
+      if (disconnected + left === 0) return "The fullest nodes have only workers, which stay.";
+      return `Disconnecting ${plural(disconnected + left, "client")}.`;
+    },
+  });
+}
+
+/** @param {Page} page */
+function endRebalanceButton(page) {
+  return actionButton({
+    label: "End rebalance",
+    question: () => "No further clients are disconnected. Those that have moved stay where they are.",
+    async run() {
+      await change("DELETE", "/cluster/rebalance");
+      page.refresh();
+      return "The rebalance has ended.";
     },
   });
 }

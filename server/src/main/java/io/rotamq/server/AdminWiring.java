@@ -47,6 +47,8 @@ import io.rotamq.server.monitor.DownNodes;
 import io.rotamq.server.monitor.NodeMonitor;
 import io.rotamq.server.monitor.StatusMetrics;
 import io.rotamq.server.net.EventLoops;
+import io.rotamq.server.rebalance.NodeRebalance;
+import io.rotamq.server.rebalance.RebalanceRoutes;
 import io.rotamq.server.replication.ReplicationRoutes;
 import io.rotamq.server.security.acl.Acl;
 import io.rotamq.server.sharing.NodeSharing;
@@ -81,6 +83,7 @@ final class AdminWiring {
 
     private final NodeDrain drain;
     private final NodeCertificates certificates;
+    private final NodeRebalance rebalance;
     private final @Nullable DataStore data;
     private final @Nullable ClusterMembership membership;
     private final @Nullable Adoptions adoptions;
@@ -104,6 +107,7 @@ final class AdminWiring {
         this.node = node;
         this.drain = new NodeDrain(node);
         this.certificates = new NodeCertificates(configuration);
+        this.rebalance = new NodeRebalance(node.admin(), () -> drain.status().draining());
         this.loops = loops;
         this.data = data;
         this.membership = membership;
@@ -213,7 +217,8 @@ final class AdminWiring {
                         services.membership(),
                         health,
                         monitor,
-                        new OverviewRoutes.Connects(drain::status, loops.admission()),
+                        new OverviewRoutes.Connects(
+                                drain::status, loops.admission(), rebalance::status),
                         configuration.limits().memory());
         all.add(overview);
         all.add(new DrainRoutes(drain, nodes, membership != null, overview));
@@ -226,6 +231,9 @@ final class AdminWiring {
                         health,
                         membership == null ? "" : membership.ports().software(),
                         node.streams()::catalog));
+        all.add(
+                new RebalanceRoutes(
+                        rebalance, nodes, membership != null, overview, this::downNodes));
         all.add(new LossRoutes(node, nodes));
         all.add(new DashboardRoutes());
         all.add(new HistoryRoutes(node, nodes));
@@ -265,6 +273,7 @@ final class AdminWiring {
         sources.add(new DelayedMetrics(node.streams().delayed()));
         sources.add(drain);
         sources.add(certificates);
+        sources.add(rebalance);
         sources.add(new EtcdMetrics(NodeServices.of(configuration)));
         if (data != null) {
             sources.add(data);

@@ -25,7 +25,8 @@ import tools.jackson.databind.node.ObjectNode;
 @Command(
         name = "cluster",
         description =
-                "Creates a cluster's folder, shows a running cluster, or drains or removes a node.",
+                "Creates a cluster's folder, shows or rebalances a cluster, or drains or removes a"
+                        + " node.",
         addMethodSubcommands = false)
 public final class ClusterCommand extends RemoteCommand.WithUsage {
 
@@ -37,7 +38,12 @@ public final class ClusterCommand extends RemoteCommand.WithUsage {
     public static CommandLine commandLine(CommandContext context, Object init, Object recover) {
         return new ClusterCommand(context)
                 .withSubcommands(
-                        init, "status", new DrainCommand(context), new Remove(context), recover);
+                        init,
+                        "status",
+                        new DrainCommand(context),
+                        new RebalanceCommand(context),
+                        new Remove(context),
+                        recover);
     }
 
     @Command(
@@ -57,6 +63,10 @@ public final class ClusterCommand extends RemoteCommand.WithUsage {
                 if (node.at("/drain/draining").asBoolean(false)) {
                     status.withObjectProperty("draining")
                             .set(node.path("node").asString(), node.path("drain"));
+                }
+                if (node.at("/rebalance/left").asInt(0) > 0) {
+                    status.withObjectProperty("rebalancing")
+                            .set(node.path("node").asString(), node.path("rebalance"));
                 }
             }
         } catch (AdminClient.Failed e) {
@@ -183,6 +193,10 @@ public final class ClusterCommand extends RemoteCommand.WithUsage {
                                         Table.escapeControls(node)
                                                 + ": "
                                                 + DrainCommand.progress(drain)));
+        status.path("rebalancing")
+                .forEachEntry(
+                        (node, part) ->
+                                summary.add("rebalancing", RebalanceCommand.partOf(node, part)));
         summary.add(
                 "etcd",
                 (etcd.path("serving").asBoolean(false) ? "serving" : "unreachable")

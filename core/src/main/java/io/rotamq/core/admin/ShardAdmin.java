@@ -128,6 +128,12 @@ public final class ShardAdmin {
         return new ShardDrain(loop, sessions);
     }
 
+    /** This shard's part of a rebalance. */
+    @Internal
+    public ShardRebalance rebalance() {
+        return new ShardRebalance(loop, sessions);
+    }
+
     public void deleteSession(String clientId, Consumer<Outcome> then) {
         loop.execute(
                 () -> {

@@ -116,7 +116,7 @@ public final class ShardDrain {
         }
     }
 
-    private static boolean isWorker(Session session) {
+    static boolean isWorker(Session session) {
         return session.subscriptions().stream().anyMatch(each -> each.member() != null);
     }
 

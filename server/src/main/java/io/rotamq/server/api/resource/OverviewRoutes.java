@@ -19,6 +19,7 @@ import io.rotamq.server.monitor.Resources;
 import io.rotamq.server.status.AdmissionStatus;
 import io.rotamq.server.status.DrainStatus;
 import io.rotamq.server.status.Membership;
+import io.rotamq.server.status.RebalanceStatus;
 import io.rotamq.server.tls.NodeCertificates;
 import java.time.Duration;
 import java.util.Collection;
@@ -46,9 +47,12 @@ public final class OverviewRoutes implements ApiModule {
     private final long memoryLimit;
     private final NodeQuery<Boolean, NodeStatus> status;
 
-    /** What decides whether, and when, this node serves a new client. */
+    /** What decides whether, and when, this node serves a client. */
     @Internal
-    public record Connects(Supplier<DrainStatus> drain, Admission admission) {}
+    public record Connects(
+            Supplier<DrainStatus> drain,
+            Admission admission,
+            Supplier<RebalanceStatus> rebalance) {}
 
     /** A node of an older release leaves out the nullable figures that it does not have. */
     public record NodeStatus(
@@ -70,6 +74,7 @@ public final class OverviewRoutes implements ApiModule {
             @Nullable Resources resources,
             @Nullable List<NodeCertificates.Status> certificates,
             @Nullable DrainStatus drain,
+            @Nullable RebalanceStatus rebalance,
             @Nullable List<AdmissionStatus> admission) {}
 
     record Login(String name, String role, boolean tokens, String node, String version) {}
@@ -208,6 +213,7 @@ public final class OverviewRoutes implements ApiModule {
                 monitor.resources(),
                 monitor.certificates(),
                 connects.drain().get(),
+                connects.rebalance().get(),
                 AdmissionStatus.of(connects.admission()));
     }
 }
