@@ -75,10 +75,10 @@
     <corretto-crypto.version>2.5.0</corretto-crypto.version>
     <failsafe.version>3.3.2</failsafe.version>
     <grpc.version>1.85.1</grpc.version>
-    <helidon.version>4.5.0</helidon.version>
     <httpclient.version>5.6.4</httpclient.version>
     <jackson.version>3.3.0</jackson.version>
     <jetcd.version>0.8.7</jetcd.version>
+    <jetty.version>12.1.15</jetty.version>
     <jctools.version>4.0.5</jctools.version>
     <jspecify.version>1.0.1</jspecify.version>
     <logback.version>1.6.6</logback.version>
@@ -266,9 +266,9 @@
         <version>${jctools.version}</version>
       </dependency>
       <dependency>
-        <groupId>io.helidon.webserver</groupId>
-        <artifactId>helidon-webserver</artifactId>
-        <version>${helidon.version}</version>
+        <groupId>org.eclipse.jetty</groupId>
+        <artifactId>jetty-server</artifactId>
+        <version>${jetty.version}</version>
       </dependency>
       <dependency>
         <groupId>tools.jackson.core</groupId>

@@ -1,14 +1,10 @@
 package io.rotamq.api;
 
-import io.helidon.http.HeaderNames;
-import io.helidon.http.RoutedPath;
-import io.helidon.webserver.http.ServerRequest;
 import io.netty.util.NetUtil;
+import io.rotamq.api.http.Exchange;
 import io.rotamq.formats.text.Tokens;
 import io.rotamq.mqtt.Internal;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -25,9 +21,9 @@ import tools.jackson.databind.JsonNode;
  */
 public final class ApiRequest {
     private static final int MAX_BODY = 64 * 1024;
-    private final ServerRequest http;
+    private final Exchange http;
     private final Route route;
-    private final RoutedPath path;
+    private final Map<String, String> variables;
     private final Authorization authorization;
     private final Caller caller;
     private @Nullable JsonNode body;
@@ -39,12 +35,13 @@ public final class ApiRequest {
         Caller authorize() throws ApiException;
     }
 
-    public ApiRequest(ServerRequest http, Route route, RoutedPath path, Authorization authorization)
+    public ApiRequest(
+            Exchange http, Route route, Map<String, String> variables, Authorization authorization)
             throws ApiException {
         this.authorization = authorization;
         this.http = http;
         this.route = route;
-        this.path = path;
+        this.variables = variables;
         this.caller = authorization.authorize();
     }
 
@@ -59,7 +56,7 @@ public final class ApiRequest {
 
     /** The caller's {@code host:port}. */
     public String remoteAddress() {
-        return NetUtil.toSocketAddressString((InetSocketAddress) http.remotePeer().address());
+        return NetUtil.toSocketAddressString(http.remoteAddress());
     }
 
     public void require(Role least) throws ApiException {
@@ -68,20 +65,19 @@ public final class ApiRequest {
 
     /** A variable segment of the path, decoded. */
     public String path(String name) {
-        return path.pathParameters().get(name);
+        return Objects.requireNonNull(variables.get(name), name);
     }
 
     /** The first value of each query parameter, decoded. */
     public Map<String, String> query() {
         Map<String, String> all = new LinkedHashMap<>();
-        http.query().names().forEach(name -> all.put(name, query(name).orElse("")));
+        http.target().query().keySet().forEach(name -> all.put(name, query(name).orElse("")));
         return all;
     }
 
     public Optional<String> query(String name) {
-        return http.query().contains(name)
-                ? Optional.of(http.query().all(name).stream().findFirst().orElse(""))
-                : Optional.empty();
+        return Optional.ofNullable(http.target().query().get(name))
+                .map(values -> values.isEmpty() ? "" : values.getFirst());
     }
 
     /** A query parameter that must not be absent or empty. */
@@ -126,16 +122,16 @@ public final class ApiRequest {
     }
 
     public boolean hasBody() {
-        return http.content().hasEntity();
+        return http.hasBody();
     }
 
     public OptionalLong contentLength() {
-        return http.headers().contentLength();
+        return http.contentLength();
     }
 
     /** Refuses other media types, which a form on a foreign page could send. */
     public void requireJson() throws ApiException {
-        String type = http.headers().first(HeaderNames.CONTENT_TYPE).orElse("");
+        String type = http.requestHeader("Content-Type");
         if (!type.split(";", 2)[0].strip().equalsIgnoreCase("application/json")) {
             throw new ApiException(
                     415, "Content-Type: \"" + type + "\"; allowed: application/json");
@@ -159,11 +155,9 @@ public final class ApiRequest {
 
     private byte[] read(long maxBytes) throws ApiException, IOException {
         if (contentLength().orElse(0) <= maxBytes) {
-            try (InputStream content = http.content().inputStream()) {
-                byte[] bytes = content.readNBytes((int) maxBytes + 1);
-                if (bytes.length <= maxBytes) {
-                    return bytes;
-                }
+            byte[] bytes = http.readBody((int) maxBytes + 1);
+            if (bytes.length <= maxBytes) {
+                return bytes;
             }
         }
         // Clients of the older routes expect 400.

@@ -1,25 +1,12 @@
 package io.rotamq.api;
 
-import io.helidon.http.Method;
-import io.helidon.http.Status;
-import io.helidon.webserver.http.ServerRequest;
-import io.helidon.webserver.http.ServerResponse;
+import io.rotamq.api.http.Exchange;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Writes results and errors. */
+/** The bodies of results and errors. */
 public final class Responses {
     private Responses() {}
-
-    public static void send(ServerRequest request, ServerResponse response, Content content) {
-        response.header("Content-Type", content.type());
-        if (request.prologue().method().equals(Method.HEAD)) {
-            response.contentLength(content.body().length);
-            response.send();
-        } else {
-            response.send(content.body());
-        }
-    }
 
     public static Content json(Object value) {
         return new Content("application/json", ApiJson.MAPPER.writeValueAsBytes(value));
@@ -29,7 +16,7 @@ public final class Responses {
     public static Content problem(ApiException refusal) {
         Map<String, Object> body = new LinkedHashMap<>();
         body.put("type", "about:blank");
-        body.put("title", Status.create(refusal.status()).reasonPhrase());
+        body.put("title", Exchange.title(refusal.status()));
         body.put("status", refusal.status());
         body.put("detail", refusal.getMessage());
         body.put("error", refusal.getMessage());

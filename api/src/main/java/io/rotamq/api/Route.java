@@ -27,10 +27,7 @@ public record Route(
     /** Runs on a virtual thread and may block. */
     @FunctionalInterface
     public interface Handler {
-        /**
-         * Returns a value to send as JSON, a {@link Content}, or a Helidon handler that writes the
-         * response.
-         */
+        /** Returns a value to send as JSON, a {@link Content}, or a {@link Responder}. */
         Object handle(ApiRequest request) throws ApiException, IOException;
     }
 

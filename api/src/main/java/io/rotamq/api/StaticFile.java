@@ -1,10 +1,6 @@
 package io.rotamq.api;
 
-import io.helidon.http.HeaderNames;
-import io.helidon.http.Status;
-import io.helidon.webserver.http.Handler;
-import io.helidon.webserver.http.ServerRequest;
-import io.helidon.webserver.http.ServerResponse;
+import io.rotamq.api.http.Exchange;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
@@ -12,7 +8,7 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 
 /** Serves a class-path resource, which browsers revalidate by its ETag. */
-record StaticFile(String type, byte[] body) implements Handler {
+record StaticFile(String type, byte[] body) implements Responder {
     private static final Pattern NAME = Pattern.compile("[\\w@./-]{1,200}");
     private static final Map<String, String> TYPES =
             Map.of(
@@ -51,17 +47,17 @@ record StaticFile(String type, byte[] body) implements Handler {
     }
 
     @Override
-    public void handle(ServerRequest request, ServerResponse response) {
+    public void respond(Exchange exchange) throws IOException {
         CRC32 checksum = new CRC32();
         checksum.update(body);
         String tag = "\"%x-%x\"".formatted(body.length, checksum.getValue());
-        response.header("ETag", tag)
+        exchange.header("ETag", tag)
                 .header("Cache-Control", "no-cache")
                 .header("Content-Security-Policy", POLICY);
-        if (request.headers().first(HeaderNames.IF_NONE_MATCH).orElse("").equals(tag)) {
-            response.status(Status.NOT_MODIFIED_304).send();
+        if (exchange.requestHeader("If-None-Match").equals(tag)) {
+            exchange.status(304);
         } else {
-            Responses.send(request, response, new Content(type, body));
+            exchange.send(type, body);
         }
     }
 }

@@ -236,6 +236,17 @@ class ModulesTest {
     }
 
     @Test
+    void onlyTheHttpServerKnowsJetty() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.rotamq.api.http")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("org.eclipse.jetty..")
+                .check(Production.CLASSES);
+    }
+
+    @Test
     void storageAndClusterDoNotKnowEachOtherNorTheServer() {
         noClasses()
                 .that()

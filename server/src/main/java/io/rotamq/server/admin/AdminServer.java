@@ -1,28 +1,20 @@
 package io.rotamq.server.admin;
 
-import io.helidon.common.tls.Tls;
-import io.helidon.http.Status;
-import io.helidon.webserver.WebServer;
-import io.helidon.webserver.WebServerConfig;
-import io.helidon.webserver.http.FilterChain;
-import io.helidon.webserver.http.HttpRouting;
-import io.helidon.webserver.http.RoutingRequest;
-import io.helidon.webserver.http.RoutingResponse;
-import io.helidon.webserver.http.ServerRequest;
-import io.helidon.webserver.http.ServerResponse;
-import io.helidon.webserver.http1.Http1Config;
 import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiModule;
 import io.rotamq.api.MetricsSource;
 import io.rotamq.api.Route;
+import io.rotamq.api.http.Exchange;
+import io.rotamq.api.http.HttpServer;
 import io.rotamq.config.settings.AdminAccess;
 import io.rotamq.config.settings.Listener;
 import io.rotamq.core.port.EventLog;
+import io.rotamq.core.port.EventType;
+import io.rotamq.core.port.LogSubject;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.server.api.access.AccessPolicy;
 import io.rotamq.server.api.access.AdminTls;
 import io.rotamq.server.api.publish.HttpPublisher;
-import io.rotamq.server.logging.RefusedRequestFilter;
 import io.rotamq.server.sharing.Sharing;
 import io.rotamq.server.status.DrainStatus;
 import io.rotamq.server.status.Durability;
@@ -31,10 +23,9 @@ import io.rotamq.server.status.Phase;
 import io.rotamq.server.stream.StreamRoutes;
 import io.rotamq.server.stream.StreamService;
 import java.io.IOException;
-import java.net.BindException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -42,13 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The admin port's HTTP server. It serves requests on virtual threads, off the publish path. */
 public final class AdminServer {
+    private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
 
-    /**
-     * Room for a topic filter and a share name of the greatest length, each byte as {@code %XX}.
-     */
-    private static final int MAX_REQUEST_LINE = 512 * 1024;
-
-    private final WebServer server;
+    private final HttpServer server;
     private final int port;
     private final Listener listener;
     private final @Nullable AdminTls tls;
@@ -72,30 +59,19 @@ public final class AdminServer {
         this.listener = listener;
         this.tls = settings.tls() == null ? null : new AdminTls(settings.tls());
         this.access = new AccessPolicy(listener.host(), tls != null, settings.tokensFile());
-        WebServerConfig.Builder builder =
-                WebServer.builder()
-                        .host(listener.host())
-                        .port(listener.port())
-                        .shutdownHook(false) // metrics are served until the broker has stopped
-                        .featuresDiscoverServices(false)
-                        .connectionOptions(socket -> socket.tcpNoDelay(true))
-                        .addProtocol(
-                                Http1Config.builder().maxPrologueLength(MAX_REQUEST_LINE).build())
-                        .routing(
-                                HttpRouting.builder()
-                                        .addFilter(new ConnectionCloseFilter())
-                                        .addFilter(this::logRefusal)
-                                        .any(this::handle));
-        if (tls != null) {
-            builder.tls(tls.load());
+        this.server = new HttpServer(tls == null ? null : tls::newEngine, IDLE_TIMEOUT);
+        InetSocketAddress address = new InetSocketAddress(listener.host(), listener.port());
+        if (address.isUnresolved()) {
+            throw new UnknownHostException(cannotListen(listener, "unknown host"));
         }
-        this.server = builder.build().start();
-        if (!server.isRunning()) {
-            throw new IOException("the HTTP server did not start");
+        try {
+            server.start(address, this::handle);
+        } catch (IOException e) {
+            throw new IOException(cannotListen(listener, String.valueOf(e.getMessage())), e);
         }
         this.port = server.port();
         if (tls != null) {
-            tls.watch(server::reloadTls);
+            tls.watch();
         }
     }
 
@@ -105,7 +81,6 @@ public final class AdminServer {
      * @throws IOException when it cannot listen there
      */
     public static AdminServer listen(Listener listener, AdminAccess settings) throws IOException {
-        probe(listener);
         return new AdminServer(listener, settings);
     }
 
@@ -145,36 +120,40 @@ public final class AdminServer {
     /** Validates the tokens and the certificate; the result puts them in use. */
     public Runnable prepareReload(AdminAccess settings) throws IOException {
         AccessPolicy policy = new AccessPolicy(listener.host(), tls != null, settings.tokensFile());
-        Tls renewed = tls == null ? null : tls.load();
+        Runnable renewal = tls == null ? () -> {} : tls.prepareReload();
         return () -> {
             access = policy;
-            if (renewed != null) {
-                server.reloadTls(renewed);
-            }
+            renewal.run();
         };
     }
 
-    private void logRefusal(FilterChain chain, RoutingRequest request, RoutingResponse response) {
-        Serving now = serving;
-        new RefusedRequestFilter(now == null ? EventLog.NONE : now.events())
-                .filter(chain, request, response);
-    }
-
-    private void handle(ServerRequest request, ServerResponse response) throws Exception {
+    private void handle(Exchange http) throws IOException {
         Serving now = serving;
         if (now != null) {
-            now.router().handle(request, response);
+            now.router().handle(http);
+            logRefusal(http, now.events());
             return;
         }
-        switch (request.prologue().uriPath().path()) {
-            case "/health/live" -> response.send("live\n");
-            case "/health/ready", "/health/caught-up" ->
-                    response.status(Status.SERVICE_UNAVAILABLE_503).send(starting() + "\n");
+        switch (http.target().path()) {
+            case "/health/live" -> http.send("live\n");
+            case "/health/ready", "/health/caught-up" -> http.status(503).send(starting() + "\n");
             default ->
                     Router.refuse(
-                            request,
-                            response.header("Retry-After", "1"),
+                            http.header("Retry-After", "1"),
                             ApiException.unavailable("the broker is " + starting()));
+        }
+    }
+
+    /** Reads count only if they lack a valid token: health probes fail routinely. */
+    private static void logRefusal(Exchange http, EventLog events) {
+        int status = http.status();
+        boolean read = http.method().equals("GET") || http.method().equals("HEAD");
+        if (status == 401 || (status >= 400 && !read)) {
+            events.report(
+                    new EventType("admin_request_refused", String.valueOf(status), true),
+                    LogSubject.of("address", http.remoteAddress().getHostString()),
+                    1,
+                    http.method() + " " + http.target().rawPath() + ": " + Exchange.title(status));
         }
     }
 
@@ -199,19 +178,5 @@ public final class AdminServer {
     private static String cannotListen(Listener listener, String reason) {
         return "cannot listen on %s:%d (admin): %s"
                 .formatted(listener.host(), listener.port(), reason);
-    }
-
-    /** Helidon only logs a failure to bind, so a trial bind finds the reason first. */
-    private static void probe(Listener listener) throws IOException {
-        InetSocketAddress address = new InetSocketAddress(listener.host(), listener.port());
-        if (address.isUnresolved()) {
-            throw new UnknownHostException(cannotListen(listener, "unknown host"));
-        }
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.setReuseAddress(true);
-            socket.bind(address);
-        } catch (BindException e) {
-            throw new IOException(cannotListen(listener, String.valueOf(e.getMessage())), e);
-        }
     }
 }

@@ -1,8 +1,8 @@
 package io.rotamq.server.admin;
 
-import io.helidon.webserver.http.Handler;
 import io.rotamq.api.ApiModule;
 import io.rotamq.api.MetricsSource;
+import io.rotamq.api.Responder;
 import io.rotamq.api.Role;
 import io.rotamq.api.Route;
 import io.rotamq.server.api.publish.HttpPublishHandler;
@@ -21,7 +21,7 @@ record BaseRoutes(Supplier<Phase> phase, List<MetricsSource> sources, AdminServe
 
     @Override
     public List<Route> routes() {
-        Handler live = (_, response) -> response.send("live\n");
+        Responder live = exchange -> exchange.send("live\n");
 
         List<Route> routes = new ArrayList<>();
         routes.add(open("/health/live", live).requiring(null));
@@ -45,7 +45,7 @@ record BaseRoutes(Supplier<Phase> phase, List<MetricsSource> sources, AdminServe
         return routes;
     }
 
-    private static Route open(String path, Handler handler) {
-        return Route.get(path, _ -> handler).exposedTo(Route.Exposure.ANYONE);
+    private static Route open(String path, Responder responder) {
+        return Route.get(path, _ -> responder).exposedTo(Route.Exposure.ANYONE);
     }
 }

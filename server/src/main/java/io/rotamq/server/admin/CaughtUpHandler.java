@@ -1,12 +1,11 @@
 package io.rotamq.server.admin;
 
-import io.helidon.http.Status;
-import io.helidon.webserver.http.Handler;
-import io.helidon.webserver.http.ServerRequest;
-import io.helidon.webserver.http.ServerResponse;
+import io.rotamq.api.Responder;
+import io.rotamq.api.http.Exchange;
 import io.rotamq.cluster.supervisor.SupervisorStatus;
 import io.rotamq.server.status.Membership;
 import io.rotamq.server.status.Phase;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,7 +14,7 @@ import java.util.List;
  * served, then as {@link ReadyHandler}. It ignores other nodes' replicas and later elections, so
  * that the loss of one node does not take the others out of service. Thread-safe.
  */
-final class CaughtUpHandler implements Handler {
+final class CaughtUpHandler implements Responder {
     private final ReadyHandler ready;
     private volatile boolean caughtUp;
 
@@ -24,17 +23,16 @@ final class CaughtUpHandler implements Handler {
     }
 
     @Override
-    public void handle(ServerRequest request, ServerResponse response) {
+    public void respond(Exchange exchange) throws IOException {
         if (!caughtUp && ready.phase().get() == Phase.READY) {
             List<String> behind = behind(ready.membership());
             if (!behind.isEmpty()) {
-                response.status(Status.SERVICE_UNAVAILABLE_503)
-                        .send("catching up: " + String.join(", ", behind) + "\n");
+                exchange.status(503).send("catching up: " + String.join(", ", behind) + "\n");
                 return;
             }
             caughtUp = true;
         }
-        ready.handle(request, response);
+        ready.respond(exchange);
     }
 
     private static List<String> behind(Membership membership) {

@@ -1,16 +1,15 @@
 package io.rotamq.server.admin;
 
-import io.helidon.http.Status;
-import io.helidon.webserver.http.Handler;
-import io.helidon.webserver.http.ServerRequest;
-import io.helidon.webserver.http.ServerResponse;
 import io.rotamq.api.HealthCheck;
 import io.rotamq.api.MetricsSource;
+import io.rotamq.api.Responder;
+import io.rotamq.api.http.Exchange;
 import io.rotamq.server.sharing.Sharing;
 import io.rotamq.server.status.DrainStatus;
 import io.rotamq.server.status.Durability;
 import io.rotamq.server.status.Membership;
 import io.rotamq.server.status.Phase;
+import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -30,7 +29,7 @@ record ReadyHandler(
         Sharing sharing,
         Supplier<DrainStatus> drain,
         List<HealthCheck> checks)
-        implements Handler {
+        implements Responder {
     static ReadyHandler of(
             Supplier<Phase> phase, List<MetricsSource> sources, AdminServer.Services services) {
         return new ReadyHandler(
@@ -43,7 +42,7 @@ record ReadyHandler(
     }
 
     @Override
-    public void handle(ServerRequest request, ServerResponse response) {
+    public void respond(Exchange exchange) throws IOException {
         Phase now = phase.get();
         Durability.Health health = durability.health();
         boolean serves =
@@ -51,8 +50,7 @@ record ReadyHandler(
                         && health.serves()
                         && membership.admissionObstacle().isEmpty()
                         && !drain.get().draining();
-        response.status(serves ? Status.OK_200 : Status.SERVICE_UNAVAILABLE_503);
-        response.send(text(now, health) + "\n");
+        exchange.status(serves ? 200 : 503).send(text(now, health) + "\n");
     }
 
     String text() {

@@ -1,16 +1,15 @@
 package io.rotamq.server.backup;
 
-import io.helidon.webserver.http.Handler;
-import io.helidon.webserver.http.ServerResponse;
 import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiRequest;
+import io.rotamq.api.Responder;
 import io.rotamq.api.Route;
+import io.rotamq.api.http.Exchange;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.formats.text.FileErrors;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.server.status.Durability;
 import io.rotamq.storage.integrity.DurableFiles;
-import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -27,7 +26,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * {@code POST /api/v1/backup/archive}: takes a backup into the data directory, sends it as a {@link
- * BackupArchive} and deletes it. One at a time, which bounds the disk that it takes.
+ * BackupArchive} and deletes it. One at a time, which bounds the disk that it takes, so a client
+ * that falls silent is cut off.
  *
  * <p>With {@code idle-seconds}, the line is never silent for that long: empty lines are sent while
  * the backup is being taken, then a line of JSON, and then the archive. That client also says when
@@ -66,7 +66,7 @@ public final class ArchiveHandler implements Route.Handler {
         }
         if (seconds != null) {
             Duration idle = Duration.ofSeconds(Integer.parseInt(seconds));
-            return (Handler) (_, response) -> takeAndSend(directory, idle, response);
+            return (Responder) exchange -> takeAndSend(directory, idle, exchange);
         }
         Taken taken = null;
         try {
@@ -111,12 +111,12 @@ public final class ArchiveHandler implements Route.Handler {
         }
     }
 
-    private Handler sender(Taken taken) {
-        return (_, response) -> {
+    private Responder sender(Taken taken) {
+        return exchange -> {
             try {
-                response.header("Content-Type", "application/zip")
-                        .header(BackupArchive.SIZE_HEADER, Long.toString(taken.bytes()));
-                send(taken, response.outputStream(), DEFAULT_IDLE);
+                exchange.header(BackupArchive.SIZE_HEADER, Long.toString(taken.bytes()));
+                exchange.limitIdleTime(DEFAULT_IDLE);
+                send(taken, exchange.stream("application/zip"));
                 durability.backupDelivered(taken.backup(), taken.time());
             } finally {
                 finish(taken.directory());
@@ -124,24 +124,22 @@ public final class ArchiveHandler implements Route.Handler {
         };
     }
 
-    private void takeAndSend(Path directory, Duration idle, ServerResponse response)
-            throws IOException {
+    private void takeAndSend(Path directory, Duration idle, Exchange exchange) throws IOException {
         CompletableFuture<Taken> taking =
                 CompletableFuture.supplyAsync(() -> take(directory), Thread::startVirtualThread);
         CompletableFuture<Boolean> ended = taking.handle((_, _) -> true);
         try {
-            OutputStream out =
-                    response.header("Content-Type", "application/octet-stream").outputStream();
+            exchange.limitIdleTime(idle);
+            OutputStream out = exchange.stream("application/octet-stream");
             long pause = idle.toMillis() / HEARTBEATS_PER_LIMIT;
             do {
                 writeLine(out, new byte[0]);
             } while (!ended.copy().completeOnTimeout(false, pause, TimeUnit.MILLISECONDS).join());
             if (taking.isCompletedExceptionally()) {
                 writeLine(out, json("error", describe(taking.exceptionNow())));
-                out.close();
             } else {
                 writeLine(out, json("bytes", taking.resultNow().bytes()));
-                send(taking.resultNow(), out, idle);
+                send(taking.resultNow(), out);
             }
         } finally {
             ended.join(); // it writes to the directory until then
@@ -165,26 +163,14 @@ public final class ArchiveHandler implements Route.Handler {
         out.flush();
     }
 
-    /** A client that has fallen silent must not keep the next backup out. */
-    private static void send(Taken taken, OutputStream out, Duration idle) throws IOException {
+    private static void send(Taken taken, OutputStream out) throws IOException {
         Map<String, ?> manifest =
                 Map.of(
                         "format", BackupArchive.FORMAT,
                         "time", taken.time().toString(),
                         "stores", taken.backup().stores(),
                         "warnings", taken.backup().warnings());
-        try (IdleTimeout timeout = new IdleTimeout(idle)) {
-            BackupArchive.write(
-                    taken.directory(),
-                    manifest,
-                    new FilterOutputStream(out) {
-                        @Override
-                        public void write(byte[] bytes, int offset, int length) throws IOException {
-                            out.write(bytes, offset, length);
-                            timeout.progressed();
-                        }
-                    });
-        }
+        BackupArchive.write(taken.directory(), manifest, out);
     }
 
     private void finish(Path directory) throws IOException {

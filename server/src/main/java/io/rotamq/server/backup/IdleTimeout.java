@@ -5,9 +5,8 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Interrupts the thread that made it once a transfer has made no progress for some time. Neither
- * the HTTP client nor the server has such a limit for a body, and an interrupt ends the wait of
- * both.
+ * Interrupts the thread that made it once a transfer has made no progress for some time. The HTTP
+ * client has no such limit for a body, and an interrupt ends its wait.
  */
 @Internal
 public final class IdleTimeout implements AutoCloseable {

@@ -1,13 +1,11 @@
 package io.rotamq.server.group;
 
-import io.helidon.http.HeaderNames;
-import io.helidon.http.HeaderValues;
-import io.helidon.webserver.http.Handler;
-import io.helidon.webserver.http.ServerResponse;
 import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiJson;
 import io.rotamq.api.ApiRequest;
+import io.rotamq.api.Responder;
 import io.rotamq.api.Route;
+import io.rotamq.api.http.Exchange;
 import io.rotamq.core.share.GroupSnapshot;
 import java.util.List;
 import tools.jackson.core.JsonGenerator;
@@ -25,7 +23,7 @@ record GroupsHandler(LocalGroups local) implements Route.Handler {
         String share = request.query("share").orElse(null);
         String filter = request.query("filter").orElse(null);
         if (share == null && filter == null) {
-            return (Handler) (_, response) -> all(response);
+            return (Responder) this::all;
         }
         if (share == null || filter == null) {
             throw ApiException.badRequest(
@@ -39,11 +37,11 @@ record GroupsHandler(LocalGroups local) implements Route.Handler {
         return withLocalFields(report.details(name, local.groups().snapshot(name).members()));
     }
 
-    private void all(ServerResponse response) throws ApiException {
+    private void all(Exchange exchange) throws ApiException {
         GroupReport report = GroupReport.ofThisNode(local);
         List<GroupName> names = List.copyOf(report.names());
-        response.header(HeaderValues.create(HeaderNames.CONTENT_TYPE, "application/json"));
-        try (JsonGenerator json = ApiJson.MAPPER.createGenerator(response.outputStream())) {
+        try (JsonGenerator json =
+                ApiJson.MAPPER.createGenerator(exchange.stream("application/json"))) {
             json.writeStartObject();
             json.writeArrayPropertyStart("groups");
             for (int from = 0; from < names.size(); from += BATCH) {

@@ -63,11 +63,17 @@ public final class Logging {
     private static void setLevel(LoggerContext context, LogSettings.Level configured) {
         Level level = Level.valueOf(configured.name());
         context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(level);
-        for (String library : List.of("io.grpc", "io.helidon", "io.netty")) {
+        for (String library : List.of("io.grpc", "io.netty")) {
             context.getLogger(library).setLevel(level.equals(Level.INFO) ? Level.WARN : level);
         }
         // At debug it would print the requests to hooks, with their passwords.
         context.getLogger("org.apache.hc").setLevel(Level.ERROR);
+        // So would Jetty, with the tokens. It also warns of each malformed request from a stranger.
+        context.getLogger("org.eclipse.jetty")
+                .setLevel(level.isGreaterOrEqual(Level.WARN) ? level : Level.WARN);
+        for (String parser : List.of("http.HttpParser", "util.HostPort")) {
+            context.getLogger("org.eclipse.jetty." + parser).setLevel(Level.ERROR);
+        }
         // Kafka's client warns of every failed connection; the runner reports the outage once.
         context.getLogger("org.apache.kafka").setLevel(Level.OFF);
         // Ratis warns of each failed call to a node that is down; health reports that once.

@@ -1,19 +1,16 @@
 package io.rotamq.server.metrics;
 
-import io.helidon.http.HeaderNames;
-import io.helidon.http.HeaderValues;
-import io.helidon.webserver.http.Handler;
-import io.helidon.webserver.http.ServerRequest;
-import io.helidon.webserver.http.ServerResponse;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.rotamq.api.MetricsSink;
 import io.rotamq.api.MetricsSource;
+import io.rotamq.api.Responder;
+import io.rotamq.api.http.Exchange;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
 
 /** Serves all metrics in Prometheus' text format. */
-public final class MetricsHandler implements Handler {
+public final class MetricsHandler implements Responder {
     private final JvmMetrics jvm = new JvmMetrics();
     private final List<MetricsSource> sources;
 
@@ -22,14 +19,13 @@ public final class MetricsHandler implements Handler {
     }
 
     @Override
-    public void handle(ServerRequest request, ServerResponse response) throws IOException {
+    public void respond(Exchange exchange) throws IOException {
         MetricsSink sink = new MetricsSink();
         sources.forEach(source -> source.collect(sink));
         jvm.collect(sink);
         PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         writer.write(text, sink.snapshots());
-        response.header(HeaderValues.create(HeaderNames.CONTENT_TYPE, writer.getContentType()));
-        response.send(text.toByteArray());
+        exchange.send(writer.getContentType(), text.toByteArray());
     }
 }

@@ -1,17 +1,16 @@
 package io.rotamq.server.subscription;
 
-import io.helidon.webserver.http.Handler;
 import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiJson;
 import io.rotamq.api.ApiRequest;
 import io.rotamq.api.Futures;
 import io.rotamq.api.MessageViews;
+import io.rotamq.api.Responder;
 import io.rotamq.api.Route;
 import io.rotamq.core.Node;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.api.resource.SessionReader;
 import io.rotamq.server.subscription.LocalSubscriber.Delivery;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -60,11 +59,11 @@ final class HttpSubscribeHandler implements Route.Handler {
             subscriber.disconnect();
             throw e;
         }
-        return (Handler)
-                (_, response) -> {
-                    response.header("Content-Type", "application/x-ndjson")
-                            .header("X-Accel-Buffering", "no"); // or nginx holds the lines back
-                    try (OutputStream out = new BufferedOutputStream(response.outputStream())) {
+        return (Responder)
+                exchange -> {
+                    exchange.header("X-Accel-Buffering", "no"); // or nginx holds the lines back
+                    exchange.limitIdleTime(Duration.ZERO); // a pager may pause for long
+                    try (OutputStream out = exchange.stream("application/x-ndjson")) {
                         write(out, "subscribed", Map.of("client-id", clientId, "node", nodeName));
                         String reason = forward(request, subscriber, clientId, out);
                         write(out, "ended", Map.of("reason", reason));

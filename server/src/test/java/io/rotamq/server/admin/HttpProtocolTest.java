@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.helidon.webserver.http.Handler;
 import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiJson;
 import io.rotamq.api.ApiRequest;
 import io.rotamq.api.Content;
+import io.rotamq.api.Responder;
 import io.rotamq.api.Route;
 import io.rotamq.config.settings.AdminAccess;
 import io.rotamq.config.settings.Listener;
@@ -421,10 +421,10 @@ class HttpProtocolTest {
     }
 
     private Object streamed(Writer writer) {
-        return (Handler)
-                (_, response) -> {
+        return (Responder)
+                exchange -> {
                     running.incrementAndGet();
-                    try (OutputStream out = response.outputStream()) {
+                    try (OutputStream out = exchange.stream("text/plain")) {
                         writer.write(out);
                     } finally {
                         running.decrementAndGet();

@@ -1,6 +1,5 @@
 package io.rotamq.server.api.publish;
 
-import io.helidon.http.Status;
 import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiRequest;
 import io.rotamq.api.Caller;
@@ -54,7 +53,7 @@ public final class HttpPublishHandler implements Route.Handler {
     }
 
     /** The result of a publish. */
-    private record Outcome(Status status, String text) {}
+    private record Outcome(int status, String text) {}
 
     private record JobView(String group, @Nullable String id, boolean duplicate) {
         static JobView of(PublishedJob job) {
@@ -137,28 +136,28 @@ public final class HttpPublishHandler implements Route.Handler {
         public void accepted(boolean hasSubscribers, List<PublishedJob> published) {
             matched = hasSubscribers;
             jobs = published;
-            outcome.complete(new Outcome(Status.OK_200, ""));
+            outcome.complete(new Outcome(200, ""));
         }
 
         @Override
         public void forbidden(String reason) {
-            outcome.complete(new Outcome(Status.FORBIDDEN_403, "topic: " + reason));
+            outcome.complete(new Outcome(403, "topic: " + reason));
         }
 
         @Override
         public void invalid(String reason) {
-            outcome.complete(new Outcome(Status.BAD_REQUEST_400, "topic: " + reason));
+            outcome.complete(new Outcome(400, "topic: " + reason));
         }
 
         @Override
         public void refused(String reason) {
-            outcome.complete(new Outcome(Status.SERVICE_UNAVAILABLE_503, reason));
+            outcome.complete(new Outcome(503, reason));
         }
 
         Map<String, Object> await() throws ApiException {
             Outcome known = outcome();
-            if (known.status().code() != Status.OK_200.code()) {
-                throw new ApiException(known.status().code(), known.text());
+            if (known.status() != 200) {
+                throw new ApiException(known.status(), known.text());
             }
             Map<String, Object> body = new LinkedHashMap<>();
             body.put("accepted", true);
@@ -187,7 +186,7 @@ public final class HttpPublishHandler implements Route.Handler {
 
         private static Outcome unknown(String why) {
             String text = why + ": the message may or may not be delivered";
-            return new Outcome(Status.GATEWAY_TIMEOUT_504, text);
+            return new Outcome(504, text);
         }
     }
 }

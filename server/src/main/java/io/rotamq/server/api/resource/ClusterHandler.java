@@ -1,27 +1,27 @@
 package io.rotamq.server.api.resource;
 
-import io.helidon.http.Status;
-import io.helidon.webserver.http.Handler;
-import io.helidon.webserver.http.ServerRequest;
-import io.helidon.webserver.http.ServerResponse;
+import io.rotamq.api.Responder;
+import io.rotamq.api.Responses;
+import io.rotamq.api.http.Exchange;
 import io.rotamq.cluster.supervisor.SupervisorStatus;
 import io.rotamq.formats.address.Peer;
 import io.rotamq.replication.ReplicationStatus;
 import io.rotamq.server.status.Membership;
+import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
 /** {@code GET /cluster}: the nodes as this one sees them. */
-public record ClusterHandler(Membership membership) implements Handler {
+public record ClusterHandler(Membership membership) implements Responder {
     @Override
-    public void handle(ServerRequest request, ServerResponse response) {
+    public void respond(Exchange exchange) throws IOException {
         Map<String, Object> view =
                 membership
                         .status()
                         .map(status -> view(status, membership))
                         .orElseGet(() -> Map.of("enabled", false));
-        JsonResponse.send(response, Status.OK_200, view);
+        Responses.json(view).respond(exchange);
     }
 
     public static Map<String, Object> view(Membership.Status status, Membership membership) {
