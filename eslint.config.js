@@ -4,7 +4,7 @@ import globals from "globals";
 const dashboard = "server/src/main/resources/dashboard/**/*.js";
 
 export default [
-  { ignores: ["**/target/", "**/src/*/java/", "server/src/test/js/client.js"] },
+  { ignores: ["**/target/", "**/src/*/java/"] },
   js.configs.recommended,
   {
     rules: {
@@ -17,5 +17,8 @@ export default [
     },
   },
   { ignores: [dashboard], languageOptions: { globals: globals.node } },
-  { files: [dashboard, "server/src/test/browser/**/*.js"], languageOptions: { globals: globals.browser } },
+  {
+    files: [dashboard, "integration-tests/src/test/js/browser/**/*.js"],
+    languageOptions: { globals: globals.browser },
+  },
 ];

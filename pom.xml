@@ -35,6 +35,7 @@
     <module>bridge</module>
     <module>commands</module>
     <module>server</module>
+    <module>integration-tests</module>
     <module>bench</module>
   </modules>
 
@@ -253,6 +254,17 @@
         <groupId>io.rotamq</groupId>
         <artifactId>rotamq-commands</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.rotamq</groupId>
+        <artifactId>rotamq-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.rotamq</groupId>
+        <artifactId>rotamq-server</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
 
       <dependency>
@@ -802,7 +814,7 @@
       </properties>
     </profile>
 
-    <!-- The unit tests of the module "server" are two suites of their own; see its pom. -->
+    <!-- The unit tests of "server" and "integration-tests" are two suites of their own; see their poms. -->
     <profile>
       <id>broker</id>
       <activation><property><name>suite</name><value>broker</value></property></activation>
@@ -820,12 +832,12 @@
       </properties>
     </profile>
 
-    <!-- The suites of integration tests: mvn verify -Dsuite=NAME. SuitesTest finds each *IT in exactly one. -->
+    <!-- The suites of integration tests, by package: mvn verify -Dsuite=NAME. SuitesTest finds each *IT in exactly one. -->
     <profile>
       <id>pool</id>
       <activation><property><name>suite</name><value>pool</value></property></activation>
       <properties>
-        <it.test>ReadmePoolIT</it.test>
+        <it.test>rotamq/readme/*IT</it.test>
         <forkCount>1</forkCount>
       </properties>
     </profile>
@@ -833,7 +845,7 @@
       <id>cluster</id>
       <activation><property><name>suite</name><value>cluster</value></property></activation>
       <properties>
-        <it.test>rotamq/cluster/**/*IT, !*DashboardIT</it.test>
+        <it.test>rotamq/cluster/**/*IT</it.test>
         <forkCount>1</forkCount>
       </properties>
     </profile>
@@ -841,10 +853,7 @@
       <id>workers</id>
       <activation><property><name>suite</name><value>workers</value></property></activation>
       <properties>
-        <it.test>
-          rotamq/worker/**/*IT, rotamq/gate/*IT, workers/*IT, workers/library/*IT, workers/runner/*IT,
-          workers/trial/*IT, workers/contract/*IT, rotamq/runner/**/*IT, !ReadmePoolIT
-        </it.test>
+        <it.test>rotamq/workers/**/*IT, rotamq/worker/**/*IT, rotamq/runner/**/*IT, rotamq/gate/*IT</it.test>
       </properties>
     </profile>
     <profile>
@@ -852,8 +861,9 @@
       <activation><property><name>suite</name><value>admin</value></property></activation>
       <properties>
         <it.test>
-          server/api/*IT, server/cli/*IT, server/doctor/*IT, server/tuning/*IT, rotamq/explain/*IT, AlertRulesIT,
-          MonitoringFilesIT, !ColdStreamsIT
+          rotamq/admin/*IT, rotamq/apply/*IT, rotamq/commandline/*IT, rotamq/explain/*IT, rotamq/groups/*IT,
+          rotamq/jobs/*IT, rotamq/monitoring/*IT, rotamq/running/*IT, rotamq/streams/*IT, rotamq/server/cli/*IT,
+          rotamq/server/doctor/*IT, rotamq/server/tuning/*IT
         </it.test>
       </properties>
     </profile>
@@ -861,14 +871,14 @@
       <id>recovery</id>
       <activation><property><name>suite</name><value>recovery</value></property></activation>
       <properties>
-        <it.test>rotamq/recovery/*IT, server/backup/*IT, server/folder/*IT</it.test>
+        <it.test>rotamq/recovery/*IT, rotamq/backup/*IT, rotamq/clusterfolder/*IT, rotamq/server/folder/*IT</it.test>
       </properties>
     </profile>
     <profile>
       <id>replication</id>
       <activation><property><name>suite</name><value>replication</value></property></activation>
       <properties>
-        <it.test>replication/**/*IT</it.test>
+        <it.test>rotamq/replication/**/*IT</it.test>
       </properties>
     </profile>
     <profile>
@@ -890,7 +900,7 @@
       <id>access</id>
       <activation><property><name>suite</name><value>access</value></property></activation>
       <properties>
-        <it.test>rotamq/access/*IT, formats/tls/*IT, server/net/*IT, server/reload/*IT, server/security/*IT</it.test>
+        <it.test>rotamq/access/*IT, rotamq/formats/tls/*IT, rotamq/server/net/*IT, rotamq/server/security/*IT</it.test>
       </properties>
     </profile>
     <profile>
@@ -898,8 +908,8 @@
       <activation><property><name>suite</name><value>clients</value></property></activation>
       <properties>
         <it.test>
-          rotamq/clients/*IT, rotamq/delivery/*IT, rotamq/sharing/*IT, rotamq/benchtool/*IT, rotamq/qualify/*IT,
-          rotamq/robustness/*IT, !ScaleIT
+          rotamq/clients/*IT, rotamq/delivery/*IT, rotamq/sharing/*IT, rotamq/loadtesting/*IT, rotamq/qualify/*IT,
+          rotamq/robustness/*IT
         </it.test>
       </properties>
     </profile>
@@ -907,21 +917,21 @@
       <id>bridges</id>
       <activation><property><name>suite</name><value>bridges</value></property></activation>
       <properties>
-        <it.test>rotamq/bridges/*IT, !*DashboardIT</it.test>
+        <it.test>rotamq/bridges/*IT</it.test>
       </properties>
     </profile>
     <profile>
       <id>browser</id>
       <activation><property><name>suite</name><value>browser</value></property></activation>
       <properties>
-        <it.test>*Browser*IT, *DashboardIT</it.test>
+        <it.test>rotamq/dashboard/*IT</it.test>
       </properties>
     </profile>
     <profile>
       <id>outputs</id>
       <activation><property><name>suite</name><value>outputs</value></property></activation>
       <properties>
-        <it.test>workers/database/*IT, workers/kafka/*IT</it.test>
+        <it.test>rotamq/outputs/*IT, rotamq/kafka/*IT</it.test>
       </properties>
     </profile>
     <profile>
@@ -942,7 +952,7 @@
       <id>cold-tier</id>
       <activation><property><name>suite</name><value>cold-tier</value></property></activation>
       <properties>
-        <it.test>storage/cold/*IT, ColdStreamsIT</it.test>
+        <it.test>rotamq/coldtier/*IT, rotamq/storage/cold/*IT</it.test>
         <forkCount>1</forkCount>
       </properties>
     </profile>
@@ -957,7 +967,7 @@
       <id>timed</id>
       <activation><property><name>suite</name><value>timed</value></property></activation>
       <properties>
-        <it.test>*LincheckIT, ScaleIT</it.test>
+        <it.test>rotamq/scale/*IT, *LincheckIT</it.test>
       </properties>
     </profile>
   </profiles>

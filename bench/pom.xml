@@ -49,7 +49,6 @@
     <dependency>
       <groupId>io.rotamq</groupId>
       <artifactId>rotamq-server</artifactId>
-      <version>${project.version}</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>

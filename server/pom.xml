@@ -140,22 +140,9 @@
       <artifactId>rotamq-commands</artifactId>
     </dependency>
     <dependency>
-      <!-- A disk whose power is cut. -->
-      <groupId>io.rotamq</groupId>
-      <artifactId>rotamq-storage</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- A network that breaks. -->
+      <!-- Certificates for tests. -->
       <groupId>io.rotamq</groupId>
       <artifactId>rotamq-cluster</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.rotamq</groupId>
-      <artifactId>rotamq-worker</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
@@ -171,39 +158,6 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- Part of the worker library's API, which the compatibility tests load. -->
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-core</artifactId>
-      <version>${micrometer.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- A third-party broker at the far end of bridges. -->
-      <groupId>io.moquette</groupId>
-      <artifactId>moquette-broker</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.hivemq</groupId>
-      <artifactId>hivemq-mqtt-client</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.eclipse.paho</groupId>
-      <artifactId>org.eclipse.paho.client.mqttv3</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.eclipse.paho</groupId>
-      <artifactId>org.eclipse.paho.mqttv5.client</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.rotamq</groupId>
       <artifactId>rotamq-testkit</artifactId>
       <scope>test</scope>
@@ -215,16 +169,31 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <archive>
-            <manifest>
-              <!-- One class path for every start: the AOT cache is bound to it. -->
-              <addClasspath>true</addClasspath>
-              <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
-              <mainClass>io.rotamq.server.cli.Main</mainClass>
-            </manifest>
-          </archive>
-        </configuration>
+        <executions>
+          <execution>
+            <id>default-jar</id>
+            <configuration>
+              <archive>
+                <manifest>
+                  <!-- One class path for every start: the AOT cache is bound to it. -->
+                  <addClasspath>true</addClasspath>
+                  <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+                  <mainClass>io.rotamq.server.cli.Main</mainClass>
+                </manifest>
+              </archive>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- For integration-tests: the raw MQTT client, Cli, and JUnit's settings. Maven asks for it even when tests are skipped. -->
+            <id>fixtures</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <skip>false</skip>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -320,7 +289,6 @@
       <activation><property><name>suite</name><value>broker</value></property></activation>
       <properties>
         <skipTests>false</skipTests>
-        <surefire.excludes>**/architecture/*,**/*$*</surefire.excludes>
       </properties>
     </profile>
   </profiles>

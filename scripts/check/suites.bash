@@ -29,8 +29,8 @@ capacity=4
 cluster=(etcd-server etcd-client mosquitto-clients openssl python3)
 namespaces=(util-linux mount iproute2)
 
-suite unit default 2 "the simulations, and the unit tests of every module but the server"
-suite broker default 2 "the server's unit tests, most with a broker over real sockets"
+suite unit default 2 "the simulations, and the unit tests of the modules below the server"
+suite broker default 2 "the server's unit tests, and a broker over real sockets"
 suite pool default 0 "the README's pool, while its processes are killed"
 suite cluster rest 1 "etcd, links, and three nodes that fail" "${cluster[@]}" mqtt.js newer-etcd
 suite lint rest 1 "static analysis, format and limits of all code; the site" shellcheck javascript-tools python-tools
@@ -45,7 +45,7 @@ suite durability rest 2 "kills, restarts, and full or failing disks" "${cluster[
 suite access rest 2 "TLS, logins and access rules" "${cluster[@]}" mosquitto haproxy gcc libc6-dev libmbedtls-dev
 suite clients rest 2 "third-party clients, plain groups, bench and qualify" mosquitto mosquitto-clients openssl mqtt.js
 suite bridges rest 2 "bridges to Mosquitto and other brokers" "${cluster[@]}" "${namespaces[@]}" mosquitto libfaketime
-suite browser rest 2 "the dashboard in Chromium" "${cluster[@]}" chromium-headless-shell javascript-tools
+suite browser rest 2 "the dashboard in Chromium" "${cluster[@]}" chromium-headless-shell mqtt.js
 suite outputs rest 2 "PostgreSQL and Kafka" "${cluster[@]}" postgresql pgbouncer
 suite distribution rest 2 "the launcher, the tutorial and the Java example" \
     mosquitto mosquitto-clients postgresql curl dpkg helm python3 openjdk-17-jdk-headless

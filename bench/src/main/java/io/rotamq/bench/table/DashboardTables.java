@@ -7,6 +7,7 @@ import io.rotamq.bench.process.Probe;
 import io.rotamq.testkit.process.Child;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -169,10 +170,11 @@ final class DashboardTables {
 
     private static Child browser(Harness harness, String mode, Node node, List<String> views)
             throws IOException {
-        if (!Files.exists(harness.root().resolve("node_modules/playwright-core"))) {
-            throw new IOException("Playwright is missing: run npm ci in " + harness.root());
+        Path scripts = harness.root().resolve("integration-tests/src/test/js");
+        if (!Files.exists(scripts.resolve("node_modules/playwright-core"))) {
+            throw new IOException("Playwright is missing: run npm ci in " + scripts);
         }
-        String script = harness.root().resolve("server/src/test/browser/measure.js").toString();
+        String script = scripts.resolve("browser/measure.js").toString();
         List<String> command =
                 new ArrayList<>(List.of("node", script, mode, node.admin().toString()));
         command.addAll(views);

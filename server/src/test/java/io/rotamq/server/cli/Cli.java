@@ -47,6 +47,11 @@ public record Cli(int status, String out, String err) {
         return new Cli(status, out.toString(), err.toString());
     }
 
+    /** Returns the exit status of a command whose output goes to the given context. */
+    public static int run(CommandContext context, String... arguments) {
+        return new Main(Broker::start, new StopAtOnce()).run(context, arguments);
+    }
+
     /** The output of a command that must succeed. */
     public static String output(String... arguments) {
         Cli result = run(arguments);

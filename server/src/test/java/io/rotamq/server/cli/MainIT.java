@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.commands.terminal.CommandContext;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -206,6 +208,26 @@ class MainIT {
         assertThat(run(arguments.split(" "))).isEqualTo(2);
         assertThat(err.toString()).startsWith("rotamq: ").contains("--help").hasLineCount(1);
         assertThat(broker.calls()).isEmpty();
+    }
+
+    @Test
+    void theHelpListsEveryCommandByTaskThePoolsFirst() {
+        CommandContext context =
+                new CommandContext(
+                        Map.of(),
+                        new PrintWriter(Writer.nullWriter()),
+                        new PrintWriter(Writer.nullWriter()),
+                        _ -> null);
+
+        assertThat(Overview.names())
+                .startsWith("start", "groups", "work")
+                .doesNotContainAnyElementsOf(Overview.UNLISTED);
+        assertThat(Stream.concat(Overview.names().stream(), Overview.UNLISTED.stream()))
+                .containsExactlyInAnyOrderElementsOf(new Main(broker).names(context));
+        assertThat(Cli.output("streams", "--help")).contains("subscribe").doesNotContain("redrive");
+        assertThat(Cli.output("streams", "redrive", "--help")).contains("groups dead-letters");
+        assertThat(Cli.output("--help")).contains(Overview.TEXT);
+        assertThat(Cli.output("groups", "--help")).contains("create").doesNotContain("qualify");
     }
 
     private int run(String... arguments) {

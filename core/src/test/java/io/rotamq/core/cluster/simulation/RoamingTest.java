@@ -1,0 +1,28 @@
+package io.rotamq.core.cluster.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** {@link SeveralNodesTest} with a {@link RoamingWorkload}; it takes the same options. */
+class RoamingTest {
+    private static final long FIRST = Long.getLong("sim.seed", Long.getLong("sim.first", 1));
+    private static final int SEEDS =
+            Long.getLong("sim.seed") != null
+                    ? 1
+                    : Integer.getInteger("sim.seeds", Boolean.getBoolean("rotamq.full") ? 150 : 12);
+    private static final int STEPS = Integer.getInteger("sim.steps", 500);
+
+    @Test
+    @Timeout(900) // a soak's seeds take minutes
+    void keepsMessagesAndWillsInOrderWhileClientsMove() {
+        long receptions =
+                LongStream.range(FIRST, FIRST + SEEDS)
+                        .parallel()
+                        .map(seed -> SeedRunner.run(Plan.roaming(seed), STEPS))
+                        .sum();
+        assertThat(receptions).isGreaterThan(SEEDS);
+    }
+}

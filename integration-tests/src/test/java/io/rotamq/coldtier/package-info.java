@@ -1,0 +1,2 @@
+/** Streams that are offloaded to the cold tier. */
+package io.rotamq.coldtier;

@@ -1,0 +1,2 @@
+/** Creating, inspecting and changing groups. */
+package io.rotamq.groups;

@@ -1,0 +1,2 @@
+/** Following, retrying, delaying, replaying and purging jobs, and their dead letters. */
+package io.rotamq.jobs;

@@ -1,0 +1,2 @@
+/** The README's pool. */
+package io.rotamq.readme;

@@ -1,0 +1,2 @@
+/** A running broker: reloading, and a clock that jumps. */
+package io.rotamq.running;

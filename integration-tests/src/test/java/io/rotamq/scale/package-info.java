@@ -1,0 +1,2 @@
+/** Large numbers of connections, subscriptions and messages. */
+package io.rotamq.scale;

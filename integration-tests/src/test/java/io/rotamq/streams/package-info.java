@@ -1,0 +1,2 @@
+/** Declaring, inspecting and searching streams. */
+package io.rotamq.streams;

@@ -1,5 +1,0 @@
-/** The runner as it forwards jobs to a real Kafka broker. */
-@NullMarked
-package io.rotamq.workers.kafka;
-
-import org.jspecify.annotations.NullMarked;
