@@ -42,7 +42,7 @@ import io.rotamq.core.recovery.Recovery;
 import io.rotamq.core.retained.RetainedWriter;
 import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.route.Routes;
-import io.rotamq.core.session.PlainSubscriptionIndex;
+import io.rotamq.core.session.NonSharedSubscriptionIndex;
 import io.rotamq.core.share.Dispatcher;
 import io.rotamq.core.share.GroupOwner;
 import io.rotamq.core.share.MessageStore;
@@ -78,7 +78,7 @@ public final class Shard {
     private final ShardPort port;
     private final ShardPublishPort publishPort;
     private final ShardStorage storage;
-    private final PlainSubscriptionIndex plain;
+    private final NonSharedSubscriptionIndex plain;
     private final GroupOwner groups;
     private final MessageSequence sequence;
     private final RetainedWriter retained;
@@ -111,7 +111,7 @@ public final class Shard {
         }
         this.clusterShard = cluster == null ? null : cluster.attach(port);
         boolean merge = shared.settings().protocol().mergeOverlaps();
-        this.plain = new PlainSubscriptionIndex(routes, index, merge, seed, ports.authorizer());
+        this.plain = new NonSharedSubscriptionIndex(routes, index, merge, seed, ports.authorizer());
         Dispatcher dispatcher = new Dispatcher(port, meter, shared.memory(), seed + index);
         this.groups =
                 new GroupOwner(port, dispatcher, meter, shared.memory(), storage.messageStore());
@@ -353,7 +353,7 @@ public final class Shard {
         return storage;
     }
 
-    PlainSubscriptionIndex plain() {
+    NonSharedSubscriptionIndex plain() {
         return plain;
     }
 

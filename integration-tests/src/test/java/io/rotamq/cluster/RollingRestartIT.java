@@ -44,7 +44,7 @@ class RollingRestartIT {
 
     private volatile boolean publishing = true;
 
-    private final List<Wanderer> wanderers = new ArrayList<>();
+    private final List<RoamingClient> wanderers = new ArrayList<>();
 
     @BeforeAll
     static void use(ThreeNodes shared) {
@@ -54,7 +54,7 @@ class RollingRestartIT {
     @AfterEach
     void end() {
         publishing = false;
-        wanderers.forEach(Wanderer::close);
+        wanderers.forEach(RoamingClient::close);
     }
 
     private static ConnectPacket lasting() {
@@ -67,10 +67,10 @@ class RollingRestartIT {
     void losesNothingInARollingRestart() {
         String share = "rolling";
         nodes.n1.admin().rule(share, "*", "\"strategy\":\"least_inflight\"");
-        Wanderer plain = wanderer(0, topic);
-        List<Wanderer> members =
+        RoamingClient plain = roaming(0, topic);
+        List<RoamingClient> members =
                 IntStream.range(0, 3)
-                        .mapToObj(i -> wanderer(i, "$share/" + share + "/" + topic))
+                        .mapToObj(i -> roaming(i, "$share/" + share + "/" + topic))
                         .toList();
         nodes.all().forEach(node -> node.awaitMembers(share, topic, 3));
         List<CompletableFuture<Void>> publishers =
@@ -134,10 +134,10 @@ class RollingRestartIT {
         client.leave();
     }
 
-    private Wanderer wanderer(int place, String filter) {
-        Wanderer wanderer = Wanderer.start(nodes.all(), place, lasting(), filter);
-        wanderers.add(wanderer);
-        return wanderer;
+    private RoamingClient roaming(int place, String filter) {
+        RoamingClient roaming = RoamingClient.start(nodes.all(), place, lasting(), filter);
+        wanderers.add(roaming);
+        return roaming;
     }
 
     private void awaitAcknowledged(int more) {
@@ -145,7 +145,7 @@ class RollingRestartIT {
         await().atMost(PATIENCE).until(() -> acknowledged.size() >= before + more);
     }
 
-    private Set<String> missing(List<Wanderer> receivers) {
+    private Set<String> missing(List<RoamingClient> receivers) {
         Set<String> missing = new HashSet<>(acknowledged);
         receivers.forEach(each -> missing.removeAll(each.texts()));
         return missing;

@@ -44,7 +44,7 @@ class CrashIT {
     private final Ledger ledger = new Ledger();
     private final Ledger wills = new Ledger();
     private final Notes notes = new Notes();
-    private final Testator testator = new Testator(wills);
+    private final WillClients willClients = new WillClients(wills);
     private final Random random = new Random(SEED);
     private final List<Author> authors = new ArrayList<>();
     private final List<Reader> readers = new ArrayList<>();
@@ -133,7 +133,7 @@ class CrashIT {
             List<Future<?>> running = read(threads, port, round % 3 == 1);
             authors.forEach(each -> running.add(threads.submit(() -> each.publish(port))));
             running.add(threads.submit(() -> notes.publish(port)));
-            running.add(threads.submit(() -> testator.die(port)));
+            running.add(threads.submit(() -> willClients.die(port)));
             awaitAcknowledged(ledger.acknowledged() + random.nextInt(400));
             if (isKilled) {
                 broker.kill();
@@ -195,7 +195,7 @@ class CrashIT {
             for (String receiver : List.of("reader", "old", "away", "group", "keyed", "standby")) {
                 awaitAll(ledger, receiver);
             }
-            testator.endAll(broker.port());
+            willClients.endAll(broker.port());
             awaitAll(wills, "heir");
             Awaitility.await().pollDelay(QUIET).until(() -> true);
             assertThat(broker.stop()).isZero();

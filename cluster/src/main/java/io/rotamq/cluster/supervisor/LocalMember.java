@@ -37,7 +37,7 @@ final class LocalMember {
     private final RestartingEtcd etcd;
     private final EtcdAdmin own;
     private final Leadership leadership;
-    private final Chores chores;
+    private final EtcdMaintenance chores;
     private volatile MemberReport report;
     private long databaseBytes;
 
@@ -57,7 +57,7 @@ final class LocalMember {
                 self, List.of(Peer.Port.ETCD_CLIENT, Peer.Port.ETCD_PEER, Peer.Port.SUPERVISOR));
         own = new EtcdAdmin(connections, self);
         leadership = new Leadership(own, this::report, others);
-        chores = new Chores(own, settings.quota());
+        chores = new EtcdMaintenance(own, settings.quota());
         report =
                 new MemberReport(
                         self,

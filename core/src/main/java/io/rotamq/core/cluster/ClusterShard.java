@@ -5,9 +5,9 @@ import io.rotamq.core.cluster.forward.FlushBarriers;
 import io.rotamq.core.cluster.forward.ForwardReceiver;
 import io.rotamq.core.cluster.forward.ForwardSettings;
 import io.rotamq.core.cluster.forward.LocalShard;
+import io.rotamq.core.cluster.forward.NonSharedForwarder;
 import io.rotamq.core.cluster.forward.PendingRemoteAck;
 import io.rotamq.core.cluster.forward.PendingRemoteAcks;
-import io.rotamq.core.cluster.forward.PlainForwarder;
 import io.rotamq.core.cluster.forward.RemoteDeliveries;
 import io.rotamq.core.cluster.membership.LocalNode;
 import io.rotamq.core.cluster.membership.Membership;
@@ -45,7 +45,7 @@ public final class ClusterShard {
     private final Cluster cluster;
     private final PendingRemoteAcks remoteAcks;
     private final RemoteDeliveries deliveries;
-    private final PlainForwarder plainForwarder;
+    private final NonSharedForwarder nonSharedForwarder;
     private final CreditUpdates credits;
     private final ForwardReceiver receiver;
     private final KeyQueueOwnership keyQueues;
@@ -71,7 +71,8 @@ public final class ClusterShard {
                         remoteAcks,
                         settings,
                         cluster.replicated().inDoubt());
-        this.plainForwarder = new PlainForwarder(shard, ports.link(), ids, remoteAcks, settings);
+        this.nonSharedForwarder =
+                new NonSharedForwarder(shard, ports.link(), ids, remoteAcks, settings);
         this.credits = new CreditUpdates(shard, ports.link());
         this.receiver =
                 new ForwardReceiver(
@@ -114,7 +115,7 @@ public final class ClusterShard {
         for (long rest = peers; rest != 0; rest &= rest - 1) {
             Peer peer = cluster.peers().slot(Long.numberOfTrailingZeros(rest));
             if (peer != null) {
-                plainForwarder.send(
+                nonSharedForwarder.send(
                         peer,
                         message,
                         (peer.isReplicated() || !cluster.settings().replicated())
@@ -135,7 +136,7 @@ public final class ClusterShard {
     public boolean isFull(long peers) {
         for (long rest = peers; rest != 0; rest &= rest - 1) {
             Peer peer = cluster.peers().slot(Long.numberOfTrailingZeros(rest));
-            if (peer != null && plainForwarder.isFull(peer)) {
+            if (peer != null && nonSharedForwarder.isFull(peer)) {
                 return true;
             }
         }
@@ -144,7 +145,7 @@ public final class ClusterShard {
 
     /** Resumes the QoS 2 copies that were waiting for a message's commit. */
     public void confirmed() {
-        plainForwarder.confirmed();
+        nonSharedForwarder.confirmed();
         deliveries.confirmed();
     }
 
@@ -160,11 +161,11 @@ public final class ClusterShard {
     }
 
     void restoreForward(Peer peer, Message message, MessageRef ref) {
-        plainForwarder.restore(peer, message, ref);
+        nonSharedForwarder.restore(peer, message, ref);
     }
 
     boolean isDoneWith(Peer peer) {
-        return !plainForwarder.hasStored(peer)
+        return !nonSharedForwarder.hasStored(peer)
                 && !deliveries.awaits(peer)
                 && !cluster.retained().awaits(peer.name());
     }
@@ -218,7 +219,7 @@ public final class ClusterShard {
     }
 
     void whenFlushed(Peer peer, Runnable action) {
-        plainForwarder.whenFlushed(peer, action);
+        nonSharedForwarder.whenFlushed(peer, action);
     }
 
     public KeyQueueOwnership keyQueues() {
@@ -234,18 +235,18 @@ public final class ClusterShard {
         cluster.leave();
         return backlogHandover.proceed()
                 && deliveries.inFlight() == 0
-                && plainForwarder.isHandedOver()
+                && nonSharedForwarder.isHandedOver()
                 && keyQueues.isIdle();
     }
 
     /** The number of unanswered messages sent to other nodes. */
     public int inFlight() {
-        return deliveries.inFlight() + plainForwarder.inFlight();
+        return deliveries.inFlight() + nonSharedForwarder.inFlight();
     }
 
     public void tick(long now) {
         deliveries.tick(now);
-        plainForwarder.tick(now, cluster.isViewComplete());
+        nonSharedForwarder.tick(now, cluster.isViewComplete());
         remoteAcks.tick(now);
         receiver.retryUnstorable();
         keyQueues.tick(now);
@@ -281,7 +282,7 @@ public final class ClusterShard {
 
     void answered(Peer peer, Frame.Answer answer, long sequence) {
         if (!deliveries.answered(peer, answer, sequence)) {
-            plainForwarder.answered(peer, answer);
+            nonSharedForwarder.answered(peer, answer);
         }
     }
 
@@ -292,7 +293,7 @@ public final class ClusterShard {
     void linkUp(Peer peer, long incarnation, long stream) {
         peer.retryAnswers(cluster.ports().link());
         deliveries.linkUp(peer, incarnation, stream);
-        plainForwarder.linkUp(peer, incarnation, stream);
+        nonSharedForwarder.linkUp(peer, incarnation, stream);
         credits.linkUp(peer);
         if (isFirst()) {
             cluster.retained().up(peer.name());
@@ -301,7 +302,7 @@ public final class ClusterShard {
 
     void linkDown(Peer peer) {
         deliveries.linkDown(peer);
-        plainForwarder.linkDown(peer);
+        nonSharedForwarder.linkDown(peer);
         if (isFirst()) {
             cluster.retained().down(peer.name());
         }
@@ -309,7 +310,7 @@ public final class ClusterShard {
 
     void peerLost(Peer peer) {
         deliveries.peerLost(peer);
-        plainForwarder.peerLost(peer);
+        nonSharedForwarder.peerLost(peer);
         credits.peerLost(peer);
         keyQueues.peerLost(peer);
         if (isFirst()) {

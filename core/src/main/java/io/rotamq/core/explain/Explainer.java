@@ -11,7 +11,7 @@ import io.rotamq.core.publish.PublishPipeline;
 import io.rotamq.core.publish.PublishResult.Refused;
 import io.rotamq.core.publish.TopicPermissions;
 import io.rotamq.core.route.Routes;
-import io.rotamq.core.session.PlainSubscriptionIndex;
+import io.rotamq.core.session.NonSharedSubscriptionIndex;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
 import io.rotamq.core.share.Group;
@@ -42,7 +42,7 @@ public final class Explainer {
     private final CoreSettings settings;
     private final SessionLifecycle sessions;
     private final Routes routes;
-    private final PlainSubscriptionIndex plain;
+    private final NonSharedSubscriptionIndex plain;
     private final PublishPipeline pipeline;
     private final Authorizer authorizer;
 
@@ -50,7 +50,7 @@ public final class Explainer {
             CoreSettings settings,
             SessionLifecycle sessions,
             Routes routes,
-            PlainSubscriptionIndex plain,
+            NonSharedSubscriptionIndex plain,
             PublishPipeline pipeline,
             Authorizer authorizer) {
         this.settings = settings;

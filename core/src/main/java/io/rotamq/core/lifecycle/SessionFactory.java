@@ -4,7 +4,7 @@ import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.budget.SessionMemory;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.route.Routes;
-import io.rotamq.core.session.PlainSubscriptionIndex;
+import io.rotamq.core.session.NonSharedSubscriptionIndex;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.SessionPort;
 import io.rotamq.mqtt.Internal;
@@ -16,11 +16,14 @@ import org.jspecify.annotations.Nullable;
 public final class SessionFactory {
     private final SessionPort port;
     private final Routes routes;
-    private final PlainSubscriptionIndex plain;
+    private final NonSharedSubscriptionIndex plain;
     private final MemoryBudget memory;
 
     public SessionFactory(
-            SessionPort port, Routes routes, PlainSubscriptionIndex plain, MemoryBudget memory) {
+            SessionPort port,
+            Routes routes,
+            NonSharedSubscriptionIndex plain,
+            MemoryBudget memory) {
         this.port = port;
         this.routes = routes;
         this.plain = plain;

@@ -5,7 +5,7 @@ import io.rotamq.core.cluster.forward.PendingRemoteAck;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.route.Routes;
-import io.rotamq.core.session.PlainSubscriptionIndex;
+import io.rotamq.core.session.NonSharedSubscriptionIndex;
 import io.rotamq.core.share.Backpressure;
 import io.rotamq.core.share.Dispatcher;
 import io.rotamq.core.share.Group;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class FanOut {
     private final EventLoop loop;
     private final PublishPort shards;
-    private final PlainSubscriptionIndex plain;
+    private final NonSharedSubscriptionIndex plain;
     private final Dispatcher dispatcher;
 
     /** Null on a standalone node. */
@@ -30,7 +30,7 @@ public final class FanOut {
     public FanOut(
             EventLoop loop,
             PublishPort shards,
-            PlainSubscriptionIndex plain,
+            NonSharedSubscriptionIndex plain,
             Dispatcher dispatcher,
             @Nullable ClusterShard cluster) {
         this.loop = loop;

@@ -74,7 +74,7 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
             String clientId,
             SessionPort port,
             Routes routes,
-            PlainSubscriptionIndex plain,
+            NonSharedSubscriptionIndex plain,
             SessionMemory memory) {
         this.clientId = clientId;
         this.port = port;

@@ -29,7 +29,7 @@ final class SessionSubscriptions {
     private final Session session;
     private final SessionPort port;
     private final Routes routes;
-    private final PlainSubscriptionIndex plain;
+    private final NonSharedSubscriptionIndex plain;
     private final SessionMemory memory;
 
     /** Its subscription until there is a second; a map would be several times its size. */
@@ -41,7 +41,7 @@ final class SessionSubscriptions {
             Session session,
             SessionPort port,
             Routes routes,
-            PlainSubscriptionIndex plain,
+            NonSharedSubscriptionIndex plain,
             SessionMemory memory) {
         this.session = session;
         this.port = port;

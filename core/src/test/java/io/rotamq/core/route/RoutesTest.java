@@ -9,7 +9,7 @@ import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.port.SharingSettings;
-import io.rotamq.core.session.PlainSubscriptionIndex;
+import io.rotamq.core.session.NonSharedSubscriptionIndex;
 import io.rotamq.core.session.QuietPort;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
@@ -31,8 +31,8 @@ class RoutesTest {
     private static final TopicName TOPIC = TopicName.of("t");
 
     private final Routes routes = new Routes(SharingSettings.DEFAULTS, 2, 3);
-    private final PlainSubscriptionIndex plain =
-            new PlainSubscriptionIndex(routes, 1, true, 3, Authorizer.ALLOW_ALL);
+    private final NonSharedSubscriptionIndex plain =
+            new NonSharedSubscriptionIndex(routes, 1, true, 3, Authorizer.ALLOW_ALL);
     private final MemoryBudget memory = new MemoryBudget(1 << 20);
     private final Session session =
             new Session(

@@ -16,7 +16,7 @@ import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.formats.text.Durations;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.stream.KeyProblems;
-import io.rotamq.server.stream.conversion.Namesakes;
+import io.rotamq.server.stream.conversion.DuplicateShareNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +63,7 @@ final class GroupProblems {
         if (stream != null
                 && groups.streams().isInFile(stream.name(), group.name().subscription())) {
             found.addAll(
-                    Namesakes.leftBehind(
+                    DuplicateShareNames.leftBehind(
                             group.name().subscription(),
                             stream,
                             other -> groups.streams().isInFile(stream.name(), other)));

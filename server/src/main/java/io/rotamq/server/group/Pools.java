@@ -18,8 +18,8 @@ import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.stream.LaterJobs;
 import io.rotamq.server.stream.StreamService;
+import io.rotamq.server.stream.conversion.DuplicateShareNames;
 import io.rotamq.server.stream.conversion.GroupConversion;
-import io.rotamq.server.stream.conversion.Namesakes;
 import io.rotamq.server.stream.conversion.SubscriptionPatch;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -113,7 +113,7 @@ public record Pools(Streams streams, StreamService service) {
                                         group, streams.host().routes().settingsOf(group), request))
                         : subscribe(group, request);
         List<String> warnings = new ArrayList<>(made.warnings());
-        warnings.addAll(Namesakes.ofCreated(group, streams.catalog()));
+        warnings.addAll(DuplicateShareNames.ofCreated(group, streams.catalog()));
         warnings.addAll(warnings(made.stream(), group));
         if (made.streamCreated()) {
             warnings.addAll(overlaps(made.stream()));

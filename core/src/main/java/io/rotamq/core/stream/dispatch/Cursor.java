@@ -38,7 +38,7 @@ final class Cursor implements PartitionProgress.Position {
     private final Set<Long> suspects = new HashSet<>();
 
     /**
-     * The offsets that {@link DelayedJobs} holds back, which stores them. After a crash, some may
+     * The offsets that {@link StoredRetries} holds back, which stores them. After a crash, some may
      * be beyond {@link #next}.
      */
     private final SparseOffsets delayed = new SparseOffsets();

@@ -457,7 +457,7 @@ public final class DurableSubscription {
         String name = context.definition().cursorName();
         long id = context.definition().id();
         List<Log.RowChange> rows = new ArrayList<>(ParkedJobs.deletion(id));
-        rows.addAll(DelayedJobs.deletions(id));
+        rows.addAll(StoredRetries.deletions(id));
         rows.add(PartitionProgress.deletion(id));
         rows.add(DroppedJobs.deletion(id));
         Callback.<Partition, Long>all(

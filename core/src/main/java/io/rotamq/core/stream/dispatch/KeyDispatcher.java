@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyDispatcher extends PartitionDispatcher {
     private final Map<String, KeyQueue> keys = new HashMap<>();
-    private final DelayedKeys delayed = new DelayedKeys(this);
+    private final RetryingKeys delayed = new RetryingKeys(this);
     private final DeferredRecords deferred = new DeferredRecords();
     private final KeyReader keyReader = new KeyReader(this, keys, delayed, deferred);
     private final JobStatistics.UnreadKeys unread = new JobStatistics.UnreadKeys();

@@ -22,7 +22,7 @@ final class KeyReader {
     private final PartitionReader reader;
     private final ReadAhead readAhead;
     private final Map<String, KeyQueue> keys;
-    private final DelayedKeys delayed;
+    private final RetryingKeys delayed;
     private final DeferredRecords deferred;
     private final FetchSize scanSize;
 
@@ -35,7 +35,7 @@ final class KeyReader {
     KeyReader(
             KeyDispatcher dispatcher,
             Map<String, KeyQueue> keys,
-            DelayedKeys delayed,
+            RetryingKeys delayed,
             DeferredRecords deferred) {
         this.dispatcher = dispatcher;
         this.context = dispatcher.context;

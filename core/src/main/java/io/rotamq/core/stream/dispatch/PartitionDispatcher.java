@@ -71,7 +71,7 @@ abstract class PartitionDispatcher {
     /** Undoes {@link #requeue}; false if the record is no longer available. */
     abstract boolean withdraw(RecordDelivery delivery);
 
-    /** The record of an ended attempt waits among the {@link DelayedJobs}. */
+    /** The record of an ended attempt waits among the {@link StoredRetries}. */
     abstract void delayBegan(RecordDelivery delivery);
 
     /** The record is available again. It may not have been read since a restart. */

@@ -36,7 +36,7 @@ final class PartitionReader {
 
     final Partition partition;
     final Cursor cursor;
-    final DelayedJobs delays;
+    final StoredRetries delays;
     final FailingJobs failing;
     final ParkedJobs parked;
     final PartitionProgress progress;
@@ -65,7 +65,7 @@ final class PartitionReader {
         this.partition = partition;
         this.cursor = cursor;
         this.failing = new FailingJobs(context, partition.log(), cursor::isFinished);
-        this.delays = new DelayedJobs(context, partition, cursor, failing);
+        this.delays = new StoredRetries(context, partition, cursor, failing);
         this.progress =
                 new PartitionProgress(
                         partition,

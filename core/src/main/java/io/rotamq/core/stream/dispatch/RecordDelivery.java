@@ -26,7 +26,7 @@ final class RecordDelivery implements JobListener {
     boolean ended;
 
     /** Set if the delay that followed it is stored. */
-    DelayedJobs.@Nullable Job delay;
+    StoredRetries.@Nullable Job delay;
 
     /** Neighbours in the order of sending. */
     @Nullable RecordDelivery previous;

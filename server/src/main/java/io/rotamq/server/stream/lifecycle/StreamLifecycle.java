@@ -16,7 +16,7 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.mqtt.Internal;
-import io.rotamq.server.stream.conversion.Namesakes;
+import io.rotamq.server.stream.conversion.DuplicateShareNames;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -123,7 +123,7 @@ public final class StreamLifecycle {
         for (StreamDefinition declared : settings.declared()) {
             StreamDefinition stored = streams.catalog().find(declared.name()).orElse(declared);
             for (SubscriptionDefinition each : declared.subscriptions()) {
-                Namesakes.leftBehind(
+                DuplicateShareNames.leftBehind(
                                 each.group(),
                                 stored,
                                 other -> declared.subscription(other).isPresent())

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param ownMessagesGrant the grant for the client's own messages, which omits its No Local
  *     subscriptions; null if none remains
  */
-record PlainSubscriber(Session session, Grant grant, @Nullable Grant ownMessagesGrant) {
+record NonSharedSubscriber(Session session, Grant grant, @Nullable Grant ownMessagesGrant) {
     /** Null if No Local excludes the message. */
     @Nullable Grant grantFor(Message message) {
         return grant.noLocal() && session.clientId().equals(message.publisher().clientId())

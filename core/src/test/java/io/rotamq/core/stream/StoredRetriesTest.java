@@ -20,10 +20,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The delay of a durable group's job is stored. */
 @ParameterizedClass(name = "cluster: {0}")
 @ValueSource(booleans = {false, true})
-class StoredDelayTest {
+class StoredRetriesTest {
     private final StreamWorld world;
 
-    StoredDelayTest(boolean cluster) {
+    StoredRetriesTest(boolean cluster) {
         world = cluster ? new StreamCluster() : new StreamWorld();
     }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * hold up no other key. Those for which the node's budget has no room are evicted to rows until
  * their delay ends.
  */
-final class DelayedKeys implements EvictedKeys.Owner {
+final class RetryingKeys implements EvictedKeys.Owner {
     private static final int LOOKED_UP_RECORDS = 512;
 
     private final KeyDispatcher dispatcher;
@@ -30,7 +30,7 @@ final class DelayedKeys implements EvictedKeys.Owner {
     /** The heads of evicted keys whose delay has ended. */
     private final TreeSet<Long> due = new TreeSet<>();
 
-    DelayedKeys(KeyDispatcher dispatcher) {
+    RetryingKeys(KeyDispatcher dispatcher) {
         this.dispatcher = dispatcher;
         this.context = dispatcher.context;
         this.reader = dispatcher.reader;

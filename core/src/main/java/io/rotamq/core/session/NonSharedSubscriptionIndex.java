@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
  * Matches are cached by topic until the subscriptions change. Owned by the shard.
  */
 @Internal
-public final class PlainSubscriptionIndex {
+public final class NonSharedSubscriptionIndex {
     /** Estimated bytes per session in a cached match. */
     private static final int TARGET = 32;
 
     private final TopicTrie<Ranks<Subscription>> trie;
-    private final TopicCache<PlainSubscriber[]> cache = new TopicCache<>();
+    private final TopicCache<NonSharedSubscriber[]> cache = new TopicCache<>();
     private final Routes routes;
     private final int shard;
     private final boolean merge;
@@ -41,7 +41,7 @@ public final class PlainSubscriptionIndex {
     /** Null unless the ACL applies to each delivery. */
     private final @Nullable Authorizer deliveryAcl;
 
-    public PlainSubscriptionIndex(
+    public NonSharedSubscriptionIndex(
             Routes routes, int shard, boolean merge, long seed, Authorizer authorizer) {
         this.deliveryAcl = authorizer.filtersDeliveries() ? authorizer : null;
         this.trie = new TopicTrie<>(seed);
@@ -52,7 +52,7 @@ public final class PlainSubscriptionIndex {
 
     /** Delivers a message to every session that has a matching plain subscription. */
     public void deliver(Message message) {
-        for (PlainSubscriber target : resolve(message.topic())) {
+        for (NonSharedSubscriber target : resolve(message.topic())) {
             if (!mayReceive(target.session(), message.topic())) {
                 continue;
             }
@@ -134,7 +134,7 @@ public final class PlainSubscriptionIndex {
     public List<Grant> matching(Session session, TopicName topic) {
         return Arrays.stream(resolve(topic))
                 .filter(target -> target.session() == session && mayReceive(session, topic))
-                .map(PlainSubscriber::grant)
+                .map(NonSharedSubscriber::grant)
                 .toList();
     }
 
@@ -153,8 +153,8 @@ public final class PlainSubscriptionIndex {
         }
     }
 
-    private PlainSubscriber[] resolve(TopicName topic) {
-        PlainSubscriber[] known = cache.get(topic, trie.epoch());
+    private NonSharedSubscriber[] resolve(TopicName topic) {
+        NonSharedSubscriber[] known = cache.get(topic, trie.epoch());
         if (known != null) {
             return known;
         }
@@ -167,13 +167,13 @@ public final class PlainSubscriptionIndex {
                     subscriptions.forEach(matching::add);
                 });
         // A session subscribes to a filter only once, so a single filter leaves nothing to merge.
-        PlainSubscriber[] targets = filters[0] > 1 ? overlapping(matching) : separate(matching);
+        NonSharedSubscriber[] targets = filters[0] > 1 ? overlapping(matching) : separate(matching);
         cache.put(topic, targets, (long) TARGET * matching.size());
         return targets;
     }
 
     /** A bridge forwards a message once, whatever the setting. */
-    private PlainSubscriber[] overlapping(List<Subscription> matching) {
+    private NonSharedSubscriber[] overlapping(List<Subscription> matching) {
         if (merge) {
             return merged(matching);
         }
@@ -187,36 +187,37 @@ public final class PlainSubscriptionIndex {
         return Stream.concat(
                         Arrays.stream(separate(ofBridge.getOrDefault(false, List.of()))),
                         Arrays.stream(merged(ofBridge.getOrDefault(true, List.of()))))
-                .toArray(PlainSubscriber[]::new);
+                .toArray(NonSharedSubscriber[]::new);
     }
 
-    private static PlainSubscriber[] separate(List<Subscription> matching) {
-        PlainSubscriber[] targets = new PlainSubscriber[matching.size()];
+    private static NonSharedSubscriber[] separate(List<Subscription> matching) {
+        NonSharedSubscriber[] targets = new NonSharedSubscriber[matching.size()];
         for (int i = 0; i < targets.length; i++) {
             targets[i] = single(matching.get(i));
         }
         return targets;
     }
 
-    private static PlainSubscriber single(Subscription subscription) {
+    private static NonSharedSubscriber single(Subscription subscription) {
         Grant grant = subscription.grant();
-        return new PlainSubscriber(subscription.session(), grant, grant.noLocal() ? null : grant);
+        return new NonSharedSubscriber(
+                subscription.session(), grant, grant.noLocal() ? null : grant);
     }
 
-    private static PlainSubscriber[] merged(List<Subscription> matching) {
+    private static NonSharedSubscriber[] merged(List<Subscription> matching) {
         Map<Session, List<Subscription>> bySession = new LinkedHashMap<>();
         for (Subscription s : matching) {
             bySession.computeIfAbsent(s.session(), session -> new ArrayList<>(2)).add(s);
         }
         return bySession.entrySet().stream()
                 .map(entry -> target(entry.getKey(), entry.getValue()))
-                .toArray(PlainSubscriber[]::new);
+                .toArray(NonSharedSubscriber[]::new);
     }
 
-    private static PlainSubscriber target(Session session, List<Subscription> parts) {
+    private static NonSharedSubscriber target(Session session, List<Subscription> parts) {
         List<Subscription> foreign = parts.stream().filter(s -> !s.grant().noLocal()).toList();
         Grant own = foreign.isEmpty() ? null : merge(foreign);
-        return new PlainSubscriber(session, merge(parts), own);
+        return new NonSharedSubscriber(session, merge(parts), own);
     }
 
     /** One copy at the highest QoS with all identifiers [MQTT-3.3.4-2] [MQTT-3.3.4-4]. */
@@ -252,7 +253,7 @@ public final class PlainSubscriptionIndex {
     /** The sessions that may receive the topic by a plain subscription. */
     public List<Session> subscribers(TopicName topic) {
         return Arrays.stream(resolve(topic))
-                .map(PlainSubscriber::session)
+                .map(NonSharedSubscriber::session)
                 .distinct()
                 .filter(session -> mayReceive(session, topic))
                 .toList();

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * A client with a session that goes from node to node as they end; it takes what comes and
  * acknowledges it, on a thread of its own.
  */
-final class Wanderer implements AutoCloseable {
+final class RoamingClient implements AutoCloseable {
     private static final Duration LOOK = Duration.ofMillis(20);
 
     private final List<BrokerNode> nodes;
@@ -29,7 +29,7 @@ final class Wanderer implements AutoCloseable {
     private volatile boolean going = true;
     private volatile int place;
 
-    private Wanderer(List<BrokerNode> nodes, int place, ConnectPacket connect, String filter) {
+    private RoamingClient(List<BrokerNode> nodes, int place, ConnectPacket connect, String filter) {
         this.nodes = nodes;
         this.place = place;
         this.connect = connect;
@@ -37,12 +37,13 @@ final class Wanderer implements AutoCloseable {
     }
 
     /** Returns when it is subscribed, QoS 1, at the first of these nodes. */
-    static Wanderer start(List<BrokerNode> nodes, int place, ConnectPacket connect, String filter) {
-        Wanderer wanderer = new Wanderer(nodes, place, connect, filter);
+    static RoamingClient start(
+            List<BrokerNode> nodes, int place, ConnectPacket connect, String filter) {
+        RoamingClient roaming = new RoamingClient(nodes, place, connect, filter);
         RawClient first = nodes.get(place).client(connect);
         first.subscribe(filter, 1);
-        Thread.ofPlatform().daemon().name("wanderer").start(() -> wanderer.run(first));
-        return wanderer;
+        Thread.ofPlatform().daemon().name("roaming").start(() -> roaming.run(first));
+        return roaming;
     }
 
     private void run(RawClient first) {

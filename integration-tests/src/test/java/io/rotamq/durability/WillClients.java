@@ -11,7 +11,7 @@ import java.util.Deque;
  * Clients that leave a will and are lost, one after the other. Each will whose client was accepted
  * has to be published, once.
  */
-final class Testator {
+final class WillClients {
     private static final int LONG = 3_600;
 
     /** By turns: when the will is due, and what its session does about that. */
@@ -37,7 +37,7 @@ final class Testator {
 
     private int number;
 
-    Testator(Ledger wills) {
+    WillClients(Ledger wills) {
         this.wills = wills;
     }
 

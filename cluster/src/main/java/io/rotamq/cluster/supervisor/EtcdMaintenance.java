@@ -7,15 +7,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Keeps the local member's database below its quota. etcd itself compacts it periodically. */
-final class Chores {
-    private static final Logger LOG = LoggerFactory.getLogger(Chores.class);
+final class EtcdMaintenance {
+    private static final Logger LOG = LoggerFactory.getLogger(EtcdMaintenance.class);
     private static final Duration PAUSE = Duration.ofSeconds(10);
 
     private final EtcdAdmin own;
     private final long quota;
     private long notBefore = System.nanoTime();
 
-    Chores(EtcdAdmin own, long quota) {
+    EtcdMaintenance(EtcdAdmin own, long quota) {
         this.own = own;
         this.quota = quota;
     }

@@ -15,8 +15,8 @@ import java.util.function.Predicate;
  * of editing a filter where a group is declared.
  */
 @Internal
-public final class Namesakes {
-    private Namesakes() {}
+public final class DuplicateShareNames {
+    private DuplicateShareNames() {}
 
     /** For a group that has just been created by a request. */
     public static List<String> ofCreated(SubscriptionFilter created, Catalog catalog) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * need no heap. A row counts only while its bit is set; any other is deleted when it is due. Owned
  * by the stream's shard.
  */
-final class DelayedJobs {
+final class StoredRetries {
     private static final int PAGE_ROWS = 8_192;
     private static final int PAGE_BYTES = 1 << 20;
     private static final long NEVER = Long.MAX_VALUE;
@@ -93,7 +93,7 @@ final class DelayedJobs {
     /** After a failure, only the tick tries again. */
     private boolean failed;
 
-    DelayedJobs(
+    StoredRetries(
             SubscriptionContext context, Partition partition, Cursor cursor, FailingJobs failing) {
         this.failing = failing;
         this.context = context;
@@ -159,7 +159,7 @@ final class DelayedJobs {
     }
 
     /** A seek has replaced the cursor of those jobs. */
-    void replace(DelayedJobs earlier) {
+    void replace(StoredRetries earlier) {
         failing.replace(earlier.failing);
         if (earlier.nextDue != NEVER || !earlier.unwritten.isEmpty() || earlier.failed) {
             unwritten.add(new RowChange.DeleteRange(rowsOf(subscription)));

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * DeferredCopies}, and resent to whichever process has the peer's store. A replicated peer is
  * awaited for as long as it takes, and any other for a day.
  */
-public final class PlainForwarder {
+public final class NonSharedForwarder {
     private static final String UNREACHABLE = "the node cannot be reached";
     private static final String QUEUE_FULL = "the queue for the node is full (cluster.link.queue)";
 
@@ -97,7 +97,7 @@ public final class PlainForwarder {
     /** An action that waits until the stored copies up to an identifier are confirmed. */
     private record Barrier(long id, Runnable action) {}
 
-    public PlainForwarder(
+    public NonSharedForwarder(
             LocalShard shard,
             Link link,
             RequestIds ids,
