@@ -135,6 +135,13 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The disk of {{ $labels.instance }} has {{ $value | humanizePercentage }} free.
+      # The metric stays for a minute, so a slow moment raises no alert.
+      - alert: RotaMQDiskSlow
+        expr: rotamq_disk_sync_seconds and rotamq_disk_slow == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: The disk of {{ $labels.instance }} is slow. A sync takes {{ $value | humanizeDuration }}.
       # Silent until the first backup.
       - alert: RotaMQBackupOld
         expr: time() - max by (job) (rotamq_storage_last_backup_timestamp_seconds > 0) > 2 * 86400

@@ -195,6 +195,19 @@ tests:
         exp_alerts:
           - exp_labels: {job: mqtt, severity: warning}
             exp_annotations: {summary: The last backup is 2d 1h 0m 0s old.}
+  - name: a disk that stays slow raises an alert, and a slow moment does not
+    interval: 1m
+    input_series:
+      - {series: 'rotamq_disk_slow{job="mqtt", instance="a"}', values: 0 1x10}
+      - {series: 'rotamq_disk_sync_seconds{job="mqtt", instance="a"}', values: 0.001 0.5x10}
+      - {series: 'rotamq_disk_slow{job="mqtt", instance="b"}', values: 0 0 1 1 0x8}
+      - {series: 'rotamq_disk_sync_seconds{job="mqtt", instance="b"}', values: 0.001 0.001 0.5 0.001x8}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: RotaMQDiskSlow
+        exp_alerts:
+          - exp_labels: {job: mqtt, instance: a, severity: warning}
+            exp_annotations: {summary: The disk of a is slow. A sync takes 500ms.}
   - name: clients that keep waiting raise an alert, and a fleet that is soon back does not
     interval: 1m
     input_series:

@@ -90,14 +90,17 @@ final class Fleet implements AutoCloseable {
     }
 
     boolean publish(ClusterNode node) {
-        String text = Integer.toString(sequence.incrementAndGet());
         try (RawClient publisher = RawClient.connect(node.port())) {
             return publisher.tryConnect(ConnectPacket.v5(Fresh.id())).code() == 0
-                    && publisher.publish(TOPIC, text, 1).code() < 0x80
-                    && acknowledged.add(text);
+                    && publish(publisher);
         } catch (AssertionError | UncheckedIOException unavailable) {
             return false;
         }
+    }
+
+    boolean publish(RawClient connected) {
+        String text = Integer.toString(sequence.incrementAndGet());
+        return connected.publish(TOPIC, text, 1).code() < 0x80 && acknowledged.add(text);
     }
 
     void storeRetained(ClusterNode node) {

@@ -195,6 +195,20 @@ public final class Replication implements AutoCloseable {
         stores.fence(reason);
     }
 
+    /**
+     * Fences this node and stops its replicas, if every group has a majority without it. The other
+     * nodes then treat it as dead. Does not wait for the disk.
+     */
+    @Internal
+    public void stopIfDispensable(String reason) {
+        if (stores.isServing() && local.host().stopIfDispensable(reason)) {
+            LOG.error(
+                    "Leaving the cluster, so that other nodes serve this one's clients: {}",
+                    reason);
+            stores.fence(reason);
+        }
+    }
+
     public void cancelOpening() {
         cancelled = true;
     }

@@ -23,6 +23,7 @@ import io.rotamq.server.dashboard.DashboardRoutes;
 import io.rotamq.server.delayed.DelayedMetrics;
 import io.rotamq.server.delayed.DelayedRoutes;
 import io.rotamq.server.demotion.Demotion;
+import io.rotamq.server.disk.DiskMonitor;
 import io.rotamq.server.doctor.DoctorRoutes;
 import io.rotamq.server.drain.DrainRoutes;
 import io.rotamq.server.drain.NodeDrain;
@@ -90,6 +91,7 @@ final class AdminWiring {
     private final List<Function<Nodes, List<ApiModule>>> added = new ArrayList<>();
     private final List<MetricsSource> measured = new ArrayList<>();
     private List<ApiModule> modules = List.of();
+    private Supplier<String> diskProblem = () -> "";
     private Supplier<Acl> acl = () -> new Acl(List.of(), List.of(), false);
     private volatile Supplier<List<DownNodes.Down>> down = List::of;
 
@@ -186,6 +188,19 @@ final class AdminWiring {
         measured.add(source);
     }
 
+    /**
+     * Reports the disk, and lets it be compared with those of other nodes; before {@link #start}.
+     */
+    void monitor(DiskMonitor disk) {
+        measure(disk);
+        diskProblem = disk::problem;
+        addAll(
+                nodes -> {
+                    disk.connect(nodes);
+                    return List.of();
+                });
+    }
+
     /** The nodes that should run and cannot be reached; none before {@link #start}. */
     List<String> downNodes() {
         return down.get().stream().map(DownNodes.Down::node).toList();
@@ -228,7 +243,7 @@ final class AdminWiring {
                         nodes,
                         services.membership(),
                         monitor,
-                        health,
+                        new DoctorRoutes.Health(health, diskProblem),
                         membership == null ? "" : membership.ports().software(),
                         node.streams()::catalog));
         all.add(

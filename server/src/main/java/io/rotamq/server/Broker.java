@@ -22,6 +22,8 @@ import io.rotamq.server.adoption.Adoptions;
 import io.rotamq.server.clock.ClockMonitor;
 import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.demotion.Demotion;
+import io.rotamq.server.demotion.DiskRemedies;
+import io.rotamq.server.disk.DiskMonitor;
 import io.rotamq.server.folder.NodeServices;
 import io.rotamq.server.logging.RateLimitedEventLog;
 import io.rotamq.server.net.BoundEndpoint;
@@ -66,6 +68,7 @@ public final class Broker implements RunningBroker {
     private final RateLimitedEventLog events;
     private final ClockMonitor clock;
     private final Demotion demotion;
+    private final DiskMonitor disk;
     private @Nullable AccessWiring access;
     private @Nullable NodeSharing sharing;
     private volatile Phase phase = Phase.STARTING;
@@ -87,10 +90,14 @@ public final class Broker implements RunningBroker {
         this.clock = clock;
         this.events = events;
         this.membership = storage.membership();
-        this.demotion =
-                new Demotion(
-                        membership == null ? null : membership.replication(),
-                        NodeServices.of(configuration));
+        NodeServices shared = NodeServices.of(configuration);
+        ClusterReplication replication = membership == null ? null : membership.replication();
+        this.demotion = new Demotion(replication, shared);
+        this.disk =
+                new DiskMonitor(
+                        configuration.node().data(),
+                        shared.syncs(),
+                        new DiskRemedies(demotion, replication, node.cluster()));
         this.node = node;
         this.streamLifecycle = new StreamLifecycle(node.streams(), node.cluster());
         this.loops = loops;
@@ -333,6 +340,7 @@ public final class Broker implements RunningBroker {
     public void stop() {
         phase = Phase.STOPPING;
         demotion.set(Demotion.Reason.STOP, true);
+        disk.close();
         if (adoptions != null) {
             adoptions.close();
         }
@@ -438,6 +446,7 @@ public final class Broker implements RunningBroker {
         adminWiring =
                 new AdminWiring(configuration, node, loops, data, membership, adoptions, demotion);
         adminWiring.measure(clock);
+        adminWiring.monitor(disk);
         if (access != null) {
             access.addRoutes(adminWiring, node);
             access.warnIfNobodyCanLogIn();

@@ -5,6 +5,7 @@ import io.rotamq.core.port.StoreException;
 import io.rotamq.storage.integrity.CommitWatermark;
 import io.rotamq.storage.integrity.ManifestCheck;
 import io.rotamq.storage.integrity.RecyclableHeaders;
+import io.rotamq.storage.integrity.SyncTimer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -272,8 +273,21 @@ final class Database implements AutoCloseable {
         return storeDirectory.database();
     }
 
+    private void writeAndSync(WriteBatch batch) throws RocksDBException {
+        long began = SyncTimer.PROCESS.begin();
+        try {
+            rocks().write(synced, batch);
+        } finally {
+            SyncTimer.PROCESS.end(began);
+        }
+    }
+
     void write(WriteBatch batch, boolean sync) throws RocksDBException {
-        rocks().write(sync ? synced : unsynced, batch);
+        if (sync) {
+            writeAndSync(batch);
+        } else {
+            rocks().write(unsynced, batch);
+        }
         if (sync || !syncsCommits) {
             watermark.write(rocks().getLatestSequenceNumber());
         }

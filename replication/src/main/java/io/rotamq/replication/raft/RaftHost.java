@@ -295,6 +295,21 @@ public final class RaftHost implements AutoCloseable {
         }
     }
 
+    /**
+     * Makes all replicas fall silent, without waiting for the disk. Any thread.
+     *
+     * @return false, with no effect, if one of the groups has no majority without this node
+     */
+    public boolean stopIfDispensable(String reason) {
+        List<Replica> all = replicas();
+        if (!all.stream().allMatch(Replica::isDispensable)) {
+            return false;
+        }
+        all.forEach(replica -> replica.machine().fail(new ReplicaFault(reason, false)));
+        all.forEach(Replica::closeInBackground);
+        return true;
+    }
+
     /** Takes the snapshots that are due. */
     public void compactLogs(boolean diskNearlyFull) {
         compactions.values().forEach(compaction -> compaction.run(diskNearlyFull));

@@ -60,6 +60,7 @@ public final class Replica {
     private final AtomicLong calls = new AtomicLong();
     private final Scrub scrub;
     private final UpdaterWatchdog watchdog;
+    private volatile boolean boundToNode;
     private volatile List<String> followersNearlyFull = List.of();
 
     Replica(RaftServer.Division division) {
@@ -136,6 +137,15 @@ public final class Replica {
         long due = division.getInfo().isLeader() ? lastIndex() : log.getLastCommittedIndex();
         return machine().getLifeCycleState() == LifeCycle.State.RUNNING
                 && (appliedIndex() < due || log.getFlushIndex() < lastIndex());
+    }
+
+    LeaderProgress progress() {
+        return LeaderProgress.of(division);
+    }
+
+    /** Whether a writer needs this node to stay the leader, as that of a node's store does. */
+    boolean isBoundToNode() {
+        return boundToNode;
     }
 
     /** Cancels the scrub, and keeps a close that follows or is under way from waiting for ever. */
@@ -243,7 +253,7 @@ public final class Replica {
         return division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream();
     }
 
-    private static String peerId(ServerRpcProto follower) {
+    static String peerId(ServerRpcProto follower) {
         return follower.getId().getId().toStringUtf8();
     }
 
@@ -253,6 +263,7 @@ public final class Replica {
      * @throws StoreException if this node does not lead the group
      */
     public GroupWriter openWriter(StorePhase phase, GroupWriter.Lifetime lifetime) {
+        boundToNode = lifetime == GroupWriter.Lifetime.UNTIL_FENCED;
         return new GroupWriter(this, phase, lifetime);
     }
 
@@ -301,7 +312,8 @@ public final class Replica {
         return resign(null);
     }
 
-    private CompletableFuture<Boolean> resign(@Nullable RaftPeerId successor) {
+    /** Needs no write of the local disk. Without a successor, the followers elect one. */
+    CompletableFuture<Boolean> resign(@Nullable RaftPeerId successor) {
         return call(
                 () ->
                         server.transferLeadershipAsync(

@@ -1,6 +1,7 @@
 package io.rotamq.replication.raft;
 
 import io.rotamq.storage.integrity.DurableFiles;
+import io.rotamq.storage.integrity.SyncTimer;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -48,11 +49,14 @@ final class VoteFile implements RaftStorageMetadataFile {
         if (next.equals(stored)) {
             return;
         }
+        long began = SyncTimer.PROCESS.begin();
         try {
             write(encode(next));
         } catch (IOException e) {
             onFailure.accept(e);
             throw e;
+        } finally {
+            SyncTimer.PROCESS.end(began);
         }
         stored = next;
     }

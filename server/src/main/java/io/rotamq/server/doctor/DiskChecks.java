@@ -80,6 +80,14 @@ final class DiskChecks {
                 : Finding.ok(CHECK, text);
     }
 
+    /** As the running broker has found it. */
+    static Finding slow(String problem) {
+        return Finding.warning(
+                CHECK,
+                problem,
+                "see whether the volume is throttled or failing, or another program keeps it busy");
+    }
+
     private static Finding sync(Path directory) throws IOException {
         long[] nanos = new long[SYNCS];
         Path file = Files.createTempFile(directory, ".doctor", "");

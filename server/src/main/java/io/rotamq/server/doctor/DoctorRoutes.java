@@ -28,11 +28,19 @@ public final class DoctorRoutes implements ApiModule {
     private final Configuration configuration;
     private final Membership membership;
     private final NodeMonitor monitor;
-    private final Supplier<String> health;
+    private final Health health;
     private final String software;
     private final Supplier<Catalog> streams;
     private final NodeQuery<Boolean, Report> check;
     private final NodeQuery<Boolean, Long> clock;
+
+    /**
+     * What the node says about itself.
+     *
+     * @param text that of {@code /health/ready}
+     * @param slowDisk empty unless the disk is slow
+     */
+    public record Health(Supplier<String> text, Supplier<String> slowDisk) {}
 
     record Report(List<Finding> findings) {}
 
@@ -42,7 +50,7 @@ public final class DoctorRoutes implements ApiModule {
             Nodes nodes,
             Membership membership,
             NodeMonitor monitor,
-            Supplier<String> health,
+            Health health,
             String software,
             Supplier<Catalog> streams) {
         this.streams = streams;
@@ -75,8 +83,8 @@ public final class DoctorRoutes implements ApiModule {
                         .collect(Collectors.toSet());
         monitor.down().forEach(down -> linked.remove(down.node()));
         List<Finding> findings = new ArrayList<>();
-        findings.add(ClusterChecks.health(membership.node(), health.get()));
-        MachineChecks.whileRunning(configuration, linked)
+        findings.add(ClusterChecks.health(membership.node(), health.text().get()));
+        MachineChecks.whileRunning(configuration, linked, health.slowDisk().get())
                 .forEach(each -> findings.add(each.on(membership.node())));
         StreamChecks.compare(configuration.streams().declared(), streams.get())
                 .forEach(each -> findings.add(each.on(membership.node())));

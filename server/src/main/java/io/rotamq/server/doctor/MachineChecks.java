@@ -35,11 +35,15 @@ public final class MachineChecks {
     }
 
     /** Only reads. {@code linked} are the other nodes that are known to run. */
-    static List<Finding> whileRunning(Configuration configuration, Set<String> linked) {
+    static List<Finding> whileRunning(
+            Configuration configuration, Set<String> linked, String slowDisk) {
         List<Finding> findings = new ArrayList<>();
         NetworkChecks.peers(configuration, linked, findings::add);
         new CertificateChecks(configuration, Instant.now(), true).run(findings::add);
         DiskChecks.run(configuration, false, findings::add);
+        if (!slowDisk.isEmpty()) {
+            findings.add(DiskChecks.slow(slowDisk));
+        }
         limits(configuration, FileDescriptors.ofProcess(), findings::add);
         return findings;
     }

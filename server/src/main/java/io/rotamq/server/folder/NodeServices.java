@@ -7,6 +7,8 @@ import io.rotamq.config.settings.ClusterSettings;
 import io.rotamq.config.settings.Configuration;
 import io.rotamq.formats.address.Peer;
 import io.rotamq.formats.text.FileErrors;
+import io.rotamq.mqtt.Internal;
+import io.rotamq.server.disk.SyncHistory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -29,6 +31,7 @@ public final class NodeServices implements AutoCloseable {
     private final Key key;
     private final OwnCertificates certificates;
     private final @Nullable PeersEtcd etcd;
+    private final SyncHistory syncs = new SyncHistory();
     private int users;
 
     private record Key(Path data, ClusterSettings cluster, Authorities authorities) {
@@ -112,6 +115,12 @@ public final class NodeServices implements AutoCloseable {
     /** Whether this node's member may lead etcd although another could. Does not block. */
     public boolean leadsEtcd() {
         return etcd != null && etcd.supervisor().leads();
+    }
+
+    /** A broker that its disk has fenced must remember that the disk was slow. */
+    @Internal
+    public SyncHistory syncs() {
+        return syncs;
     }
 
     /** What is wrong now; empty if nothing is. */

@@ -36,6 +36,11 @@ public final class WriteGate {
         return pause;
     }
 
+    public boolean isPaused() {
+        Pause current = pause;
+        return current != null && current.isInForce();
+    }
+
     /** Once it has ended it stays so: while it is in force, no later write has passed. */
     public final class Pause implements AutoCloseable {
         private long allowed = Long.MIN_VALUE;

@@ -262,7 +262,9 @@ public final class NonSharedForwarder {
 
     private void sendDurable(
             PeerQueue queue, Message message, MessageStore messageStore, boolean fromClient) {
-        if (fromClient && message.qos() == 1 && queue.up) {
+        // A copy that is stored here is safe, so its publisher need not wait for a slow disk.
+        boolean awaited = !queue.peer.hasSlowDisk();
+        if (fromClient && message.qos() == 1 && queue.up && awaited) {
             ToNode copy = addStored(queue, message, null);
             copy.withheld = Objects.requireNonNull(copy.remoteAck);
             copy.withheld.awaitCommit();
@@ -273,7 +275,10 @@ public final class NonSharedForwarder {
         queue.deferred.storeAll();
         MessageRef ref = MessageRef.backlog(messageStore.retain(message), queue.recordKey);
         ref.backlogRecord(false).put(messageStore.journal().record());
-        addStored(queue, message, ref);
+        ToNode copy = addStored(queue, message, ref);
+        if (!awaited) {
+            copy.releaseAck();
+        }
     }
 
     private void sendOnce(Peer peer, PeerQueue queue, Message message) {

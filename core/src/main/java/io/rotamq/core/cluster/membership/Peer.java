@@ -68,6 +68,8 @@ public final class Peer implements LogSubject {
     /** The incarnation that announced a graceful shutdown. */
     private volatile long leaving;
 
+    private volatile boolean slowDisk;
+
     /** Incremented by the index whenever the link stream goes up or down. */
     final AtomicLong stream = new AtomicLong();
 
@@ -124,6 +126,16 @@ public final class Peer implements LogSubject {
     /** Records that one of its processes is shutting down. */
     public void markLeaving(long incarnation) {
         leaving = incarnation;
+    }
+
+    /** Whether it has said that its disk is far slower than those of the others. */
+    public boolean hasSlowDisk() {
+        return slowDisk;
+    }
+
+    /** Any thread. */
+    public void setSlowDisk(boolean slow) {
+        slowDisk = slow;
     }
 
     /** Whether its latest process announced a graceful stop. */

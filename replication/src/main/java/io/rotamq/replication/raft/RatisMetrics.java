@@ -1,6 +1,7 @@
 package io.rotamq.replication.raft;
 
 import io.rotamq.mqtt.Internal;
+import io.rotamq.storage.integrity.SyncTimer;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -12,15 +13,25 @@ import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.metrics.MetricRegistryInfo;
 import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.metrics.Timekeeper;
+import org.apache.ratis.server.metrics.SegmentedRaftLogMetrics;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Discards Ratis' own metrics, which nothing reads and which update several histograms per entry.
- * Ratis loads it as a service.
+ * Takes the durations of Ratis' syncs, and discards its other metrics, which nothing reads and
+ * which update several histograms per entry. Ratis loads it as a service.
  */
 @Internal
-public final class NoMetrics extends MetricRegistries {
+public final class RatisMetrics extends MetricRegistries {
     private static final Timekeeper TIMER = () -> () -> 0;
+
+    private static final Timekeeper SYNCS =
+            () -> {
+                long began = SyncTimer.PROCESS.begin();
+                return () -> {
+                    SyncTimer.PROCESS.end(began);
+                    return 0;
+                };
+            };
 
     private static final LongCounter COUNTER =
             new LongCounter() {
@@ -39,7 +50,7 @@ public final class NoMetrics extends MetricRegistries {
     private record Registry(MetricRegistryInfo info) implements RatisMetricRegistry {
         @Override
         public Timekeeper timer(String name) {
-            return TIMER;
+            return name.equals(SegmentedRaftLogMetrics.RAFT_LOG_FLUSH_TIME) ? SYNCS : TIMER;
         }
 
         @Override

@@ -1,0 +1,30 @@
+package io.rotamq.server.demotion;
+
+import io.rotamq.core.cluster.Cluster;
+import io.rotamq.server.disk.DiskMonitor;
+import io.rotamq.server.replication.ClusterReplication;
+import org.jspecify.annotations.Nullable;
+
+/** A slow disk demotes its node, and a frozen one fences it. */
+public record DiskRemedies(
+        Demotion demotion, @Nullable ClusterReplication replication, @Nullable Cluster cluster)
+        implements DiskMonitor.Remedies {
+    @Override
+    public void setDemoted(boolean demoted) {
+        demotion.set(Demotion.Reason.SLOW_DISK, demoted);
+    }
+
+    @Override
+    public void leaveCluster(String reason) {
+        if (replication != null) {
+            replication.running().ifPresent(running -> running.stopIfDispensable(reason));
+        }
+    }
+
+    @Override
+    public void setSlow(String peer, boolean slow) {
+        if (cluster != null) {
+            cluster.membership().peer(peer).setSlowDisk(slow);
+        }
+    }
+}
