@@ -4,6 +4,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.rotamq.bench.fault.history.Checker;
 import io.rotamq.bench.fault.history.Event;
+import io.rotamq.bench.fault.history.Impact;
 import io.rotamq.bench.fault.history.Subscription;
 import io.rotamq.testkit.process.Wait;
 import io.rotamq.tools.client.BrokerAddress;
@@ -184,6 +185,13 @@ final class Clients implements AutoCloseable {
 
     private static boolean isOfflineDuringBackup(Subscription subscription) {
         return subscription.qos() == 2 || !FaultWorkload.prefixOf(subscription.topic()).isEmpty();
+    }
+
+    /** Starts to count what happens to the clients that are at these nodes now. */
+    Impact observe(List<Integer> nodes) {
+        Impact impact = new Impact(nodes);
+        all().forEach(each -> run(() -> each.reportTo(impact)));
+        return impact;
     }
 
     /** The number of acknowledgements so far. */

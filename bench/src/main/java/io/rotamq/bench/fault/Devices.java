@@ -18,14 +18,19 @@ import java.util.List;
  * failed check throws IllegalStateException.
  */
 final class Devices {
-    private static final String NAME = "fleet";
+    static final String NAME = "fleet";
 
     /** Quicker than ordinary devices, since a fault lasts for seconds. */
     private static final String PACE =
             "--spread 1s --retry-delay 2s --connect-timeout 10s --keep-alive 10s"
                     + " --reading-interval 10s";
 
+    private static final String CUT_OFF = ": devices cut off at each node: ";
+
     private final FleetProcess fleet;
+
+    /** By node, in the current round. Empty if there were none. */
+    private List<String> cutOff = List.of();
 
     /** Connects and verifies the fleet. */
     Devices(Workspace workspace, Path root, Testbed testbed, int count, Duration patience)
@@ -47,7 +52,7 @@ final class Devices {
                                 "--devices=" + count,
                                 "--timeout=" + patience.toSeconds() + "s",
                                 "--recovery-timeout=" + 2 * patience.toSeconds() + "s"),
-                        _ -> {});
+                        this::readProgress);
         take();
         take("verify");
     }
@@ -55,6 +60,7 @@ final class Devices {
     /** The devices stay away from a fault that would undo their writes, until {@link #resume}. */
     void begin(Fault fault) throws IOException {
         take("begin " + fault);
+        cutOff = List.of();
         if (fault.losesLatestWrites()) {
             take("stop");
         }
@@ -78,6 +84,13 @@ final class Devices {
         take("verify");
     }
 
+    /** The connections that these nodes ended in the round that was last verified. */
+    long cutOffAt(List<Integer> nodes) {
+        return cutOff.isEmpty()
+                ? 0
+                : nodes.stream().map(cutOff::get).mapToLong(Long::parseLong).sum();
+    }
+
     /** Ends the fleet, and returns a summary. */
     String finish() throws IOException {
         FleetResult result = fleet.finish();
@@ -89,6 +102,13 @@ final class Devices {
                         result.devices(),
                         result.events().stream().skip(1).mapToLong(FleetEvent::returned).sum(),
                         result.acknowledged());
+    }
+
+    private void readProgress(String line) {
+        int at = line.indexOf(CUT_OFF);
+        if (at >= 0) {
+            cutOff = Commands.words(line.substring(at + CUT_OFF.length()));
+        }
     }
 
     private void take(String... steps) throws IOException {

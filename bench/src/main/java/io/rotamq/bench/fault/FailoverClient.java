@@ -4,12 +4,15 @@ import static java.util.Objects.requireNonNull;
 
 import io.netty.handler.codec.mqtt.MqttConnAckMessage;
 import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.rotamq.bench.fault.history.Event;
+import io.rotamq.bench.fault.history.Impact;
 import io.rotamq.tools.client.Connection;
 import io.rotamq.tools.client.Endpoint;
 import io.rotamq.tools.client.Packets;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +29,7 @@ abstract class FailoverClient {
     final String id;
     private final boolean persistent;
     private @Nullable Connection connection;
+    private @Nullable Impact impact;
     private int connectionNumber;
     private int node;
     private int silentTicks;
@@ -51,6 +55,7 @@ abstract class FailoverClient {
 
     /** Drops the connection without DISCONNECT, and stays offline until {@link #goOnline}. */
     final void goOffline(int nextNode) {
+        impact = null;
         drop("going offline");
         online = false;
         node = nextNode;
@@ -68,8 +73,21 @@ abstract class FailoverClient {
     /** Reconnects at a node, unless it is there already. */
     final void moveTo(int other) {
         if (other != node) {
+            impact = null;
             drop("moving");
             node = other;
+        }
+    }
+
+    /** Takes effect if it is at one of the impact's nodes, until it leaves by its own choice. */
+    final void reportTo(Impact next) {
+        impact = online && next.covers(node) ? next : null;
+    }
+
+    /** Reports nothing from a node that the fault has hit. */
+    final void report(Consumer<Impact> what) {
+        if (impact != null && impact.covers(node)) {
+            what.accept(impact);
         }
     }
 
@@ -96,6 +114,9 @@ abstract class FailoverClient {
 
     final void drop(String why) {
         note(why);
+        if (connected) {
+            report(Impact::lostConnection);
+        }
         if (connection != null) {
             connection.close();
         }
@@ -144,7 +165,11 @@ abstract class FailoverClient {
             onConnected(present);
             return;
         }
-        switch (packet.fixedHeader().messageType()) {
+        MqttMessageType type = packet.fixedHeader().messageType();
+        if (type != MqttMessageType.DISCONNECT && Packets.reasonCode(packet) >= Packets.FAILURE) {
+            report(Impact::refused);
+        }
+        switch (type) {
             case CONNACK, DISCONNECT -> drop(Packets.describeReason(packet));
             case PINGRESP -> {}
             default -> onPacket(packet);

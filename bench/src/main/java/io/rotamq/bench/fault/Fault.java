@@ -1,6 +1,8 @@
 package io.rotamq.bench.fault;
 
+import java.time.Duration;
 import java.util.Locale;
+import java.util.random.RandomGenerator;
 
 /** What a round does to the cluster. */
 enum Fault {
@@ -56,7 +58,68 @@ enum Fault {
     /** One node's clock is days ahead or behind for a while, and the node may restart meanwhile. */
     CLOCK_JUMP,
     /** The owner of a long key_shared backlog restarts, and stops again while that returns. */
-    REPEATED_HAND_OVER;
+    REPEATED_HAND_OVER,
+    /** Each sync of one node and of its etcd takes up to a second. */
+    SLOW_DISK,
+    /** No sync of one node or of its etcd returns for a while. */
+    FROZEN_DISK,
+    /** The syncs of all nodes are equally slow. */
+    ALL_DISKS_SLOW,
+    /** One node and its etcd get a twentieth of a core. */
+    STARVED_CPU,
+    /** One node is drained, stopped and started again. */
+    DRAIN;
+
+    /**
+     * How long it lasts: for most, from shorter than an election to longer than the lease and the
+     * adoption delay.
+     */
+    Duration drawHold(RandomGenerator random) {
+        return Duration.ofMillis(
+                switch (this) {
+                    // After a longer outage the running nodes retry etcd slowly, so an empty node
+                    // can beat them.
+                    case ETCD_AND_DISK_WIPE -> random.nextInt(500, 16_000);
+                    // A node must be slow for some seconds before it hands over its leadership.
+                    case SLOW_DISK, ALL_DISKS_SLOW, STARVED_CPU -> random.nextInt(8_000, 12_000);
+                    // Up to longer than a publish waits for its commit.
+                    case FROZEN_DISK -> random.nextInt(4_000, 18_000);
+                    default -> random.nextInt(500, 7_000);
+                });
+    }
+
+    /** Whether it is repaired after its hold, and not as soon as its steps are done. */
+    boolean lasts() {
+        return switch (this) {
+            case KILL,
+                    PAUSE,
+                    PARTITION,
+                    PARTIAL_PARTITION,
+                    ETCD_OUTAGE,
+                    ETCD_WIPE,
+                    ETCD_AND_DISK_WIPE,
+                    ETCD_CHILD_KILL,
+                    ETCD_CHILD_FREEZE,
+                    DISK_FULL,
+                    ALL_DISKS_FULL,
+                    CLOCK_JUMP,
+                    SLOW_DISK,
+                    FROZEN_DISK,
+                    ALL_DISKS_SLOW,
+                    STARVED_CPU ->
+                    true;
+            default -> false;
+        };
+    }
+
+    /** Whether its node is chosen by an {@link Aim}. */
+    boolean isAimed() {
+        return this == SLOW_DISK || this == FROZEN_DISK || this == STARVED_CPU || this == DRAIN;
+    }
+
+    boolean delaysSyncs() {
+        return this == SLOW_DISK || this == FROZEN_DISK || this == ALL_DISKS_SLOW;
+    }
 
     boolean needsSupervisedEtcd() {
         return this == ETCD_CHILD_KILL || this == ETCD_CHILD_FREEZE;

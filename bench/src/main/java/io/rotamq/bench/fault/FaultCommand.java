@@ -169,15 +169,10 @@ public final class FaultCommand implements Callable<Integer> {
 
     private void runRounds(Testbed testbed, NodeImage image, Workspace workspace)
             throws IOException {
-        List<Subscription> subscriptions =
-                workloads.stream()
-                        .distinct()
-                        .flatMap(each -> each.subscriptions().stream())
-                        .toList();
         try (Clients clients =
                 new Clients(
                         testbed.nodes().stream().map(Node::address).toList(),
-                        subscriptions,
+                        subscriptions(),
                         workspace.directory().resolve("history.log"),
                         Duration.ofSeconds(patience))) {
             clients.start(rate);
@@ -187,9 +182,7 @@ public final class FaultCommand implements Callable<Integer> {
                 clients.verifyPaging(testbed::pagedMessages);
             }
             if (broker == null && rounds >= ROUNDS_TO_TRAIN) {
-                print("training an AOT cache for the nodes");
-                image.train(testbed.node(0), () -> exercise(testbed, clients));
-                exercise(testbed, clients);
+                train(image, testbed, clients);
             }
             print("connecting " + fleetSize + " devices");
             Devices devices =
@@ -197,16 +190,18 @@ public final class FaultCommand implements Callable<Integer> {
             long start = System.nanoTime();
             int number = 0;
             int withPages = 0;
-            for (Round round : Round.schedule(seed, faults, rounds)) {
-                print("round " + ++number + "/" + rounds + ": " + round.describe());
+            for (Round planned : Round.schedule(seed, faults, rounds)) {
+                Round round = planned.aimed(testbed);
+                print("round " + ++number + "/" + rounds + ": " + round.describe(testbed));
                 long roundStart = System.nanoTime();
-                long paged = round.run(testbed, clients, devices);
-                withPages += paged > 0 ? 1 : 0;
+                Round.Report report = round.run(testbed, clients, devices);
+                withPages += report.paged() > 0 ? 1 : 0;
+                print("  " + report.impact());
                 print(
                         "  passed in %.1f s with %d messages paged; so far %s; about %.0f min left"
                                 .formatted(
                                         Wait.secondsSince(roundStart),
-                                        paged,
+                                        report.paged(),
                                         clients.summary(),
                                         Wait.secondsSince(start)
                                                 / number
@@ -214,6 +209,7 @@ public final class FaultCommand implements Callable<Integer> {
                                                 / 60));
             }
             print("final verification");
+            testbed.awaitHealthy();
             clients.verify();
             clients.verifyReplay();
             print(
@@ -222,10 +218,23 @@ public final class FaultCommand implements Callable<Integer> {
         }
     }
 
+    private List<Subscription> subscriptions() {
+        return workloads.stream()
+                .distinct()
+                .flatMap(each -> each.subscriptions().stream())
+                .toList();
+    }
+
     /** Streams have no queues, and --set may turn paging off or delay it. */
     private boolean shouldPage() {
         return workloads.stream().anyMatch(each -> each != FaultWorkload.STREAMS)
                 && settings.stream().noneMatch(each -> each.startsWith("storage.queues."));
+    }
+
+    private void train(NodeImage image, Testbed testbed, Clients clients) throws IOException {
+        print("training an AOT cache for the nodes");
+        image.train(testbed.node(0), () -> exercise(testbed, clients));
+        exercise(testbed, clients);
     }
 
     private static void exercise(Testbed testbed, Clients clients) {

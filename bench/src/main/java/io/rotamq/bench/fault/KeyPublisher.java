@@ -16,6 +16,7 @@ import io.rotamq.bench.fault.history.MessageId;
 import io.rotamq.tools.client.Packets;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -35,6 +36,7 @@ final class KeyPublisher extends FailoverClient {
     private final Duration interval;
     private final Queue<MessageId> ready = new ArrayDeque<>();
     private final Map<Integer, MessageId> inFlight = new LinkedHashMap<>();
+    private final Map<Integer, Long> firstSent = new HashMap<>();
     private final Set<Integer> released = new HashSet<>();
     private int packetId;
     private int burstLeft;
@@ -72,6 +74,10 @@ final class KeyPublisher extends FailoverClient {
         MessageId message =
                 requireNonNull(inFlight.get(answered), () -> id + " got an unexpected " + packet);
         MqttMessageType type = packet.fixedHeader().messageType();
+        Long sentAt = firstSent.remove(answered);
+        if (sentAt != null) {
+            report(impact -> impact.answered(sentAt));
+        }
         if (Packets.reasonCode(packet) >= Packets.FAILURE) {
             note(message + " " + Packets.describeReason(packet));
         } else if (type != MqttMessageType.PUBCOMP) {
@@ -110,6 +116,7 @@ final class KeyPublisher extends FailoverClient {
             } while (inFlight.containsKey(packetId));
             MessageId message = ready.remove();
             inFlight.put(packetId, message);
+            firstSent.put(packetId, System.nanoTime());
             publish(packetId, message, false);
         }
     }

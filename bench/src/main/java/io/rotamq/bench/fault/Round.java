@@ -1,5 +1,6 @@
 package io.rotamq.bench.fault;
 
+import io.rotamq.bench.fault.history.Impact;
 import io.rotamq.bench.process.Node;
 import io.rotamq.testkit.process.Wait;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
 
 /**
  * One fault, its repair and the verification.
@@ -23,6 +25,17 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
 
     private static final Duration REFILL_INTERVAL = Duration.ofMillis(100);
 
+    private static final int DRAIN_RATE = 200;
+    private static final Duration JOB_TIMEOUT = Duration.ofSeconds(20);
+
+    /**
+     * What a round that has passed reports.
+     *
+     * @param paged the messages that were in pages when the fault began
+     * @param impact what the fault cost the clients that it did not hit
+     */
+    record Report(long paged, String impact) {}
+
     /** Shuffles the faults anew for each pass, so that all occur equally often. */
     static List<Round> schedule(long seed, List<Fault> faults, int count) {
         SplittableRandom random = new SplittableRandom(seed);
@@ -34,18 +47,22 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
                 Collections.shuffle(pass, random);
             }
             Fault fault = pass.removeLast();
-            // From shorter than an election to longer than the lease and the adoption delay. After
-            // a longer outage the running nodes retry etcd slowly, so an empty node can beat them.
-            int longest = fault == Fault.ETCD_AND_DISK_WIPE ? 16_000 : 7_000;
             int victim = random.nextInt(Testbed.NODES);
             rounds.add(
                     new Round(
                             fault,
                             fault == Fault.REPEATED_HAND_OVER ? RepeatedHandOver.owner() : victim,
-                            Duration.ofMillis(random.nextInt(500, longest)),
+                            fault.drawHold(random),
                             random.nextLong()));
         }
         return rounds;
+    }
+
+    /** The same round for the node that has the role of its {@link Aim} now, if it has one. */
+    Round aimed(Testbed testbed) {
+        return fault.isAimed()
+                ? new Round(fault, Aim.of(seed).within(testbed).find(testbed), hold, seed)
+                : this;
     }
 
     /** How the processes that the fault stopped come back. */
@@ -64,10 +81,15 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
                                     ETCD_CHILD_FREEZE,
                                     DISK_FULL,
                                     ALL_DISKS_FULL,
-                                    CLOCK_JUMP ->
+                                    CLOCK_JUMP,
+                                    SLOW_DISK,
+                                    FROZEN_DISK,
+                                    ALL_DISKS_SLOW,
+                                    STARVED_CPU ->
                                     List.of();
                             case MOVE_PARTITIONS -> movedUnder();
-                            case KILL, WIPE, LOG_DAMAGE, REPEATED_HAND_OVER -> List.of(victim);
+                            case KILL, WIPE, LOG_DAMAGE, REPEATED_HAND_OVER, DRAIN ->
+                                    List.of(victim);
                             case ETCD_OUTAGE, ETCD_WIPE -> List.of(Testbed.ETCD);
                             case ETCD_AND_DISK_WIPE -> List.of(victim, Testbed.ETCD);
                             case LOST_MAJORITY ->
@@ -91,64 +113,82 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
         return seed % 4 == 0 ? List.of(0, 1, 2) : List.of(victim);
     }
 
-    String describe() {
-        String node = " " + Testbed.nameOf(victim);
-        String time = " for " + hold.toMillis() + " ms";
+    String describe(Testbed testbed) {
+        String node =
+                " "
+                        + Testbed.nameOf(victim)
+                        + (fault.isAimed() ? " (" + Aim.of(seed).within(testbed) + ")" : "");
+        String time = fault.lasts() ? " for " + hold.toMillis() + " ms" : "";
+        String delay = " by " + syncDelay().toMillis() + " ms";
         return fault
                 + switch (fault) {
-                    case KILL,
-                            PAUSE,
-                            PARTITION,
-                            PARTIAL_PARTITION,
-                            ETCD_AND_DISK_WIPE,
-                            ETCD_CHILD_KILL,
-                            ETCD_CHILD_FREEZE,
-                            DISK_FULL,
-                            CLOCK_JUMP ->
-                            node + time;
-                    case ETCD_OUTAGE, ETCD_WIPE, ALL_DISKS_FULL -> time;
-                    case KILL_ALL, KILL_ALL_ETCD_WIPE, NEW_PREFIX -> "";
+                    case SLOW_DISK -> node + delay;
+                    case ALL_DISKS_SLOW -> delay;
+                    case ETCD_OUTAGE,
+                            ETCD_WIPE,
+                            ALL_DISKS_FULL,
+                            KILL_ALL,
+                            KILL_ALL_ETCD_WIPE,
+                            NEW_PREFIX ->
+                            "";
                     default -> node;
                 }
+                + time
                 + (cutsDevices() ? "; all devices cut" : "")
                 + (starts().steps().size() > 1 ? "; starts " + starts() : "");
     }
 
-    /** Returns how many messages were in pages when the fault began. */
-    long run(Testbed testbed, Clients clients, Devices devices) throws IOException {
+    /** The nodes whose clients the round reports on: those that the fault spares, or else all. */
+    List<Integer> observed() {
+        List<Integer> all = List.of(0, 1, 2);
+        List<Integer> hit =
+                switch (fault) {
+                    case KILL,
+                            PAUSE,
+                            PARTITION,
+                            PARTIAL_PARTITION,
+                            WIPE,
+                            ETCD_AND_DISK_WIPE,
+                            LOG_DAMAGE,
+                            DISK_FULL,
+                            CLOCK_JUMP,
+                            REPEATED_HAND_OVER,
+                            SLOW_DISK,
+                            FROZEN_DISK,
+                            STARVED_CPU,
+                            DRAIN ->
+                            List.of(victim);
+                    case ETCD_CHILD_KILL, ETCD_CHILD_FREEZE -> withEtcdFault();
+                    case MOVE_PARTITIONS -> movedUnder();
+                    default -> all;
+                };
+        return hit.equals(all) ? all : all.stream().filter(node -> !hit.contains(node)).toList();
+    }
+
+    Report run(Testbed testbed, Clients clients, Devices devices) throws IOException {
         Random random = new Random(seed);
         clients.spreadPublishers();
         clients.disconnectSome(random);
         clients.burst();
         Wait.pause(LEAD_IN);
         long paged = testbed.pagedMessages();
-        clients.note("FAULT " + describe());
+        clients.note("FAULT " + describe(testbed));
+        Impact impact = clients.observe(observed());
         devices.begin(fault);
         inject(testbed, clients, random);
         if (cutsDevices()) {
             devices.cut();
         }
-        switch (fault) {
-            case WIPE -> clients.verify();
-            case KILL,
-                    PAUSE,
-                    PARTITION,
-                    PARTIAL_PARTITION,
-                    ETCD_OUTAGE,
-                    ETCD_WIPE,
-                    ETCD_AND_DISK_WIPE,
-                    ETCD_CHILD_KILL,
-                    ETCD_CHILD_FREEZE,
-                    DISK_FULL,
-                    ALL_DISKS_FULL,
-                    CLOCK_JUMP -> {
-                maintain(testbed, hold.dividedBy(2));
-                clients.reconnectAll();
-                maintain(testbed, hold.dividedBy(2));
-            }
-            default -> clients.reconnectAll();
+        if (fault == Fault.WIPE) {
+            clients.verify();
+        } else if (fault.lasts()) {
+            maintain(testbed, hold.dividedBy(2));
+            clients.reconnectAll();
+            maintain(testbed, hold.dividedBy(2));
+        } else {
+            clients.reconnectAll();
         }
-        clients.note("REPAIR " + describe());
+        clients.note("REPAIR " + describe(testbed));
         repair(testbed);
         testbed.start(starts(), process -> clients.note("START " + process));
         if (fault == Fault.LOST_MAJORITY) {
@@ -167,9 +207,21 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
         }
         devices.resume();
         clients.verify();
-        testbed.awaitHealthy();
+        testbed.awaitRecovered();
         devices.verify();
-        return paged;
+        return new Report(
+                paged,
+                "the clients of %s: %s, %d devices cut off"
+                        .formatted(
+                                observed().stream()
+                                        .map(Testbed::nameOf)
+                                        .collect(Collectors.joining(", ")),
+                                impact,
+                                devices.cutOffAt(observed())));
+    }
+
+    private Duration syncDelay() {
+        return Duration.ofMillis(300 + 100 * Math.floorMod(seed >> 8, 8));
     }
 
     /** In half of the rounds, the whole fleet reconnects while the fault lasts. */
@@ -200,7 +252,7 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
         if (fault == Fault.PAUSE) {
             testbed.node(victim).process().signal("CONT");
         } else if (fault == Fault.ETCD_CHILD_KILL) {
-            withEtcdFault(testbed).forEach(SupervisedEtcd::kill);
+            killEtcd(testbed);
         } else if (fault == Fault.ETCD_CHILD_FREEZE && seed % 2 == 0) {
             signalEtcd(testbed, "CONT");
         } else if (fault == Fault.CLOCK_JUMP) {
@@ -209,6 +261,7 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
         for (SmallDisk disk : fullDisks(testbed)) {
             disk.release();
         }
+        testbed.slowdowns().heal();
         testbed.healNetwork();
     }
 
@@ -219,16 +272,11 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
             case PAUSE -> node.process().signal("STOP");
             case PARTITION, PARTIAL_PARTITION -> partition(testbed, random);
             case WIPE -> node.wipe();
-            case ROLLING_RESTART -> {
-                for (int i = 0; i < Testbed.NODES; i++) {
-                    testbed.node(victim + i).process().stop();
-                    testbed.node(victim + i).start();
-                }
-            }
+            case ROLLING_RESTART -> restartInTurn(testbed);
             case KILL_ALL -> testbed.kill(testbed.nodes());
             case ETCD_OUTAGE -> testbed.etcd().kill();
             case ETCD_WIPE -> testbed.etcd().wipe();
-            case ETCD_CHILD_KILL -> withEtcdFault(testbed).forEach(SupervisedEtcd::kill);
+            case ETCD_CHILD_KILL -> killEtcd(testbed);
             case ETCD_CHILD_FREEZE -> signalEtcd(testbed, "STOP");
             case LOST_MAJORITY -> {
                 clients.disconnectAll();
@@ -257,31 +305,47 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
             }
             case DISK_FULL, ALL_DISKS_FULL -> maintain(testbed, Duration.ZERO);
             case CLOCK_JUMP -> moveClock(testbed, clients, random);
-            case MOVE_PARTITIONS -> {
-                new PartitionMove(testbed, clients).begin(random);
-                stopOrKill(
-                        testbed,
-                        movedUnder().stream().map(testbed::node).toList(),
-                        clients,
-                        random);
-            }
+            case MOVE_PARTITIONS -> stopDuringMove(testbed, clients, random);
             case REPEATED_HAND_OVER -> {
                 new RepeatedHandOver(testbed, clients).begin();
                 stopOrKill(testbed, List.of(node), clients, random);
             }
+            case SLOW_DISK -> testbed.slowdowns().delay(victim, syncDelay());
+            case FROZEN_DISK -> testbed.slowdowns().freeze(victim);
+            case ALL_DISKS_SLOW -> testbed.slowdowns().delayAll(syncDelay());
+            case STARVED_CPU -> testbed.slowdowns().starve(node);
+            case DRAIN -> {
+                node.drain(DRAIN_RATE, JOB_TIMEOUT);
+                node.process().stop();
+            }
         }
     }
 
+    private void restartInTurn(Testbed testbed) throws IOException {
+        for (int i = 0; i < Testbed.NODES; i++) {
+            testbed.node(victim + i).process().stop();
+            testbed.node(victim + i).start();
+        }
+    }
+
+    private void stopDuringMove(Testbed testbed, Clients clients, Random random)
+            throws IOException {
+        new PartitionMove(testbed, clients).begin(random);
+        stopOrKill(testbed, movedUnder().stream().map(testbed::node).toList(), clients, random);
+    }
+
     /** A third of the time, a majority. */
-    private List<Node> withEtcdFault(Testbed testbed) {
-        return seed % 3 == 0
-                ? List.of(testbed.node(victim), testbed.node(victim + 1))
-                : List.of(testbed.node(victim));
+    private List<Integer> withEtcdFault() {
+        return seed % 3 == 0 ? List.of(victim, (victim + 1) % Testbed.NODES) : List.of(victim);
+    }
+
+    private void killEtcd(Testbed testbed) {
+        withEtcdFault().stream().map(testbed::node).forEach(SupervisedEtcd::kill);
     }
 
     private void signalEtcd(Testbed testbed, String signal) throws IOException {
-        for (Node node : withEtcdFault(testbed)) {
-            ((SupervisedEtcd) testbed.etcd()).signal(node, signal);
+        for (int node : withEtcdFault()) {
+            ((SupervisedEtcd) testbed.etcd()).signal(testbed.node(node), signal);
         }
     }
 

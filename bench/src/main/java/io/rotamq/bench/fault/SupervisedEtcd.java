@@ -1,5 +1,6 @@
 package io.rotamq.bench.fault;
 
+import io.rotamq.bench.process.EtcdMember;
 import io.rotamq.bench.process.Node;
 import io.rotamq.testkit.process.Commands;
 import io.rotamq.testkit.process.Wait;
@@ -9,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The nodes' etcd children. They start through a script that can hold them back. */
 final class SupervisedEtcd implements Etcd {
@@ -59,26 +59,21 @@ final class SupervisedEtcd implements Etcd {
 
     /** Its node starts it again. */
     static void kill(Node node) {
-        List<ProcessHandle> children = childOf(node).toList();
+        List<ProcessHandle> children = EtcdMember.processOf(node).toList();
         children.forEach(ProcessHandle::destroyForcibly);
         Wait.until("etcd to end", () -> children.stream().noneMatch(ProcessHandle::isAlive));
     }
 
     /** Sends a signal, such as STOP, to the node's etcd if it has one. */
     void signal(Node node, String name) throws IOException {
-        for (ProcessHandle child : childOf(node).toList()) {
+        for (ProcessHandle child : EtcdMember.processOf(node).toList()) {
             workspace
                     .spawn("commands", Commands.of("sh", "-c", "kill -" + name + " " + child.pid()))
                     .awaitStatus(Wait.LIMIT);
         }
     }
 
-    private static Stream<ProcessHandle> childOf(Node node) {
-        return node.process().isAlive()
-                ? node.process()
-                        .handle()
-                        .children()
-                        .filter(child -> child.info().command().orElse("").endsWith("/etcd"))
-                : Stream.empty();
+    Node leader() {
+        return EtcdMember.leaderAmong(workspace, nodes).node();
     }
 }

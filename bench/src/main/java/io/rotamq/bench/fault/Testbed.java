@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -64,6 +65,8 @@ final class Testbed {
     private final List<Network.Host> hosts = new ArrayList<>();
     private final List<SmallDisk> disks = new ArrayList<>();
     private final List<FakeClock> clocks = new ArrayList<>();
+    private final Slowdowns slowdowns;
+    private final String stream;
     private final Network.Host etcdHost;
     private final List<Node> nodes = new ArrayList<>();
     private final Etcd etcd;
@@ -90,6 +93,8 @@ final class Testbed {
         }
         etcdHost = network.addHost();
         prepareFor(faults);
+        slowdowns = new Slowdowns(workspace, faults);
+        stream = workloads.contains(FaultWorkload.STREAMS) ? "stream" : Devices.NAME;
         Folder folder = Folder.create(workspace, launcher, peers);
         remote =
                 workloads.contains(FaultWorkload.BRIDGES)
@@ -137,6 +142,7 @@ final class Testbed {
                 nameOf(index),
                 launcher.withJavaOptions(Commands.words(JAVA_OPTIONS))
                         .through(clocks.isEmpty() ? List.of() : clocks.get(index).wrapper())
+                        .through(slowdowns.wrapper(index))
                         .through(host.wrapper()),
                 // Fixed ports in its own namespace, since a fenced node reopens its listeners.
                 Commands.of(
@@ -233,6 +239,15 @@ final class Testbed {
         return disks;
     }
 
+    Slowdowns slowdowns() {
+        return slowdowns;
+    }
+
+    /** The stream of the workloads, or else that of the fleet's group. */
+    String stream() {
+        return stream;
+    }
+
     /** Sets a node's system clock, and waits until the node reports the difference. */
     void setClock(int node, Duration ahead) throws IOException {
         clocks.get(node).set(ahead);
@@ -275,8 +290,20 @@ final class Testbed {
         network.heal();
     }
 
-    /** Waits until the cluster can tolerate another fault. A node that has exited fails the run. */
+    /** Waits until no node has a problem. A node that has exited fails the run. */
     void awaitHealthy() {
+        awaitSettled(_ -> false);
+    }
+
+    /**
+     * Waits until the cluster can tolerate another fault. That does not need the calm minute after
+     * a slow disk, so the next fault may meet a node that does not want to lead.
+     */
+    void awaitRecovered() {
+        awaitSettled(slowdowns::explains);
+    }
+
+    private void awaitSettled(Predicate<String> excused) {
         Wait.until(
                 "the cluster to be healthy and fully replicated",
                 Wait.LIMIT,
@@ -285,7 +312,7 @@ final class Testbed {
                     nodes().forEach(Node::awaitReady);
                     for (Node node : nodes()) {
                         String health = node.text("GET", "/health/ready", null);
-                        if (health.contains("degraded")) {
+                        if (health.contains("degraded") && !excused.test(health)) {
                             throw new IOException(node.name() + ": " + health);
                         }
                     }
@@ -342,6 +369,7 @@ final class Testbed {
 
     /** Saves each node's own view and thread dump, for diagnosis only. */
     void saveState() throws IOException {
+        slowdowns.heal();
         for (Node node : nodes()) {
             node.process().signal("CONT");
             node.process().signal("QUIT");

@@ -5,6 +5,9 @@ import io.rotamq.testkit.process.Wait;
 import io.rotamq.tools.client.BrokerAddress;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -68,6 +71,26 @@ public record Cluster(String name, @Nullable EtcdProcess external, List<Node> no
             }
         }
         return true;
+    }
+
+    /** The nodes in rising order of the partitions that they lead, once all have a leader. */
+    public static List<Node> byLeadership(List<Node> nodes, String stream) {
+        List<String> leaders = new ArrayList<>();
+        Wait.until(
+                "the leaders of " + stream,
+                () -> {
+                    leaders.clear();
+                    nodes.getFirst()
+                            .request("GET", "/api/v1/streams/" + stream, null)
+                            .path("offsets")
+                            .forEach(each -> leaders.add(each.path("leader").asString("")));
+                    return !leaders.isEmpty() && !leaders.contains("");
+                });
+        return nodes.stream()
+                .sorted(
+                        Comparator.comparingInt(
+                                node -> Collections.frequency(leaders, node.name())))
+                .toList();
     }
 
     @Override

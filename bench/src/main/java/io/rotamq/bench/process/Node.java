@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
 public final class Node implements Target {
     private static final List<String> DEFAULTS =
             List.of("mqtt.port=0", "admin.port=0", "websocket.enabled=false");
+    private static final Duration DRAIN_LIMIT = Duration.ofMinutes(5);
 
     private final Workspace workspace;
     private final String name;
@@ -98,6 +100,39 @@ public final class Node implements Target {
     /** Runs {@code rotamq cluster recover}; false if it refuses. */
     public boolean recover() throws IOException {
         return spawn("cluster", "recover").awaitStatus(Wait.LIMIT) == 0;
+    }
+
+    /**
+     * Runs {@code rotamq cluster drain} until it advises the restart. A release without {@code
+     * --job-timeout} and {@code --wait} drains without them.
+     */
+    public void drain(int clientsPerSecond, Duration jobTimeout) throws IOException {
+        // An operator's command does not take the processor from the nodes.
+        BrokerLauncher command =
+                launcher.withJavaOptions(List.of("-XX:TieredStopAtLevel=1"))
+                        .through(List.of("nice"))
+                        .through(
+                                token == null
+                                        ? List.of()
+                                        : List.of("env", "ROTAMQ_TOKEN=" + token));
+        // No load balancer has to notice the drain.
+        List<String> drain =
+                command.command(
+                        Commands.words("cluster drain --delay=1s"),
+                        name,
+                        "--admin=" + admin(),
+                        "--rate=" + clientsPerSecond + "/s");
+        Child run =
+                workspace.spawn(
+                        "drain",
+                        Commands.of(
+                                drain, "--wait", "--job-timeout=" + jobTimeout.toSeconds() + "s"));
+        if (run.awaitStatus(DRAIN_LIMIT.plus(jobTimeout)) != 0
+                && run.output().contains("Unknown option")) {
+            run = workspace.spawn("drain", drain);
+            run.awaitStatus(DRAIN_LIMIT);
+        }
+        run.awaitExit();
     }
 
     private Child spawn(Object... arguments) throws IOException {

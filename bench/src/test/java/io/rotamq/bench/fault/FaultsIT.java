@@ -31,6 +31,7 @@ class FaultsIT {
     @Test
     void noGuaranteeBreaksThroughAPartition() throws Exception {
         assertThat(run(0, "--rounds 1 --rate 10 --devices 10 --faults partition"))
+                .containsPattern("the clients of N\\d, N\\d: longest wait [\\d.]+ s, \\d+ refusals")
                 .containsPattern("PASSED 1 rounds: [1-9]\\d+ acknowledged.*; 10 devices");
     }
 

@@ -2,6 +2,7 @@ package io.rotamq.bench.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +46,26 @@ class RoundIT {
         assertThat(rounds)
                 .map(round -> order(round).getLast() == round.victim())
                 .contains(true, false);
+    }
+
+    @Test
+    void mostSlowDisksAreThoseOfTheLeaderAndAllLastLongEnoughForAHandOver() {
+        List<Round> rounds = Round.schedule(1, List.of(Fault.SLOW_DISK), 100);
+
+        assertThat(rounds).allMatch(round -> round.hold().toSeconds() >= 8);
+        assertThat(rounds)
+                .map(round -> Aim.of(round.seed()))
+                .contains(Aim.values())
+                .filteredOn(Aim.STREAM_LEADER::equals)
+                .hasSizeGreaterThan(50);
+    }
+
+    @Test
+    void aRoundObservesTheNodesThatItsFaultSparesOrElseAll() {
+        assertThat(new Round(Fault.FROZEN_DISK, 1, Duration.ZERO, 0).observed())
+                .containsExactly(0, 2);
+        assertThat(new Round(Fault.ALL_DISKS_SLOW, 1, Duration.ZERO, 0).observed())
+                .containsExactly(0, 1, 2);
     }
 
     private static List<Integer> order(Round round) {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -194,6 +195,7 @@ public final class FleetRun implements AutoCloseable {
         FleetEvent result = summarize(tally, Math.max(0, end - eventStarted));
         events.add(result);
         listener.progress(event + ": " + result.describeRecovery(devices.size()));
+        showDrops(tally.droppedByNode);
         reportTally();
         return inTime;
     }
@@ -327,6 +329,17 @@ public final class FleetRun implements AutoCloseable {
                 new FleetEvent.Bystanders(
                         Latency.of(tally.ackLatency), tally.publisherDrops, tally.workerDrops),
                 meter.per(returned));
+    }
+
+    private void showDrops(long[] byNode) {
+        if (byNode.length > 1 && Arrays.stream(byNode).sum() > 0) {
+            listener.progress(
+                    Arrays.stream(byNode)
+                            .mapToObj(Long::toString)
+                            .collect(
+                                    Collectors.joining(
+                                            " ", event + ": devices cut off at each node: ", "")));
+        }
     }
 
     private void showProgress() {
