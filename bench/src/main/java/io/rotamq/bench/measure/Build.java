@@ -13,6 +13,7 @@ import io.rotamq.testkit.process.Workspace;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /** Starts nodes and clusters of one build of RotaMQ, under one name in the tables. */
 public record Build(
@@ -60,6 +61,12 @@ public record Build(
 
     /** Creates a cluster folder, and prepares its nodes N1, N2 and N3, which run their own etcd. */
     public List<Node> prepareFromFolder(String... settings) throws IOException {
+        return prepareFromFolder(_ -> List.of(), settings);
+    }
+
+    /** The same with a wrapper by the name of the node, as in {@link BrokerLauncher#through}. */
+    public List<Node> prepareFromFolder(Function<String, List<String>> wrappers, String... settings)
+            throws IOException {
         Folder folder =
                 Folder.create(
                         workspace,
@@ -69,7 +76,16 @@ public record Build(
                                 .toList());
         List<Node> nodes = new ArrayList<>();
         for (String node : NODES) {
-            nodes.add(prepare(node, Commands.of(folder.settingsFor(node), List.of(settings))));
+            Build wrapped =
+                    new Build(
+                            name,
+                            workspace,
+                            launcher.through(wrappers.apply(node)),
+                            javaOptions,
+                            overrides);
+            nodes.add(
+                    wrapped.prepare(
+                            node, Commands.of(folder.settingsFor(node), List.of(settings))));
         }
         return nodes;
     }

@@ -13,6 +13,9 @@ import io.rotamq.bench.table.cluster.SubscriptionsTable;
 import io.rotamq.bench.table.database.DatabaseTable;
 import io.rotamq.bench.table.jobs.FailingJobTables;
 import io.rotamq.bench.table.reconnect.ReconnectTable;
+import io.rotamq.bench.table.slow.DrainTable;
+import io.rotamq.bench.table.slow.SlowDisksTable;
+import io.rotamq.bench.table.slow.SlowLeaderTable;
 import io.rotamq.bench.table.stream.ApplyTable;
 import io.rotamq.bench.table.stream.BacklogTable;
 import io.rotamq.bench.table.stream.ChangeTable;
@@ -65,6 +68,9 @@ final class Tables implements Iterable<String> {
         add("pool-rate", new PoolRateTable(), Plan.of(21, 3).withRows("^(?!Ten million)"));
         add("failover", new FailoverTable(), Plan.of(9, 2));
         add("reconnect", new ReconnectTable(), new Plan(0, 1, 240, USUAL.rows()));
+        add("slow-leader", new SlowLeaderTable(), new Plan(10, 1, 30, USUAL.rows()));
+        add("slow-disks", new SlowDisksTable(), new Plan(0, 1, 1, USUAL.rows()));
+        add("drain", new DrainTable(), new Plan(10, 1, 60, USUAL.rows()));
         manual = List.copyOf(tables.keySet());
         addOthers();
     }

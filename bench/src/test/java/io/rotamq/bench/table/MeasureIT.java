@@ -100,6 +100,26 @@ class MeasureIT {
     }
 
     @Test
+    @Tag("full") // runs a benchmark
+    void measuresTheOtherClientsOfAFrozenLeaderAndOfDrainedNodes() {
+        assertThat(
+                        run(
+                                "slow-leader",
+                                "drain",
+                                "--rows=leads etcd|Small fleet",
+                                "--scale=0.02",
+                                "--warmup=2",
+                                "--duration=6",
+                                "--classes"))
+                .as("%s", output)
+                .isZero();
+
+        assertThat(output.toString())
+                .containsPattern("leads etcd \\| RotaMQ( \\| [\\w,.]+){10} \\|")
+                .containsPattern("Small fleet \\| RotaMQ \\| 30( \\| [\\d,.]+){6} \\|");
+    }
+
+    @Test
     void refusesAnUnknownTableBeforeRunningAny() {
         assertThat(run("speed", "sped")).isEqualTo(2);
 
