@@ -158,6 +158,9 @@ components:
               node: {type: string}
               address: {type: string}
               state: {type: string, enum: [serving, waiting, down, absent]}
+        leader:
+          type: string
+          description: The node whose member leads, or empty while that is not known. Only if the peers run etcd themselves
     Peer:
       type: object
       required: [node, address, software, registered, reachable, beyond-limit, breaker, members, queued-bytes, round-trip-ms, frames-sent, frames-received, last-failure]

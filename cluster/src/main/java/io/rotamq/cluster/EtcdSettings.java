@@ -2,10 +2,12 @@ package io.rotamq.cluster;
 
 import io.rotamq.cluster.etcd.EtcdOptions;
 import io.rotamq.cluster.etcd.EtcdOptions.Endpoint;
+import io.rotamq.mqtt.Internal;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param prefix of all keys; clusters with different prefixes are independent
  * @param leaseSeconds the time after which a silent node counts as lost
  * @param callTimeout the deadline of each request
+ * @param demoted whether the member at a {@code host:port} should be left for another; must not
+ *     block. Null unless the nodes run etcd themselves
  */
 public record EtcdSettings(
         List<String> endpoints,
@@ -24,7 +28,8 @@ public record EtcdSettings(
         @Nullable Login login,
         String prefix,
         int leaseSeconds,
-        Duration callTimeout) {
+        Duration callTimeout,
+        @Nullable Predicate<String> demoted) {
     public static final String PREFIX = "/rotamq/";
     public static final int LEASE_SECONDS = 3;
     public static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
@@ -79,6 +84,22 @@ public record EtcdSettings(
         endpoints.forEach(each -> parse(each, false));
     }
 
+    /** For an etcd whose members are never demoted. */
+    public EtcdSettings(
+            List<String> endpoints,
+            @Nullable Tls tls,
+            @Nullable Login login,
+            String prefix,
+            int leaseSeconds,
+            Duration callTimeout) {
+        this(endpoints, tls, login, prefix, leaseSeconds, callTimeout, null);
+    }
+
+    @Internal
+    public EtcdSettings withPrefix(String other) {
+        return new EtcdSettings(endpoints, tls, login, other, leaseSeconds, callTimeout, demoted);
+    }
+
     /** With the default prefix, lease and time-out, and without TLS or authentication. */
     public static EtcdSettings of(List<String> endpoints) {
         return new EtcdSettings(endpoints, null, null, PREFIX, LEASE_SECONDS, CALL_TIMEOUT);
@@ -90,7 +111,8 @@ public record EtcdSettings(
                 login == null ? null : new EtcdOptions.Login(login.user(), login.password()),
                 prefix,
                 leaseSeconds,
-                callTimeout);
+                callTimeout,
+                demoted);
     }
 
     private static Endpoint parse(String text, boolean encrypted) {

@@ -94,6 +94,7 @@ class ThreeCommandsIT {
                         () ->
                                 assertThat(Cli.run(token, status).out())
                                         .containsPattern("state +serving")
+                                        .containsPattern("etcd leader +n[123]")
                                         .contains(
                                                 "n1 serving, n2 serving, n3 serving",
                                                 "n1 in-sync, n2 in-sync, n3 in-sync"));

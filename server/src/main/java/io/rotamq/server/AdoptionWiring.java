@@ -114,7 +114,7 @@ final class AdoptionWiring implements Adoptions.Survivor, AdoptedNode.Starter {
     @Override
     public AdoptedNode start(String name, Store store) throws IOException {
         ClusterMembership membership =
-                ClusterMembership.openAdopted(configuration.cluster(), name, cluster.ports());
+                ClusterMembership.openAdopted(configuration, name, cluster.ports());
         EventLoops loops = EventLoops.create(adopter.shards());
         Ports own =
                 new Ports(

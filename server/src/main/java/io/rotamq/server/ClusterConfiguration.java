@@ -6,6 +6,7 @@ import io.rotamq.cluster.LinkSettings;
 import io.rotamq.cluster.LinkTiming;
 import io.rotamq.cluster.LinkTls;
 import io.rotamq.config.settings.ClusterSettings;
+import io.rotamq.server.folder.NodeServices;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -44,7 +45,7 @@ final class ClusterConfiguration {
                         : new LinkTls(ca, certificate, key, link.privateKeyPassword()));
     }
 
-    static EtcdSettings etcd(ClusterSettings settings, String prefix) {
+    static EtcdSettings etcd(ClusterSettings settings, NodeServices services) {
         ClusterSettings.Etcd etcd = settings.etcd();
         boolean encrypted = etcd.ca() != null || etcd.certificate() != null;
         return new EtcdSettings(
@@ -57,8 +58,9 @@ final class ClusterConfiguration {
                                 etcd.privateKeyPassword())
                         : null,
                 etcd.user().isEmpty() ? null : new EtcdSettings.Login(etcd.user(), etcd.password()),
-                prefix,
+                settings.prefix(),
                 (int) etcd.leaseTtl().toSeconds(),
-                ETCD_CALL);
+                ETCD_CALL,
+                settings.peers().supervisedEtcd() ? services::isEtcdMemberDemoted : null);
     }
 }

@@ -89,9 +89,10 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
         } catch (IOException | IllegalArgumentException e) {
             throw new StartException("cluster.link: " + e.getMessage(), e);
         }
+        NodeServices services = NodeServices.of(configuration);
         EtcdRegistry registry;
         try {
-            registry = openRegistry(settings);
+            registry = openRegistry(settings, services);
         } catch (StartException e) {
             link.close();
             throw e;
@@ -105,7 +106,7 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
                         link.port(),
                         AdvertisedAddress.localAddresses());
         ClusterReplication replication =
-                configuration.storage().enabled() ? replication(settings, address) : null;
+                configuration.storage().enabled() ? replication(settings, services, address) : null;
         ClusterPorts ports =
                 new ClusterPorts(
                         settings.node(),
@@ -117,17 +118,18 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
                         ClusterConfiguration.core(settings));
         ClusterMembership membership = new ClusterMembership(registry, link, ports);
         membership.replication = replication;
-        membership.services = NodeServices.of(configuration);
+        membership.services = services;
         if (settings.replication().replicas() == 1) { // a replicated store waits for etcd anyway
             membership.services.etcd().ifPresent(own -> own.awaitFirstQuorum(ETCD_START));
         }
         return membership;
     }
 
-    private static EtcdRegistry openRegistry(ClusterSettings settings) throws StartException {
+    private static EtcdRegistry openRegistry(ClusterSettings settings, NodeServices services)
+            throws StartException {
         EtcdRegistry registry;
         try {
-            registry = new EtcdRegistry(ClusterConfiguration.etcd(settings, settings.prefix()));
+            registry = new EtcdRegistry(ClusterConfiguration.etcd(settings, services));
         } catch (IllegalArgumentException e) {
             throw new StartException("cluster.etcd: " + e.getMessage(), e);
         }
@@ -153,12 +155,14 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
         }
     }
 
-    private static ClusterReplication replication(ClusterSettings settings, String linkAddress) {
+    private static ClusterReplication replication(
+            ClusterSettings settings, NodeServices services, String linkAddress) {
         String configured = settings.replication().advertise();
         String linkHost = linkAddress.substring(0, linkAddress.lastIndexOf(':'));
         return new ClusterReplication(
                 settings,
-                ClusterConfiguration.etcd(settings, settings.prefix() + ClusterReplication.PREFIX),
+                ClusterConfiguration.etcd(settings, services)
+                        .withPrefix(settings.prefix() + ClusterReplication.PREFIX),
                 port ->
                         configured.isEmpty()
                                 ? linkHost + ":" + port
@@ -173,12 +177,14 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
 
     /** A second membership on this machine, under the name of a dead node. */
     static ClusterMembership openAdopted(
-            ClusterSettings settings, String name, ClusterPorts adopter) throws IOException {
+            Configuration configuration, String name, ClusterPorts adopter) throws IOException {
+        ClusterSettings settings = configuration.cluster();
         long incarnation = SteadyClock.SYSTEM.wallMillis();
         GrpcLink link = openAdoptedLink(settings, name, incarnation);
         try {
             EtcdRegistry registry =
-                    new EtcdRegistry(ClusterConfiguration.etcd(settings, settings.prefix()));
+                    new EtcdRegistry(
+                            ClusterConfiguration.etcd(settings, NodeServices.of(configuration)));
             String address =
                     adopter.address().substring(0, adopter.address().lastIndexOf(':') + 1)
                             + link.port();

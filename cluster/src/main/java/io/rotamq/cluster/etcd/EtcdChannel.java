@@ -82,11 +82,7 @@ final class EtcdChannel {
     }
 
     KVGrpc.KVStub kv() {
-        return kv(timeout);
-    }
-
-    KVGrpc.KVStub kv(Duration deadline) {
-        return KVGrpc.newStub(calls).withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS);
+        return KVGrpc.newStub(calls).withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     LeaseGrpc.LeaseStub lease() {

@@ -27,14 +27,17 @@ import org.slf4j.LoggerFactory;
 /**
  * The {@link Registry} on etcd. One thread does all the work and runs all callbacks; other threads
  * only queue requests and renew the lease. It uses one etcd member at a time, in an {@link
- * EtcdSession}, and moves to the next member when the session ends.
+ * EtcdSession}, and {@link MemberChoice} says which.
  */
 public final class EtcdClient implements Registry, AutoCloseable {
     /** Named after the public class, by which operators know and filter these lines. */
     private static final Logger LOG = LoggerFactory.getLogger("io.rotamq.cluster.EtcdRegistry");
 
-    /** etcd counts as unreachable after this long without a successful request. */
-    private static final long UNREACHABLE_AFTER = TimeUnit.MILLISECONDS.toNanos(2200);
+    /**
+     * etcd counts as unreachable after this long without a successful request. That outlasts the
+     * pause between two heartbeats and an election of up to two seconds.
+     */
+    private static final long UNREACHABLE_AFTER = TimeUnit.MILLISECONDS.toNanos(3200);
 
     /**
      * The lease's renewal, the heartbeat and the watch's probe all leave on a tick, so that they
@@ -60,7 +63,6 @@ public final class EtcdClient implements Registry, AutoCloseable {
     }
 
     private final EtcdOptions settings;
-    private final List<Endpoint> endpoints;
     private final EtcdKeys keys;
     private final EtcdCounters counters;
     private final @Nullable ReloadingSslContext tls;
@@ -78,13 +80,15 @@ public final class EtcdClient implements Registry, AutoCloseable {
     // Confined to the loop.
     private final EtcdWrites writes;
     private final EtcdReads reads;
+    private final MemberChoice members;
     private @Nullable Watcher watcher;
-    private Endpoint endpoint;
     private long lease;
     private int attempts;
-    private int next;
     private boolean current;
     private long warnedAt;
+
+    /** From the decision for another member until the session there is open or has failed. */
+    private boolean moving;
 
     // Written by the loop, read by any thread.
     private volatile @Nullable EtcdSession session;
@@ -98,7 +102,6 @@ public final class EtcdClient implements Registry, AutoCloseable {
     public EtcdClient(
             EtcdOptions settings, @Nullable ReloadingSslContext tls, EtcdCounters counters) {
         this.settings = settings;
-        endpoints = settings.endpoints();
         this.tls = tls;
         this.counters = counters;
         network =
@@ -106,7 +109,6 @@ public final class EtcdClient implements Registry, AutoCloseable {
                         1,
                         new DefaultThreadFactory("rotamq-registry-io", true),
                         NioIoHandler.newFactory());
-        endpoint = endpoints.getFirst();
         keys = new EtcdKeys(settings.prefix());
         writes = new EtcdWrites(keys, counters, EtcdClient::invoke);
         reads = new EtcdReads(keys, counters, EtcdClient::invoke);
@@ -118,6 +120,7 @@ public final class EtcdClient implements Registry, AutoCloseable {
                         keys.fence(UUID.randomUUID().toString()),
                         counters,
                         new SessionEvents());
+        members = new MemberChoice(settings, loop, common.fence(), new Moves());
         long tick = Math.min(LONGEST_TICK.toNanos(), EtcdLease.interval(settings.leaseSeconds()));
         network.scheduleWithFixedDelay(this::renewAndTick, tick, tick, TimeUnit.NANOSECONDS);
     }
@@ -132,7 +135,7 @@ public final class EtcdClient implements Registry, AutoCloseable {
         loop.execute(
                 () -> {
                     watcher = listener;
-                    connect();
+                    connectToNext();
                 });
     }
 
@@ -188,41 +191,52 @@ public final class EtcdClient implements Registry, AutoCloseable {
                 : new State.Unreachable(lastFailure);
     }
 
-    private void connect() {
-        if (session != null || closing.get()) {
-            return;
+    private void connectToNext() {
+        if (session == null && !closing.get()) {
+            connect(members.next(attempts > 0), 0);
         }
-        endpoint = endpoints.get(next);
-        next = (next + 1) % endpoints.size();
-        counters.endpoint = endpoint.toString();
+    }
+
+    private void connect(Endpoint member, long resumeAfter) {
+        members.use(member);
+        counters.endpoint = member.toString();
         try {
-            channel = new EtcdChannel(endpoint, settings, tls, network, loop);
+            channel = new EtcdChannel(member, settings, tls, network, loop);
         } catch (RuntimeException e) { // the executor would swallow it and never connect again
+            outdate(e.toString());
             retry(e.toString());
             return;
         }
-        EtcdSession created = new EtcdSession(common, channel, lease);
+        EtcdSession created = new EtcdSession(common, channel, lease, resumeAfter);
         session = created;
         created.begin();
     }
 
+    private void outdate(String reason) {
+        if (current) {
+            current = false;
+            invoke(() -> Objects.requireNonNull(watcher).outdated(reason));
+        }
+    }
+
     private void retry(String reason) {
         lastFailure = reason;
+        moving = false;
         if (closing.get()) {
             return;
         }
         long now = System.nanoTime();
-        if (attempts <= endpoints.size() || now - warnedAt >= WARNING_INTERVAL) {
+        if (attempts <= settings.endpoints().size() || now - warnedAt >= WARNING_INTERVAL) {
             warnedAt = now;
-            LOG.warn("No connection with etcd at {}, trying again: {}", endpoint, reason);
+            LOG.warn("No connection with etcd at {}, trying again: {}", members.current(), reason);
         }
-        loop.schedule(this::connect, backoff(), TimeUnit.MILLISECONDS);
+        loop.schedule(this::connectToNext, backoff(), TimeUnit.MILLISECONDS);
         attempts++;
     }
 
     /** No delay until every endpoint has failed once; then exponential back-off. */
     private long backoff() {
-        int rounds = attempts / endpoints.size();
+        int rounds = attempts / settings.endpoints().size();
         return rounds == 0 ? 0 : Math.min(MAXIMUM_BACKOFF_MILLIS, 50L << Math.min(rounds, 5));
     }
 
@@ -253,7 +267,8 @@ public final class EtcdClient implements Registry, AutoCloseable {
             if (active != null) {
                 active.tick(now);
             }
-            if (session == null || !session.isOpen()) {
+            members.tick(now);
+            if (!moving && (session == null || !session.isOpen())) {
                 expire(now - settings.callTimeout().toNanos());
             }
         } catch (RuntimeException e) {
@@ -278,12 +293,65 @@ public final class EtcdClient implements Registry, AutoCloseable {
         }
     }
 
+    private void leave(EtcdSession active, String reason) {
+        lease = active.lease();
+        writes.use(null);
+        reads.use(null);
+        session = null;
+        active.end(reason);
+    }
+
+    /** Carries out the choice of a member, on the loop. */
+    private final class Moves implements MemberChoice.Client {
+        @Override
+        public @Nullable EtcdSession session() {
+            return session;
+        }
+
+        @Override
+        public EtcdChannel open(Endpoint member) {
+            return new EtcdChannel(member, settings, tls, network, loop);
+        }
+
+        @Override
+        public void failOver(Endpoint member) {
+            if (ended.getCount() == 0) {
+                return;
+            }
+            lastFailure = "the member at " + members.current() + " is slow to answer";
+            LOG.warn("Using etcd at {}, because {}", member, lastFailure);
+            if (session != null) {
+                leave(session, lastFailure);
+            }
+            outdate(lastFailure);
+            moving = true;
+            connect(member, 0);
+        }
+
+        @Override
+        public void move(Endpoint member) {
+            EtcdSession active = session;
+            if (active == null || !active.canMove()) {
+                return;
+            }
+            moving = true;
+            writes.use(null);
+            reads.use(null);
+            active.whenIdle(
+                    () -> {
+                        leave(active, "moved to another member");
+                        connect(member, active.reported());
+                    });
+        }
+    }
+
     /** Handles the events of the current session, on the loop. */
     private final class SessionEvents implements EtcdSession.Listener {
         @Override
         public void established(EtcdSession active) {
             counters.connections.incrementAndGet();
-            LOG.info("Connected with etcd at {}", endpoint);
+            LOG.info("Connected with etcd at {}", members.current());
+            moving = false;
             lease = active.lease();
             writes.use(active);
             reads.use(active);
@@ -336,14 +404,13 @@ public final class EtcdClient implements Registry, AutoCloseable {
 
         @Override
         public void ended(EtcdSession active, String reason) {
-            retry(reason);
-            lease = active.lease();
-            writes.use(null);
-            reads.use(null);
-            session = null;
-            if (current) {
-                current = false;
-                invoke(() -> watcher().outdated(reason));
+            if (active == session) {
+                retry(reason);
+                if (active.hasLostWrite()) {
+                    members.stay();
+                }
+                leave(active, reason);
+                outdate(reason);
             }
         }
 
@@ -391,7 +458,7 @@ public final class EtcdClient implements Registry, AutoCloseable {
     }
 
     private void finishBy(long deadline) {
-        if (!writes.isEmpty() && System.nanoTime() - deadline < 0) {
+        if ((moving || !writes.isEmpty()) && System.nanoTime() - deadline < 0) {
             loop.schedule(() -> finishBy(deadline), CLOSE_POLL_MILLIS, TimeUnit.MILLISECONDS);
             return;
         }
@@ -399,11 +466,19 @@ public final class EtcdClient implements Registry, AutoCloseable {
         if (active == null || !active.isOpen()) {
             end();
         } else {
-            active.revoke(this::end);
+            active.revoke(
+                    () -> {
+                        if (moving && session != active) {
+                            finishBy(deadline); // at the next member
+                        } else {
+                            end();
+                        }
+                    });
         }
     }
 
     private void end() {
+        members.close();
         lastFailure = "closed";
         lastResponse = System.nanoTime() - UNREACHABLE_AFTER;
         if (session != null) {

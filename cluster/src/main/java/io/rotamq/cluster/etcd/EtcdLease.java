@@ -118,10 +118,15 @@ final class EtcdLease
         }
     }
 
-    void tick(long now) {
+    /** Whether a keep-alive that was sent by that time awaits its answer. */
+    boolean isUnansweredSince(long time) {
         Renewals current = renewals;
         Long oldest = current == null ? null : current.unansweredSince;
-        if (oldest != null && now - oldest > timeout) {
+        return oldest != null && time - oldest >= 0;
+    }
+
+    void tick(long now) {
+        if (isUnansweredSince(now - timeout)) {
             session.end("the lease's keep-alive was not answered");
         }
     }

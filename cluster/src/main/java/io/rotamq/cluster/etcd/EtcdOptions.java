@@ -2,6 +2,7 @@ package io.rotamq.cluster.etcd;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The parsed settings that an {@link EtcdClient} works with. */
@@ -10,7 +11,8 @@ public record EtcdOptions(
         @Nullable Login login,
         String prefix,
         int leaseSeconds,
-        Duration callTimeout) {
+        Duration callTimeout,
+        @Nullable Predicate<String> demoted) {
     /** The address of one etcd member. */
     public record Endpoint(String host, int port, boolean encrypted) {
         @Override

@@ -23,10 +23,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The life cycle of one connection to one etcd member: log in, confirm the lease, write the fence
  * key, then write, read and watch. Any failure ends the session, and the next one starts from
- * scratch, so no partial state is ever resumed. Confined to the registry's thread.
+ * scratch. Only a planned move to another member carries the watch's revision over. Confined to the
+ * registry's thread.
  */
 final class EtcdSession implements EtcdWrites.Sender {
     private static final long HEARTBEAT = TimeUnit.SECONDS.toNanos(1);
+    private static final Duration LATE = Duration.ofSeconds(1);
     private static final long PROBE_INTERVAL = TimeUnit.SECONDS.toNanos(1);
     private static final ByteString PROBE_SUFFIX = ByteString.copyFromUtf8("-probe");
 
@@ -55,7 +57,7 @@ final class EtcdSession implements EtcdWrites.Sender {
     private final EtcdOptions settings;
     private final EtcdChannel channel;
     private final ByteString fence;
-    private final Duration failoverTimeout;
+    private final long resumeAfter;
     private final EtcdCounters counters;
     private final Listener listener;
     private final EtcdAuth auth;
@@ -66,6 +68,9 @@ final class EtcdSession implements EtcdWrites.Sender {
     private boolean heartbeatPending;
     private long lastHeartbeat;
     private @Nullable String endReason;
+    private boolean lostWrite;
+    private int requests;
+    private @Nullable Runnable whenIdle;
 
     /** Whether to find out, at {@link #nextProbe}, if etcd accepts writes again. */
     private boolean probeWanted;
@@ -81,28 +86,29 @@ final class EtcdSession implements EtcdWrites.Sender {
             EtcdCounters counters,
             Listener listener) {}
 
-    EtcdSession(Context common, EtcdChannel channel, long leaseId) {
+    /** {@code resumeAfter} is the revision that an earlier session has reported, or 0. */
+    EtcdSession(Context common, EtcdChannel channel, long leaseId, long resumeAfter) {
         this.settings = common.settings;
         this.channel = channel;
         this.fence = common.fence;
         this.counters = common.counters;
         this.listener = common.listener;
-        failoverTimeout = failoverTimeout(settings);
+        this.resumeAfter = resumeAfter;
         // Only a lease that is running out makes the login urgent.
         auth =
                 new EtcdAuth(
                         channel,
                         settings.login(),
-                        leaseId == 0 ? settings.callTimeout() : failoverTimeout);
-        lease = new EtcdLease(channel, this, settings.leaseSeconds(), failoverTimeout, leaseId);
+                        leaseId == 0 ? settings.callTimeout() : urgentTimeout(settings));
+        lease =
+                new EtcdLease(
+                        channel, this, settings.leaseSeconds(), settings.callTimeout(), leaseId);
         watch = new EtcdWatch(channel, this, common.keys, counters);
     }
 
-    /** With several endpoints, a slow member is abandoned after one second. */
-    private static Duration failoverTimeout(EtcdOptions settings) {
+    private static Duration urgentTimeout(EtcdOptions settings) {
         Duration limit = settings.callTimeout();
-        Duration second = Duration.ofSeconds(1);
-        return settings.endpoints().size() > 1 && limit.compareTo(second) > 0 ? second : limit;
+        return settings.endpoints().size() > 1 && limit.compareTo(LATE) > 0 ? LATE : limit;
     }
 
     /** Makes a call and passes on its response unless the session has ended. A failure ends it. */
@@ -148,17 +154,12 @@ final class EtcdSession implements EtcdWrites.Sender {
         return reply -> channel.kv().put(request, reply);
     }
 
-    private Consumer<StreamObserver<RangeResponse>> get(ByteString key, Duration timeout) {
-        RangeRequest request = RangeRequest.newBuilder().setKey(key).build();
-        return reply -> channel.kv(timeout).range(request, reply);
-    }
-
     private void fenceSet(PutResponse response) {
         fenceRevision = response.getHeader().getRevision();
         listener.responded();
         listener.writeRefusal(null);
         listener.established(this);
-        watch.begin();
+        watch.begin(resumeAfter);
     }
 
     void leaseLost() {
@@ -224,7 +225,67 @@ final class EtcdSession implements EtcdWrites.Sender {
     private void sendHeartbeat(long now) {
         heartbeatPending = true;
         lastHeartbeat = now;
-        call(get(fence, failoverTimeout), this::heartbeatAnswered);
+        RangeRequest request = RangeRequest.newBuilder().setKey(fence).build();
+        this.<RangeResponse>read(
+                reply -> channel.kv().range(request, reply),
+                response -> unlessEnded(() -> heartbeatAnswered(response)),
+                this::fail);
+    }
+
+    /** etcd fails the reads that are under way when another member becomes the leader. */
+    private <T> void read(
+            Consumer<StreamObserver<T>> request, Consumer<T> success, Consumer<Status> failure) {
+        auth.call(
+                request,
+                success,
+                status -> {
+                    if (!hasEnded() && EtcdReply.mentions(status, "leader changed")) {
+                        read(request, success, failure);
+                    } else {
+                        failure.accept(status);
+                    }
+                });
+    }
+
+    /** Whether, at that time, the member owed an answer for so long that another may do better. */
+    boolean isLate(long time) {
+        long due = time - LATE.toNanos();
+        return (heartbeatPending && due - lastHeartbeat >= 0) || lease.isUnansweredSince(due);
+    }
+
+    /** Whether it ended over a write although the member answers, as after a change of leader. */
+    boolean hasLostWrite() {
+        return lostWrite;
+    }
+
+    boolean canMove() {
+        return isOpen() && watch.reported() != 0 && whenIdle == null;
+    }
+
+    /** The revision up to which the watch has reported everything. */
+    long reported() {
+        return watch.reported();
+    }
+
+    /** Runs the action once no write or read awaits its answer, unless the session ends first. */
+    void whenIdle(Runnable action) {
+        whenIdle = action;
+        runIfIdle();
+    }
+
+    private void runIfIdle() {
+        if (requests == 0 && whenIdle != null) {
+            unlessEnded(whenIdle);
+        }
+    }
+
+    /** Wraps a callback of a write or read, which may send further ones. */
+    private <T> Consumer<T> completing(Consumer<T> callback) {
+        return outcome -> {
+            callback.accept(outcome);
+            requests--;
+            runIfIdle();
+        };
     }
 
     private void heartbeatAnswered(RangeResponse response) {
@@ -253,18 +314,21 @@ final class EtcdSession implements EtcdWrites.Sender {
     @Override
     public void send(TxnRequest batch, Consumer<TxnResponse> success, Consumer<Status> failure) {
         counters.requests.incrementAndGet();
+        requests++;
         auth.<TxnResponse>call(
                 reply -> channel.kv().txn(batch, reply),
-                response -> {
-                    unlessEnded(listener::responded);
-                    success.accept(response);
-                },
-                status -> {
-                    Status cause = cause(status);
-                    noteRefusal(status);
-                    endIfBroken(status);
-                    failure.accept(cause);
-                });
+                completing(
+                        response -> {
+                            unlessEnded(listener::responded);
+                            success.accept(response);
+                        }),
+                completing(
+                        status -> {
+                            Status cause = cause(status);
+                            noteRefusal(status);
+                            endIfBroken(status);
+                            failure.accept(cause);
+                        }));
     }
 
     /** The session's end cancels its calls with a status that does not say why. */
@@ -276,7 +340,10 @@ final class EtcdSession implements EtcdWrites.Sender {
     private void endIfBroken(Status status) {
         switch (status.getCode()) {
             case INVALID_ARGUMENT, PERMISSION_DENIED, RESOURCE_EXHAUSTED, NOT_FOUND -> {}
-            default -> end("write: " + EtcdReply.text(status));
+            default -> {
+                lostWrite = !heartbeatPending;
+                end("write: " + EtcdReply.text(status));
+            }
         }
     }
 
@@ -288,10 +355,11 @@ final class EtcdSession implements EtcdWrites.Sender {
     /** Makes a read-only transaction. Exactly one of the callbacks is called, once. */
     void read(TxnRequest batch, Consumer<TxnResponse> success, Consumer<Status> failure) {
         counters.requests.incrementAndGet();
-        auth.call(
+        requests++;
+        this.<TxnResponse>read(
                 reply -> channel.kv().txn(batch, reply),
-                success,
-                status -> failure.accept(cause(status)));
+                completing(success),
+                completing(status -> failure.accept(cause(status))));
     }
 
     void snapshot(List<Entry> entries, long revision) {

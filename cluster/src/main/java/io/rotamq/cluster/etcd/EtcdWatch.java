@@ -67,8 +67,19 @@ final class EtcdWatch implements ClientResponseObserver<WatchRequest, WatchRespo
         this.counters = counters;
     }
 
-    void begin() {
-        page(keys.first(), FIRST_PAGE);
+    /** Goes on after a revision that was already reported; with 0, begins with a snapshot. */
+    void begin(long reported) {
+        revision = reported;
+        if (reported == 0) {
+            page(keys.first(), FIRST_PAGE);
+        } else {
+            open();
+        }
+    }
+
+    /** The revision up to which everything was reported; 0 before the snapshot was. */
+    long reported() {
+        return stream == null ? 0 : revision;
     }
 
     private void page(ByteString from, int limit) {

@@ -193,16 +193,20 @@ final class Connections implements AutoCloseable {
         } catch (StatusRuntimeException e) {
             // A new channel has no back-off, and resolves the name again.
             if (e.getStatus().getCode() == Status.Code.UNAVAILABLE
-                    || connection.timeouts().incrementAndGet() >= MAX_TIMEOUTS) {
+                    || (isTimeout(e) && connection.timeouts().incrementAndGet() >= MAX_TIMEOUTS)) {
                 open.remove(address, connection);
-                connection.channel().shutdownNow();
+                connection.channel().shutdown(); // other threads' calls go on
             }
             throw new IOException(describe(e), e);
         }
     }
 
+    static boolean isTimeout(Exception failure) {
+        return Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED;
+    }
+
     private static String describe(StatusRuntimeException failure) {
-        if (failure.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+        if (isTimeout(failure)) {
             return "no answer";
         }
         if (failure.getStatus().getCode() == Status.Code.NOT_FOUND) {

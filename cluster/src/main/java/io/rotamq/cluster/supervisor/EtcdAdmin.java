@@ -52,12 +52,17 @@ record EtcdAdmin(Connections connections, Peer member) {
                 Connections.TIMEOUT);
     }
 
-    /** Fails without a quorum. The read before it makes the member's list a current one. */
-    List<Member> members() throws IOException {
+    /** A linearizable read, which fails without a quorum. */
+    void read(Duration timeout) throws IOException {
         call(
                 KVGrpc.getRangeMethod(),
                 RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("health")).build(),
-                Connections.TIMEOUT);
+                timeout);
+    }
+
+    /** Fails without a quorum. The read before it makes the member's list a current one. */
+    List<Member> members() throws IOException {
+        read(Connections.TIMEOUT);
         return members(
                 call(
                                 ClusterGrpc.getMemberListMethod(),
@@ -91,7 +96,10 @@ record EtcdAdmin(Connections connections, Peer member) {
                 CHANGE);
     }
 
-    /** Fails unless this member leads. Returns when it knows that the other does. */
+    /**
+     * Fails unless this member leads. Returns when it knows that the other does. A move to itself
+     * only asks whether it leads, and unlike its status does not wait for its disk.
+     */
     void moveLeader(long id) throws IOException {
         call(
                 MaintenanceGrpc.getMoveLeaderMethod(),

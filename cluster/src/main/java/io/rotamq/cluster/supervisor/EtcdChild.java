@@ -83,6 +83,10 @@ final class EtcdChild {
                         : "");
     }
 
+    void kill() {
+        process.destroyForcibly();
+    }
+
     /** SIGTERM lets it close its database; SIGKILL follows after {@code patience}. */
     void stop(Duration patience) throws InterruptedException {
         // Unlike the process's own method, this leaves the watchdog's pipe open.

@@ -82,7 +82,7 @@ public final class EtcdSupervisor implements AutoCloseable {
                             Objects.requireNonNull(files),
                             () -> reports);
             connections.serve(self, local::report);
-            local.leadership().start();
+            local.start();
         }
         thread = Thread.ofPlatform().name("rotamq-supervisor").daemon().unstarted(this::run);
     }
@@ -117,7 +117,7 @@ public final class EtcdSupervisor implements AutoCloseable {
 
     /**
      * While it is demoted, the local member hands etcd's leadership to a serving voter that is not,
-     * if there is one. Does not block.
+     * if there is one, and clients use the other members. Does not block.
      */
     public void setDemoted(boolean demoted) {
         if (local == null) {
@@ -136,6 +136,20 @@ public final class EtcdSupervisor implements AutoCloseable {
      */
     public boolean leads() {
         return local != null && local.leadership().canHandOver();
+    }
+
+    /** Whether clients should leave the member at that {@code host:port}. Does not block. */
+    public boolean isDemoted(String address) {
+        if (local != null && local.isFull()) {
+            return false; // a full etcd refuses the write with which a client's session begins
+        }
+        return allReports()
+                .anyMatch(
+                        report ->
+                                report.demoted()
+                                        && report.self()
+                                                .address(Peer.Port.ETCD_CLIENT)
+                                                .equals(address));
     }
 
     /**

@@ -22,6 +22,8 @@ final class Leadership {
     /** etcd cannot keep a member from standing for election, so a demoted one is watched. */
     private static final Duration PERIOD = Duration.ofMillis(200);
 
+    private static final Duration HAND_OVER = Duration.ofSeconds(2);
+
     /** Why the member should not lead. */
     enum Reason {
         REQUESTED,
@@ -79,13 +81,12 @@ final class Leadership {
         return latest.leads() && others.get().stream().anyMatch(other -> other.canSucceed(latest));
     }
 
-    /** Returns whether the member has handed over, or has nobody to hand over to. */
-    synchronized boolean awaitHandOver(Duration limit) throws InterruptedException {
-        long deadline = System.nanoTime() + limit.toNanos();
+    /** Returns when the member has handed over or has no successor, or after a short time. */
+    synchronized void awaitHandOver() throws InterruptedException {
+        long deadline = System.nanoTime() + HAND_OVER.toNanos();
         while (mustHandOver && deadline - System.nanoTime() > 0) {
             TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
         }
-        return !mustHandOver;
     }
 
     private void run() {
@@ -117,7 +118,7 @@ final class Leadership {
     /** Returns false if it has to be tried again. */
     private boolean handOver() {
         MemberReport latest = report.get();
-        Optional<MemberReport> successor = leads(latest) ? successor(latest) : Optional.empty();
+        Optional<MemberReport> successor = leads() ? successor(latest) : Optional.empty();
         if (successor.isEmpty()) {
             return true;
         }
@@ -135,11 +136,9 @@ final class Leadership {
         }
     }
 
-    /**
-     * Only the leader accepts a move to itself. Unlike its status, that answer does not wait for
-     * the disk.
-     */
-    private boolean leads(MemberReport latest) {
+    /** Asks the member, and blocks. */
+    boolean leads() {
+        MemberReport latest = report.get();
         if (latest.id() == 0) {
             return false;
         }

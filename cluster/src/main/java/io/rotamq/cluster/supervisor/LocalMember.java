@@ -26,7 +26,6 @@ import org.slf4j.LoggerFactory;
  */
 final class LocalMember {
     private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
-    private static final Duration HAND_OVER = Duration.ofSeconds(2);
     private static final Duration CLEAN_EXIT = Duration.ofSeconds(2);
     private static final long TURN_MILLIS = 60_000;
     private static final String CATCHING_UP = "the local member is catching up";
@@ -37,8 +36,10 @@ final class LocalMember {
     private final RestartingEtcd etcd;
     private final EtcdAdmin own;
     private final Leadership leadership;
-    private final EtcdMaintenance chores;
+    private final DeposedLeaderGuard guard;
+    private final EtcdMaintenance maintenance;
     private volatile MemberReport report;
+    private volatile boolean full;
     private long databaseBytes;
 
     /** {@code others} are the latest reports of the peers that answer. */
@@ -57,7 +58,8 @@ final class LocalMember {
                 self, List.of(Peer.Port.ETCD_CLIENT, Peer.Port.ETCD_PEER, Peer.Port.SUPERVISOR));
         own = new EtcdAdmin(connections, self);
         leadership = new Leadership(own, this::report, others);
-        chores = new EtcdMaintenance(own, settings.quota());
+        guard = new DeposedLeaderGuard(own, this::report, others, etcd::kill);
+        maintenance = new EtcdMaintenance(own, leadership, settings.quota());
         report =
                 new MemberReport(
                         self,
@@ -67,12 +69,23 @@ final class LocalMember {
                         MemberReport.Health.WAITING);
     }
 
+    /** Starts the threads that watch its leadership. */
+    void start() {
+        leadership.start();
+        guard.start();
+    }
+
     MemberReport report() {
         return report.withDemoted(leadership.isDemoted());
     }
 
     Leadership leadership() {
         return leadership;
+    }
+
+    /** Whether etcd's quota is used up. Any thread. */
+    boolean isFull() {
+        return full;
     }
 
     long restarts() {
@@ -111,6 +124,7 @@ final class LocalMember {
         etcd.served();
         report = report.withHealth(MemberReport.Health.SERVING, "", status.getLeader());
         databaseBytes = status.getDbSize();
+        full = EtcdMaintenance.isFull(status);
         List<Peer> voters = voters(members, stored);
         if (stored.role() != Role.VOTER || !voters.equals(stored.voters().peers())) {
             store(
@@ -118,9 +132,11 @@ final class LocalMember {
                             status.getHeader().getMemberId(),
                             new EtcdMembership.Voters(voters, status.getRaftIndex())));
         }
-        chores.run(
+        long serving = others.stream().filter(MemberReport::isServing).count();
+        maintenance.run(
                 status,
-                others.stream().filter(MemberReport::isServing).count() + 1 >= voters.size()
+                serving > 0,
+                serving + 1 >= voters.size()
                         && System.currentTimeMillis() / TURN_MILLIS % voters.size()
                                 == voters.indexOf(self));
     }
@@ -141,6 +157,7 @@ final class LocalMember {
     }
 
     private void setNotServing() {
+        full = false;
         MemberReport.Health health =
                 etcd.isDamaged() ? MemberReport.Health.DAMAGED : MemberReport.Health.WAITING;
         report = report.withHealth(health, etcd.fault(), 0);
@@ -324,9 +341,10 @@ final class LocalMember {
     void stop() throws InterruptedException {
         leadership.demote(Leadership.Reason.STOP);
         try {
-            var _ = leadership.awaitHandOver(HAND_OVER);
+            leadership.awaitHandOver();
         } finally {
             leadership.close();
+            guard.close();
         }
         setNotServing();
         etcd.stop(CLEAN_EXIT);

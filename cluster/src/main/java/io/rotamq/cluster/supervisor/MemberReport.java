@@ -79,9 +79,14 @@ record MemberReport(
                 && !demoted
                 && membership != null
                 && membership.role() == EtcdMembership.Role.VOTER
-                && other.membership != null
-                && membership.isIn(other.membership.founding())
+                && isInClusterOf(other)
                 && id() != other.id();
+    }
+
+    boolean isInClusterOf(MemberReport other) {
+        return membership != null
+                && other.membership != null
+                && membership.isIn(other.membership.founding());
     }
 
     long generation() {

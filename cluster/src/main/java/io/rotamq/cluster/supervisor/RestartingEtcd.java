@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Starts the local etcd again when it has ended or hangs, and finds out why it keeps failing.
- * Confined to the supervisor's thread.
+ * Confined to the supervisor's thread, except for {@link #kill}.
  */
 final class RestartingEtcd {
     private static final Logger LOG = LoggerFactory.getLogger(RestartingEtcd.class);
@@ -38,7 +38,7 @@ final class RestartingEtcd {
     private final Connections connections;
     private final MemberFiles files;
     private EtcdProgram program;
-    private @Nullable EtcdChild child;
+    private volatile @Nullable EtcdChild child;
     private boolean hasAnswered;
     private int silent;
     private int behind;
@@ -261,6 +261,14 @@ final class RestartingEtcd {
 
     long restarts() {
         return restarts;
+    }
+
+    /** Does not wait for its end, after which it is started again. */
+    void kill() {
+        EtcdChild running = child;
+        if (running != null) {
+            running.kill();
+        }
     }
 
     void stop(Duration patience) throws InterruptedException {

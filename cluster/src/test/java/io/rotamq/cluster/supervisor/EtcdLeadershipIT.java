@@ -2,7 +2,6 @@ package io.rotamq.cluster.supervisor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.etcd.jetcd.api.StatusResponse;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -35,21 +34,5 @@ class EtcdLeadershipIT extends SupervisedPeers {
         running.get(third).setDemoted(false);
         stop(second);
         assertThat(leads(third)).isTrue();
-    }
-
-    private String awaitLeader() {
-        return eventually()
-                .until(() -> running.get("a").status().leader(), name -> !name.isEmpty());
-    }
-
-    private boolean leads(String node) throws IOException {
-        StatusResponse status = status(node);
-        return status.getLeader() == status.getHeader().getMemberId();
-    }
-
-    private StatusResponse status(String node) throws IOException {
-        try (Connections connections = new Connections(settings("client"))) {
-            return new EtcdAdmin(connections, peers.get(node)).status();
-        }
     }
 }

@@ -7,14 +7,17 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.StatusResponse;
 import io.rotamq.cluster.supervisor.SupervisorStatus.State;
 import io.rotamq.formats.address.Peer;
 import io.rotamq.formats.tls.CertificateAuthority;
 import io.rotamq.testkit.process.FreePort;
+import io.rotamq.testkit.process.SlowDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -34,6 +37,7 @@ abstract class SupervisedPeers {
     @TempDir Path directory;
     final Map<String, Peer> peers = new TreeMap<>();
     final Map<String, EtcdSupervisor> running = new TreeMap<>();
+    private final Map<String, Path> programs = new TreeMap<>();
     SupervisorSettings.Tls tls;
     Path program =
             System.getProperty("rotamq.etcd") == null
@@ -92,8 +96,47 @@ abstract class SupervisedPeers {
                 "127.0.0.1",
                 tls,
                 directory.resolve(node),
-                program,
+                programs.getOrDefault(node, program),
                 quota);
+    }
+
+    /** Call it before the node's start. */
+    SlowDisk disk(String node) throws IOException {
+        SlowDisk disk = new SlowDisk(directory.resolve(node + "-disk"));
+        Path script = directory.resolve(node + "-disk/etcd");
+        Files.writeString(
+                script,
+                "#!/bin/sh\nexec '%s' '%s' \"$@\"\n"
+                        .formatted(
+                                String.join("' '", disk.wrapper()),
+                                program == null ? "etcd" : program));
+        Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
+        programs.put(node, script);
+        return disk;
+    }
+
+    /** The node whose member leads, once that node knows it too. */
+    String awaitLeader() {
+        return eventually()
+                .until(
+                        () ->
+                                running.values().stream()
+                                        .map(each -> each.status().leader())
+                                        .distinct()
+                                        .toList(),
+                        named -> named.size() == 1 && !named.contains(""))
+                .getFirst();
+    }
+
+    StatusResponse status(String node) throws IOException {
+        try (Connections connections = new Connections(settings("client"))) {
+            return new EtcdAdmin(connections, peers.get(node)).status();
+        }
+    }
+
+    boolean leads(String node) throws IOException {
+        StatusResponse status = status(node);
+        return status.getLeader() == status.getHeader().getMemberId();
     }
 
     void start(String... nodes) throws IOException {

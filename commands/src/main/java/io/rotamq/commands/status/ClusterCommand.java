@@ -217,6 +217,10 @@ public final class ClusterCommand extends RemoteCommand.WithUsage {
                             .map(member -> text(member, "node") + " " + text(member, "state"))
                             .collect(Collectors.joining(", ")));
         }
+        String leader = etcd.path("leader").asString("");
+        if (!leader.isEmpty()) {
+            summary.add("etcd leader", Table.escapeControls(leader));
+        }
         summary.add("records", records(status));
         summary.add("sessions", text(status, "session-owners") + " with a known owner");
         JsonNode damaged = status.path("replication").path("set-aside");

@@ -123,6 +123,11 @@ public final class NodeServices implements AutoCloseable {
         return syncs;
     }
 
+    /** Whether the peers' member at that {@code host:port} is demoted. Does not block. */
+    public boolean isEtcdMemberDemoted(String address) {
+        return etcd != null && etcd.supervisor().isDemoted(address);
+    }
+
     /** What is wrong now; empty if nothing is. */
     public String problem() {
         return Stream.of(etcd == null ? "" : etcd.problem(), certificates.problem())

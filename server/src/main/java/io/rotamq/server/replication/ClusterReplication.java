@@ -135,14 +135,7 @@ public final class ClusterReplication implements AutoCloseable {
     }
 
     private EtcdRegistry openRegistry(String prefix) {
-        return new EtcdRegistry(
-                new EtcdSettings(
-                        etcd.endpoints(),
-                        etcd.tls(),
-                        etcd.login(),
-                        cluster.prefix() + prefix,
-                        etcd.leaseSeconds(),
-                        etcd.callTimeout()));
+        return new EtcdRegistry(etcd.withPrefix(cluster.prefix() + prefix));
     }
 
     /** Returns if the node can start again without the operator's decision. */

@@ -44,12 +44,12 @@ public record ClusterHandler(Membership membership) implements Responder {
         membership
                 .supervisedEtcd()
                 .ifPresent(
-                        own ->
-                                registry.put(
-                                        "members",
-                                        own.members().stream()
-                                                .map(ClusterHandler::member)
-                                                .toList()));
+                        own -> {
+                            registry.put(
+                                    "members",
+                                    own.members().stream().map(ClusterHandler::member).toList());
+                            registry.put("leader", own.leader());
+                        });
         view.put("etcd", registry);
         view.put("peers", status.peers().stream().map(ClusterHandler::peer).toList());
         membership.replicationStatus().ifPresent(now -> view.put("replication", replication(now)));
