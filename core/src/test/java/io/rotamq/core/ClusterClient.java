@@ -1,7 +1,5 @@
 package io.rotamq.core;
 
-import io.rotamq.core.port.Connection;
-import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ConnectProperties;
@@ -15,13 +13,9 @@ import io.rotamq.mqtt.Pubrec;
 import io.rotamq.mqtt.Pubrel;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Suback;
-import io.rotamq.mqtt.Subscribe;
-import io.rotamq.mqtt.SubscribeRequest;
 import io.rotamq.mqtt.Unsuback;
-import io.rotamq.mqtt.Unsubscribe;
 import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.Will;
-import io.rotamq.mqtt.topic.TopicName;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -32,13 +26,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client of a node in a {@link ClusterWorld}: acknowledges what it gets at once, unless a test
- * wants it to be stuck.
+ * wants it to be stuck. It notes the payloads that arrive, repeats with {@code !}.
  */
-public final class ClusterClient implements Connection {
-    /** Payloads of what arrived, repeats with {@code !}. */
-    public final List<String> received = new ArrayList<>();
-
-    /** The QoS of each of them, and the subscription identifiers. */
+public final class ClusterClient extends RecordingConnection {
+    /** The QoS of each message, and the subscription identifiers. */
     public final List<String> terms = new ArrayList<>();
 
     /** Packets of the broker besides PUBLISH. */
@@ -55,18 +46,15 @@ public final class ClusterClient implements Connection {
     private final Node node;
     private final String id;
     private final Deque<Received> unacknowledged = new ArrayDeque<>();
-    private Client client;
     private boolean stuck;
-    private boolean writable = true;
-    private boolean closed;
     private int nextId;
 
     private record Received(String payload, int packetId, int qos) {}
 
     public ClusterClient(Node node, int shard, String id) {
+        super(node::shard, shard);
         this.node = node;
         this.id = id;
-        this.client = node.shard(shard).accept(this);
     }
 
     public ClusterClient connect(int receiveMaximum, long expiry) {
@@ -75,18 +63,8 @@ public final class ClusterClient implements Connection {
 
     public ClusterClient connect(
             int receiveMaximum, long expiry, boolean clean, @Nullable Will will) {
-        ConnectProperties properties =
-                new ConnectProperties(
-                        expiry,
-                        receiveMaximum,
-                        Long.MAX_VALUE,
-                        0,
-                        false,
-                        true,
-                        null,
-                        null,
-                        List.of());
-        client.receive(
+        ConnectProperties properties = connectProperties(expiry, receiveMaximum, List.of());
+        toBroker(
                 new Connect(
                         ProtocolVersion.MQTT_5, id, clean, 0, properties, will, username, null));
         return this;
@@ -97,8 +75,7 @@ public final class ClusterClient implements Connection {
     }
 
     public ClusterClient subscribe(String filter, int qos, int identifier) {
-        SubscribeRequest request = new SubscribeRequest(filter, qos, false, false, 0);
-        client.receive(new Subscribe(1, identifier, List.of(request), List.of()));
+        sendSubscribe(filter, qos, identifier, List.of());
         return this;
     }
 
@@ -108,13 +85,8 @@ public final class ClusterClient implements Connection {
         for (int i = 0; i < properties.length; i += 2) {
             pairs.add(new UserProperty(properties[i], properties[i + 1]));
         }
-        SubscribeRequest request = new SubscribeRequest(filter, 1, false, false, 0);
-        client.receive(new Subscribe(1, 0, List.of(request), pairs));
+        sendSubscribe(filter, 1, 0, pairs);
         return this;
-    }
-
-    public void unsubscribe(String filter) {
-        client.receive(new Unsubscribe(2, List.of(filter), List.of()));
     }
 
     public void publish(String topic, int qos, String payload) {
@@ -129,16 +101,7 @@ public final class ClusterClient implements Connection {
     /** Publishes with a message expiry in seconds; -1 for none. */
     public void publish(String topic, int qos, String payload, boolean retain, long expiry) {
         nextId = nextId % 65_535 + 1;
-        client.receive(
-                new Publish(
-                        TopicName.of(topic),
-                        payload.getBytes(StandardCharsets.UTF_8),
-                        qos,
-                        retain,
-                        false,
-                        qos == 0 ? 0 : nextId,
-                        expiry,
-                        Publish.NO_PROPERTIES));
+        sendPublish(topic, payload.getBytes(StandardCharsets.UTF_8), qos, nextId, retain, expiry);
     }
 
     /** From now on it acknowledges nothing. */
@@ -165,38 +128,12 @@ public final class ClusterClient implements Connection {
         return unacknowledged.stream().map(Received::payload).toList();
     }
 
-    public void blocked(boolean full) {
-        writable = !full;
-        if (writable) {
-            client.writable();
-        }
-    }
-
-    public void drop() {
-        client.closed();
-    }
-
-    public boolean isClosed() {
-        return closed;
-    }
-
-    /** What arrived since this was asked for last. */
-    public List<String> news() {
-        List<String> news = List.copyOf(received);
-        received.clear();
-        return news;
-    }
-
     /** What the broker answered since this was asked for last. */
     public List<String> answers() {
         List<String> all = List.copyOf(answers);
         answers.clear();
         return all;
     }
-
-    @Override
-    public void established(
-            ProtocolVersion version, long maximum, int aliases, boolean problemInformation) {}
 
     @Override
     public void send(Packet packet) {
@@ -226,17 +163,8 @@ public final class ClusterClient implements Connection {
 
     private void complete(Packet packet) {
         if (completing) {
-            client.receive(packet);
+            toBroker(packet);
         }
-    }
-
-    private static String name(String packet, int id, ReasonCode code) {
-        return (code.isError() ? "NO " + packet : packet) + " " + id;
-    }
-
-    @Override
-    public boolean fits(Publish publish, long messageExpiry, int[] subscriptionIds) {
-        return true;
     }
 
     @Override
@@ -278,39 +206,15 @@ public final class ClusterClient implements Connection {
     /** Ends the oldest job with a result such as {@code retry 4h}. */
     public void rejectOne(String result) {
         Details details = new Details(null, List.of(new UserProperty("rotamq-settle", result)));
-        client.receive(
+        toBroker(
                 new Puback(
                         unacknowledged.remove().packetId(), ReasonCode.UNSPECIFIED_ERROR, details));
     }
 
     private void answer(Received delivery, ReasonCode code) {
-        client.receive(
+        toBroker(
                 delivery.qos() == 1
                         ? new Puback(delivery.packetId(), code, Details.NONE)
                         : new Pubrec(delivery.packetId(), code, Details.NONE));
-    }
-
-    @Override
-    public boolean isWritable() {
-        return writable;
-    }
-
-    @Override
-    public void setReading(boolean reading) {}
-
-    @Override
-    public void close() {
-        closed = true;
-    }
-
-    @Override
-    public void moveTo(int shard, Connect connect) {
-        client = node.shard(shard).accept(this);
-        client.receive(connect);
-    }
-
-    @Override
-    public ConnectionInfo info() {
-        return new ConnectionInfo("test", "test:1", null);
     }
 }

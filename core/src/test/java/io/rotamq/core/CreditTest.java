@@ -157,7 +157,7 @@ class CreditTest {
         publish(1, 3);
         runAll();
         assertThat(after.news()).isEmpty();
-        after.writable();
+        after.blocked(false);
         runAll();
         assertThat(after.news()).containsExactlyInAnyOrder("2/0/0", "3/1/2");
     }
@@ -168,7 +168,7 @@ class CreditTest {
         TestPeer blocked = TestPeer.connect(first, "blocked", 10);
         full.subscribe("$share/skip/t", 1);
         publish(1, 1);
-        blocked.blocked();
+        blocked.blocked(true);
         blocked.subscribe("$share/skip/t", 1);
         publish(1, 2);
         publish(0, 3);

@@ -3,8 +3,6 @@ package io.rotamq.core;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Clock;
-import io.rotamq.core.port.Connection;
-import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.MemoryStore;
 import io.rotamq.core.port.Ports;
@@ -23,14 +21,9 @@ import io.rotamq.mqtt.Pubrec;
 import io.rotamq.mqtt.Pubrel;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Suback;
-import io.rotamq.mqtt.Subscribe;
-import io.rotamq.mqtt.SubscribeRequest;
 import io.rotamq.mqtt.Unsuback;
-import io.rotamq.mqtt.Unsubscribe;
 import io.rotamq.mqtt.Will;
-import io.rotamq.mqtt.topic.TopicName;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -171,20 +164,17 @@ public final class DurableBroker {
         return new Peer(shard, id);
     }
 
-    /** A client; its session expires after an hour unless it says otherwise. */
-    public final class Peer implements Connection {
-        /** What arrived: PUBLISH as {@code payload/qos/id}, with {@code !} for DUP. */
-        public final List<String> received = new ArrayList<>();
-
+    /**
+     * A client; its session expires after an hour unless it says otherwise. It notes a PUBLISH as
+     * {@code payload/qos/id}, with {@code !} for DUP.
+     */
+    public final class Peer extends RecordingConnection {
         private final String id;
-        private Client client;
         private int receiveMaximum = 100;
-        private boolean writable = true;
-        private boolean closed;
 
         public Peer(int shard, String id) {
+            super(DurableBroker.this::shard, shard);
             this.id = id;
-            this.client = shard(shard).accept(this);
         }
 
         public Peer connect() {
@@ -203,28 +193,13 @@ public final class DurableBroker {
 
         public Peer connect(
                 ProtocolVersion version, boolean clean, long expiry, @Nullable Will will) {
-            ConnectProperties properties =
-                    new ConnectProperties(
-                            expiry,
-                            receiveMaximum,
-                            Long.MAX_VALUE,
-                            0,
-                            false,
-                            true,
-                            null,
-                            null,
-                            List.of());
-            client.receive(new Connect(version, id, clean, 0, properties, will, null, null));
+            ConnectProperties properties = connectProperties(expiry, receiveMaximum, List.of());
+            toBroker(new Connect(version, id, clean, 0, properties, will, null, null));
             return this;
         }
 
         public void subscribe(String filter, int qos) {
-            SubscribeRequest request = new SubscribeRequest(filter, qos, false, false, 0);
-            client.receive(new Subscribe(1, 0, List.of(request), List.of()));
-        }
-
-        public void unsubscribe(String filter) {
-            client.receive(new Unsubscribe(2, List.of(filter), List.of()));
+            sendSubscribe(filter, qos, 0, List.of());
         }
 
         public void publish(String topic, int qos, int number) {
@@ -232,71 +207,19 @@ public final class DurableBroker {
         }
 
         public void publish(String topic, int qos, int id, boolean retain, String payload) {
-            client.receive(
-                    new Publish(
-                            TopicName.of(topic),
-                            payload.getBytes(StandardCharsets.UTF_8),
-                            qos,
-                            retain,
-                            false,
-                            qos == 0 ? 0 : id,
-                            -1,
-                            Publish.NO_PROPERTIES));
+            sendPublish(topic, payload.getBytes(StandardCharsets.UTF_8), qos, id, retain, -1);
         }
 
         /** At QoS 1, with a Message Expiry Interval in seconds. */
         public void publishExpiring(String topic, int number, long expiry) {
-            client.receive(
-                    new Publish(
-                            TopicName.of(topic),
-                            String.valueOf(number).getBytes(StandardCharsets.UTF_8),
-                            1,
-                            false,
-                            false,
-                            number,
-                            expiry,
-                            Publish.NO_PROPERTIES));
-        }
-
-        public void pubrel(int packetId) {
-            client.receive(new Pubrel(packetId, ReasonCode.SUCCESS, Details.NONE));
-        }
-
-        public void puback(int packetId) {
-            client.receive(new Puback(packetId, ReasonCode.SUCCESS, Details.NONE));
-        }
-
-        public void pubrec(int packetId) {
-            client.receive(new Pubrec(packetId, ReasonCode.SUCCESS, Details.NONE));
-        }
-
-        public void pubcomp(int packetId) {
-            client.receive(new Pubcomp(packetId, ReasonCode.SUCCESS, Details.NONE));
+            byte[] payload = String.valueOf(number).getBytes(StandardCharsets.UTF_8);
+            sendPublish(topic, payload, 1, number, false, expiry);
         }
 
         /** A normal end of the connection, with another expiry if it is not negative. */
         public void disconnect(long expiry) {
-            client.receive(new Disconnect(ReasonCode.SUCCESS, expiry, Details.NONE, null));
+            toBroker(new Disconnect(ReasonCode.SUCCESS, expiry, Details.NONE, null));
         }
-
-        public void drop() {
-            client.closed();
-        }
-
-        public boolean isClosed() {
-            return closed;
-        }
-
-        /** What arrived since this was asked for last. */
-        public List<String> news() {
-            List<String> news = List.copyOf(received);
-            received.clear();
-            return news;
-        }
-
-        @Override
-        public void established(
-                ProtocolVersion version, long maximum, int aliases, boolean problemInformation) {}
 
         @Override
         public void send(Packet packet) {
@@ -321,15 +244,6 @@ public final class DurableBroker {
             return codes.stream().anyMatch(ReasonCode::isError) ? "NO " + packet : packet;
         }
 
-        private static String name(String packet, int id, ReasonCode code) {
-            return (code.isError() ? "NO " + packet : packet) + " " + id;
-        }
-
-        @Override
-        public boolean fits(Publish publish, long messageExpiry, int[] subscriptionIds) {
-            return true;
-        }
-
         @Override
         public void publish(
                 Publish publish,
@@ -341,30 +255,6 @@ public final class DurableBroker {
                 int[] subscriptionIds) {
             String payload = new String(publish.payload(), StandardCharsets.UTF_8);
             received.add(payload + "/" + qos + "/" + packetId + (dup ? "!" : ""));
-        }
-
-        @Override
-        public boolean isWritable() {
-            return writable;
-        }
-
-        @Override
-        public void setReading(boolean reading) {}
-
-        @Override
-        public void close() {
-            closed = true;
-        }
-
-        @Override
-        public void moveTo(int shard, Connect connect) {
-            client = shard(shard).accept(this);
-            client.receive(connect);
-        }
-
-        @Override
-        public ConnectionInfo info() {
-            return new ConnectionInfo("test", "test:1", null);
         }
     }
 }

@@ -2,8 +2,6 @@ package io.rotamq.core;
 
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
-import io.rotamq.core.port.Connection;
-import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Ports;
 import io.rotamq.mqtt.Connect;
@@ -12,26 +10,20 @@ import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.Packet;
 import io.rotamq.mqtt.ProtocolVersion;
 import io.rotamq.mqtt.Puback;
-import io.rotamq.mqtt.Pubcomp;
 import io.rotamq.mqtt.Publish;
-import io.rotamq.mqtt.Pubrec;
 import io.rotamq.mqtt.Pubrel;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Suback;
-import io.rotamq.mqtt.Subscribe;
-import io.rotamq.mqtt.SubscribeRequest;
-import io.rotamq.mqtt.Unsubscribe;
 import io.rotamq.mqtt.UserProperty;
-import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** A client on one shard of a node, driven packet by packet; keeps what it is sent. */
-final class TestPeer implements Connection {
-    /** What arrived: PUBLISH as {@code payload/qos/id}, with {@code !} for DUP; others by name. */
-    final List<String> received = new ArrayList<>();
-
+/**
+ * A client on one shard of a node, driven packet by packet. It notes a PUBLISH as {@code
+ * payload/qos/id}, with {@code !} for DUP, and other packets by name.
+ */
+final class TestPeer extends RecordingConnection {
     /** Answers to SUBSCRIBE, as {@code code} or {@code code: reason}. */
     final List<String> subscribed = new ArrayList<>();
 
@@ -39,12 +31,12 @@ final class TestPeer implements Connection {
     final List<ReasonCode> refusals = new ArrayList<>();
 
     private int[] tooLarge = {};
-    private boolean writable;
-    private final Client client;
 
     private TestPeer(Shard shard, boolean writable) {
-        this.writable = writable;
-        client = shard.accept(this);
+        super(_ -> shard, 0);
+        if (!writable) {
+            blocked(true);
+        }
     }
 
     /** A node whose shards work only when the test runs them; the time is what the test says. */
@@ -81,19 +73,8 @@ final class TestPeer implements Connection {
     }
 
     private void connect(String id, int receiveMaximum, long expiry) {
-        ConnectProperties properties =
-                new ConnectProperties(
-                        expiry,
-                        receiveMaximum,
-                        Long.MAX_VALUE,
-                        0,
-                        false,
-                        true,
-                        null,
-                        null,
-                        List.of());
-        client.receive(
-                new Connect(ProtocolVersion.MQTT_5, id, false, 0, properties, null, null, null));
+        ConnectProperties properties = connectProperties(expiry, receiveMaximum, List.of());
+        toBroker(new Connect(ProtocolVersion.MQTT_5, id, false, 0, properties, null, null, null));
     }
 
     void subscribe(String filter, int qos) {
@@ -101,75 +82,24 @@ final class TestPeer implements Connection {
     }
 
     void subscribe(String filter, int qos, List<UserProperty> properties) {
-        SubscribeRequest request = new SubscribeRequest(filter, qos, false, false, 0);
-        client.receive(new Subscribe(1, 0, List.of(request), properties));
+        sendSubscribe(filter, qos, 0, properties);
     }
 
     /** With an expiry in seconds; -1 for none. */
     void publish(String topic, int qos, int number, long expiry) {
-        client.receive(
-                new Publish(
-                        TopicName.of(topic),
-                        new byte[] {(byte) number},
-                        qos,
-                        false,
-                        false,
-                        qos == 0 ? 0 : number,
-                        expiry,
-                        Publish.NO_PROPERTIES));
-        client.receive(new Pubrel(number, ReasonCode.SUCCESS, Details.NONE));
-    }
-
-    void puback(int packetId) {
-        client.receive(new Puback(packetId, ReasonCode.SUCCESS, Details.NONE));
+        sendPublish(topic, new byte[] {(byte) number}, qos, number, false, expiry);
+        pubrel(number);
     }
 
     /** A negative acknowledgement. */
     void refuse(int packetId) {
-        client.receive(new Puback(packetId, ReasonCode.UNSPECIFIED_ERROR, Details.NONE));
-    }
-
-    void pubrec(int packetId) {
-        client.receive(new Pubrec(packetId, ReasonCode.SUCCESS, Details.NONE));
-    }
-
-    void pubcomp(int packetId) {
-        client.receive(new Pubcomp(packetId, ReasonCode.SUCCESS, Details.NONE));
-    }
-
-    void unsubscribe(String filter) {
-        client.receive(new Unsubscribe(2, List.of(filter), List.of()));
+        toBroker(new Puback(packetId, ReasonCode.UNSPECIFIED_ERROR, Details.NONE));
     }
 
     /** From the next packet on it takes no message with these numbers. */
     void tooLarge(int... numbers) {
         tooLarge = numbers;
     }
-
-    /** From the next packet on its socket has no room. */
-    void blocked() {
-        writable = false;
-    }
-
-    void writable() {
-        writable = true;
-        client.writable();
-    }
-
-    void drop() {
-        client.closed();
-    }
-
-    /** What arrived since this was asked for last. */
-    List<String> news() {
-        List<String> news = List.copyOf(received);
-        received.clear();
-        return news;
-    }
-
-    @Override
-    public void established(
-            ProtocolVersion version, long maximum, int aliases, boolean problemInformation) {}
 
     @Override
     public void send(Packet packet) {
@@ -208,23 +138,7 @@ final class TestPeer implements Connection {
     }
 
     @Override
-    public boolean isWritable() {
-        return writable;
-    }
-
-    @Override
-    public void setReading(boolean reading) {}
-
-    @Override
-    public void close() {}
-
-    @Override
     public void moveTo(int shard, Connect connect) {
         throw new AssertionError("moved");
-    }
-
-    @Override
-    public ConnectionInfo info() {
-        return new ConnectionInfo("test", "test:1", null);
     }
 }

@@ -52,7 +52,7 @@ class AckTimeoutTest {
         }
         world.pass(2 * TIMEOUT);
 
-        assertThat(worker.closed).isFalse();
+        assertThat(worker.isClosed()).isFalse();
         assertThat(worker.payloads()).hasSize(JOBS).doesNotHaveDuplicates();
         assertThat(world.node.total(Counter.ACK_TIMEOUTS)).isZero();
         assertThat(world.node.total(Counter.DEAD_LETTERS)).isZero();
@@ -85,15 +85,15 @@ class AckTimeoutTest {
         world.publish(1, "k");
         Seen job = worker.unanswered.getFirst();
         world.pass(2 * TIMEOUT);
-        assertThat(worker.closed).isEqualTo(type instanceof StrategyName);
+        assertThat(worker.isClosed()).isEqualTo(type instanceof StrategyName);
 
-        worker = worker.closed ? connect() : worker;
+        worker = worker.isClosed() ? connect() : worker;
         worker.answer(job, true);
         int seen = worker.payloads().size();
         world.pass(100 * TIMEOUT);
 
         assertThat(worker.payloads()).hasSize(seen);
-        assertThat(worker.closed).isFalse();
+        assertThat(worker.isClosed()).isFalse();
         assertThat(world.node.total(Counter.DEAD_LETTERS)).isZero();
     }
 
@@ -119,7 +119,7 @@ class AckTimeoutTest {
 
         boolean done = false;
         for (long passed = 0; !done && passed < 30 * TIMEOUT; passed += 100) {
-            worker = worker.closed ? connect() : worker;
+            worker = worker.isClosed() ? connect() : worker;
             done = worker.payloads().contains("good:0");
             world.pass(100);
         }
@@ -135,7 +135,7 @@ class AckTimeoutTest {
 
         Set<String> done = new HashSet<>();
         for (long passed = 0; passed < 30 * TIMEOUT; passed += 100) {
-            worker = worker.closed ? connect() : worker;
+            worker = worker.isClosed() ? connect() : worker;
             for (Seen job : List.copyOf(worker.unanswered)) {
                 if (!job.payload().equals(BAD)) {
                     worker.answer(job, true);

@@ -341,7 +341,7 @@ class ClusterStreamSimulationTest {
         }
 
         private static List<StreamClient> open(List<StreamClient> all) {
-            return all.stream().filter(each -> !each.closed).toList();
+            return all.stream().filter(each -> !each.isClosed()).toList();
         }
 
         private static void require(boolean holds, String problem, Object subject) {

@@ -96,7 +96,7 @@ class ClusterStreamsTest {
         world.pass(4_000);
         assertThat(standby.seen).isEmpty();
         world.pass(2_000);
-        assertThat(hung.closed).isTrue();
+        assertThat(hung.isClosed()).isTrue();
         assertThat(standby.payloads()).containsExactly("k:0", "k:1");
     }
 
@@ -120,7 +120,7 @@ class ClusterStreamsTest {
         world.publish(1, first.key());
         world.publish(1, other);
         world.pass(6_000);
-        assertThat(worker.closed).isFalse();
+        assertThat(worker.isClosed()).isFalse();
         assertThat(world.status().count(SubscriptionCounter.TIMED_OUT)).isOne();
     }
 

@@ -42,7 +42,7 @@ class CorrectedChangeTest {
         worker.work();
         world.pass(2_000);
         assertThat(worker.payloads()).containsExactly("a:0", "a:1", "a:2");
-        assertThat(worker.closed).isFalse();
+        assertThat(worker.isClosed()).isFalse();
         assertThat(ChangingGroup.streams(world)).containsExactly("billing-4", "orders-dead");
     }
 
@@ -60,7 +60,7 @@ class CorrectedChangeTest {
         StreamClient first = world.worker("first");
         world.pass(2_000);
         assertThat(first.payloads()).containsExactly("a:0");
-        assertThat(first.closed).as("so that a runner looks the filter up").isTrue();
+        assertThat(first.isClosed()).as("so that a runner looks the filter up").isTrue();
 
         StreamClient last = ChangingGroup.subscriber(world, "last", StreamWorld.GROUP).work();
         StreamClient between = ChangingGroup.subscriber(world, "between", NARROW).work();

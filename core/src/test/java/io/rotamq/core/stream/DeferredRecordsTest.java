@@ -90,7 +90,7 @@ class DeferredRecordsTest {
                 world.switchAffinity();
             }
             int i = random.nextInt(workers.length);
-            if (workers[i] == null || workers[i].closed) {
+            if (workers[i] == null || workers[i].isClosed()) {
                 workers[i] = world.consumer("w" + i, 1 + random.nextInt(32));
                 workers[i].work(
                         seen ->

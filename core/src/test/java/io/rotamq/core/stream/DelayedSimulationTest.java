@@ -292,7 +292,7 @@ class DelayedSimulationTest {
         }
 
         private List<StreamClient> open() {
-            return publishers.stream().filter(each -> !each.closed).toList();
+            return publishers.stream().filter(each -> !each.isClosed()).toList();
         }
 
         private void verify(List<StreamRecord> records) {

@@ -40,7 +40,7 @@ class ExpiredLoginTest {
 
         for (int i = 0; i < 3; i++) {
             world.pass(7_000);
-            assertThat(worker.closed).isTrue();
+            assertThat(worker.isClosed()).isTrue();
             worker = world.connect("w", 10, 3_600);
             world.settle();
 

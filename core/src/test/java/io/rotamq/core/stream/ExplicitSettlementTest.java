@@ -175,7 +175,7 @@ class ExplicitSettlementTest {
                 .matches(JobStatus.ConsumerJobs::explicit);
         assertThat(a.seen).hasSize(2);
         world.pass(1_500);
-        assertThat(a.closed).isTrue();
+        assertThat(a.isClosed()).isTrue();
         assertThat(world.status().count(SubscriptionCounter.TIMED_OUT)).isEqualTo(1);
     }
 
@@ -190,7 +190,7 @@ class ExplicitSettlementTest {
 
         world.pass(6_000);
 
-        assertThat(a.closed).isFalse();
+        assertThat(a.isClosed()).isFalse();
         assertThat(world.deadLetters()).extracting(StreamWorld::payload).containsExactly("hung:0");
     }
 

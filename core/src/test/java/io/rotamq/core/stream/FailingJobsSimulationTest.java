@@ -465,7 +465,7 @@ class FailingJobsSimulationTest {
         }
 
         private static List<StreamClient> open(List<StreamClient> all) {
-            return all.stream().filter(each -> !each.closed).toList();
+            return all.stream().filter(each -> !each.isClosed()).toList();
         }
 
         private <T> T pick(List<T> items) {

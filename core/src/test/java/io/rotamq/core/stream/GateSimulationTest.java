@@ -177,7 +177,7 @@ class GateSimulationTest {
         }
 
         private void publish() {
-            List<StreamClient> open = publishers.stream().filter(each -> !each.closed).toList();
+            List<StreamClient> open = publishers.stream().filter(each -> !each.isClosed()).toList();
             if (open.size() < 3) {
                 String id = "p" + publishers.size();
                 publishers.add(

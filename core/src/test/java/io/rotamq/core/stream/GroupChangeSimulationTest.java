@@ -303,7 +303,7 @@ class GroupChangeSimulationTest {
             String device = "d" + random.nextInt(6);
             StreamClient publisher = connections.get(device);
             if (publisher == null
-                    || publisher.closed
+                    || publisher.isClosed()
                     || publisher.unconfirmed.values().stream()
                             .noneMatch(each -> each.startsWith(device))) {
                 publisher = pick(open(publishers));
@@ -476,7 +476,7 @@ class GroupChangeSimulationTest {
         }
 
         private static List<StreamClient> open(List<StreamClient> all) {
-            return all.stream().filter(each -> !each.closed).toList();
+            return all.stream().filter(each -> !each.isClosed()).toList();
         }
 
         private <T> T pick(List<T> items) {

@@ -78,7 +78,7 @@ class GroupChangeTest {
         assertThat(worker.payloads().subList(4, worker.seen.size()))
                 .containsExactlyInAnyOrder("a:2", "a:3", "b:2", "b:3");
         assertThat(worker.seen.getLast().property("key")).startsWith("orders/");
-        assertThat(worker.closed).isFalse();
+        assertThat(worker.isClosed()).isFalse();
         assertThat(streams()).containsExactly("billing-2", "orders-dead");
         assertThat(group().options()).isEqualTo(OPTIONS);
         assertThat(ChangingGroup.stream(world.node).retention().untilAcknowledged()).isTrue();
@@ -101,7 +101,7 @@ class GroupChangeTest {
         StreamClient old = world.worker("old");
         world.pass(2_000);
         assertThat(old.payloads()).containsExactlyInAnyOrder("a:0", "b:0");
-        assertThat(old.closed).isTrue();
+        assertThat(old.isClosed()).isTrue();
         assertThat(early.payloads()).containsExactly("a:1");
 
         world.crash();
@@ -112,7 +112,7 @@ class GroupChangeTest {
         StreamClient resumed = world.connect("offline", 1, 3_600);
         world.pass(1_000);
         assertThat(resumed.seen).isEmpty();
-        assertThat(resumed.closed).isTrue();
+        assertThat(resumed.isClosed()).isTrue();
     }
 
     @Test

@@ -67,7 +67,7 @@ class JobDeadlineTest {
         List<String> done = new ArrayList<>();
         StreamClient a = null;
         for (int second = 0; second < 12; second++) {
-            if (a == null || a.closed) {
+            if (a == null || a.isClosed()) {
                 a = world.consumer("a", 32);
                 a.work(
                         seen ->
@@ -88,7 +88,7 @@ class JobDeadlineTest {
         StreamClient hung = world.consumer("a", 10);
         world.publish(1, StreamWorld.keys(20));
         world.pass(2_500);
-        assertThat(hung.closed).isTrue();
+        assertThat(hung.isClosed()).isTrue();
 
         StreamClient b = world.worker("b");
         world.pass(500);
@@ -202,12 +202,12 @@ class JobDeadlineTest {
         world.publish(1, "k");
         a.unread = true;
         world.pass(10_000);
-        assertThat(a.closed).isFalse();
+        assertThat(a.isClosed()).isFalse();
 
         a.unread = false;
         world.pass(1_500);
 
-        assertThat(a.closed).isTrue();
+        assertThat(a.isClosed()).isTrue();
     }
 
     @Test

@@ -104,7 +104,7 @@ class MakeDurableSimulationTest {
                     .containsExactlyInAnyOrderElementsOf(published);
             assertThat(workers.stream().flatMap(each -> each.payloads().stream()))
                     .containsExactlyInAnyOrderElementsOf(published);
-            assertThat(workers).noneMatch(each -> each.closed);
+            assertThat(workers).noneMatch(each -> each.isClosed());
             assertThat(world.status().lag()).isZero();
             assertThat(world.status().count(SubscriptionCounter.ACKNOWLEDGED))
                     .isBetween(1L, published.size() - 1L);

@@ -59,7 +59,7 @@ class PresenceSimulationTest {
             world.instances.get("n2").registry.heal();
         }
         world.pass(15_000);
-        if (device.closed) {
+        if (device.isClosed()) {
             world.connect("device", 1, 0);
         }
 
@@ -171,7 +171,7 @@ class PresenceSimulationTest {
         List<StreamClient> coming =
                 Stream.of("c", "back").map(id -> world.connect(id, 1, 0)).toList();
         world.pass(90_000);
-        assertThat(coming).allMatch(each -> each.connected && !each.closed);
+        assertThat(coming).allMatch(each -> each.connected && !each.isClosed());
         if (crash) {
             world.crash();
         }
@@ -247,7 +247,7 @@ class PresenceSimulationTest {
 
     private static Set<String> truth(List<StreamClient> devices) {
         return devices.stream()
-                .filter(each -> each.connected && !each.closed)
+                .filter(each -> each.connected && !each.isClosed())
                 .map(each -> each.id)
                 .collect(Collectors.toSet());
     }
@@ -302,7 +302,7 @@ class PresenceSimulationTest {
     private static void act(
             StreamWorld world, Random random, List<StreamClient> devices, boolean crashes) {
         int lot = random.nextInt(100);
-        List<StreamClient> open = devices.stream().filter(each -> !each.closed).toList();
+        List<StreamClient> open = devices.stream().filter(each -> !each.isClosed()).toList();
         if (lot < 35 || open.isEmpty()) {
             String id = "d" + random.nextInt(6);
             long expiry = random.nextBoolean() ? 0 : 3_600;

@@ -2,10 +2,8 @@ package io.rotamq.core.stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.core.Client;
+import io.rotamq.core.FakeConnection;
 import io.rotamq.core.Node;
-import io.rotamq.core.port.Connection;
-import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ConnectProperties;
@@ -57,15 +55,15 @@ final class Qos2Device {
         ConnectProperties properties =
                 new ConnectProperties(
                         0xFFFF_FFFFL, 10, Long.MAX_VALUE, 0, false, true, null, null, List.of());
-        wire.moveTo(0, new Connect(version, id, cleanStart, 0, properties, null, null, null));
+        wire.toBroker(new Connect(version, id, cleanStart, 0, properties, null, null, null));
     }
 
     boolean isAt(Node node) {
-        return wire != null && wire.node == node && !wire.closed;
+        return wire != null && wire.node == node && !wire.isClosed();
     }
 
     boolean isConnected() {
-        return wire.connected && !wire.closed;
+        return wire.connected && !wire.isClosed();
     }
 
     int unfinished() {
@@ -95,14 +93,14 @@ final class Qos2Device {
 
     /** Moves a packet each way; false if there is none. */
     boolean step() {
-        if (wire.closed || (wire.toBroker.isEmpty() && wire.toDevice.isEmpty())) {
+        if (wire.isClosed() || (wire.toBroker.isEmpty() && wire.toDevice.isEmpty())) {
             return false;
         }
         if (!wire.toDevice.isEmpty()) {
             receive(wire.toDevice.remove());
         }
         if (!wire.toBroker.isEmpty()) {
-            wire.client.receive(wire.toBroker.remove());
+            wire.toBroker(wire.toBroker.remove());
         }
         return true;
     }
@@ -128,15 +126,14 @@ final class Qos2Device {
         }
     }
 
-    private static final class Wire implements Connection {
+    private static final class Wire extends FakeConnection {
         final Node node;
         final Deque<Packet> toBroker = new ArrayDeque<>();
         final Deque<Packet> toDevice = new ArrayDeque<>();
-        Client client;
         boolean connected;
-        boolean closed;
 
         Wire(Node node) {
+            super(node::shard, 0);
             this.node = node;
         }
 
@@ -154,38 +151,5 @@ final class Qos2Device {
                 boolean retain,
                 long expiry,
                 int[] identifiers) {}
-
-        @Override
-        public void established(
-                ProtocolVersion version, long maximum, int aliases, boolean problemInformation) {}
-
-        @Override
-        public boolean fits(Publish publish, long expiry, int[] identifiers) {
-            return true;
-        }
-
-        @Override
-        public boolean isWritable() {
-            return true;
-        }
-
-        @Override
-        public void setReading(boolean reading) {}
-
-        @Override
-        public void close() {
-            closed = true;
-        }
-
-        @Override
-        public void moveTo(int shard, Connect connect) {
-            client = node.shard(shard).accept(this);
-            client.receive(connect);
-        }
-
-        @Override
-        public ConnectionInfo info() {
-            return new ConnectionInfo("test", "test:1", null);
-        }
     }
 }

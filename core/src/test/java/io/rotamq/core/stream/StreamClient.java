@@ -2,10 +2,8 @@ package io.rotamq.core.stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.core.Client;
+import io.rotamq.core.FakeConnection;
 import io.rotamq.core.Node;
-import io.rotamq.core.port.Connection;
-import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ConnectProperties;
@@ -17,9 +15,6 @@ import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.Pubrec;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Suback;
-import io.rotamq.mqtt.Subscribe;
-import io.rotamq.mqtt.SubscribeRequest;
-import io.rotamq.mqtt.Unsubscribe;
 import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.topic.TopicName;
@@ -36,7 +31,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** An MQTT 5 client of a {@link StreamWorld} that records what it is sent. */
-final class StreamClient implements Connection {
+final class StreamClient extends FakeConnection {
     final String id;
     final Node node;
     final List<Seen> seen = new ArrayList<>();
@@ -64,10 +59,8 @@ final class StreamClient implements Connection {
     final List<String> refusals = new ArrayList<>();
 
     boolean connected;
-    boolean closed;
 
     private final StreamWorld world;
-    private Client client;
     private @Nullable Function<Seen, Answer> behaviour;
     private int lastId;
 
@@ -111,25 +104,15 @@ final class StreamClient implements Connection {
     }
 
     StreamClient(StreamWorld world, String id, int shard) {
+        super(world.node::shard, shard);
         this.world = world;
         this.id = id;
         this.node = world.node;
-        this.client = node.shard(shard).accept(this);
     }
 
     void connect(int window, long expiry) {
-        ConnectProperties properties =
-                new ConnectProperties(
-                        expiry,
-                        window,
-                        Long.MAX_VALUE,
-                        0,
-                        false,
-                        true,
-                        null,
-                        null,
-                        world.connectProperties);
-        client.receive(
+        ConnectProperties properties = connectProperties(expiry, window, world.connectProperties);
+        toBroker(
                 new Connect(
                         ProtocolVersion.MQTT_5, id, expiry == 0, 0, properties, null, null, null));
     }
@@ -140,17 +123,15 @@ final class StreamClient implements Connection {
                         ? Stream.concat(Stream.of(given), Stream.of("settle", "explicit"))
                                 .toArray(String[]::new)
                         : given;
-        client.receive(
-                new Subscribe(
-                        1,
-                        0,
-                        List.of(new SubscribeRequest(filter, qos, false, false, 0)),
-                        UserProperties.decode(
-                                UserProperties.append(Publish.NO_PROPERTIES, properties))));
+        sendSubscribe(
+                filter,
+                qos,
+                0,
+                UserProperties.decode(UserProperties.append(Publish.NO_PROPERTIES, properties)));
     }
 
     void unsubscribe() {
-        client.receive(new Unsubscribe(2, List.of(StreamWorld.GROUP), List.of()));
+        unsubscribe(StreamWorld.GROUP);
     }
 
     void publish(String topic, String payload, int qos, long expiry) {
@@ -163,7 +144,7 @@ final class StreamClient implements Connection {
         if (qos > 0) {
             unconfirmed.put(lastId, payload);
         }
-        client.receive(
+        toBroker(
                 new Publish(
                         TopicName.of(topic),
                         payload.getBytes(UTF_8),
@@ -189,12 +170,12 @@ final class StreamClient implements Connection {
     boolean answer() {
         Function<Seen, Answer> decide = behaviour;
         boolean any = false;
-        while (!closed && !unreceived.isEmpty()) {
+        while (!isClosed() && !unreceived.isEmpty()) {
             confirmReceipt();
             any = true;
         }
         for (Seen each : List.copyOf(unanswered)) {
-            Answer answer = decide == null || closed ? Answer.NONE : decide.apply(each);
+            Answer answer = decide == null || isClosed() ? Answer.NONE : decide.apply(each);
             if (answer != Answer.NONE) {
                 answer(each, answer == Answer.ACK);
                 any = true;
@@ -204,8 +185,7 @@ final class StreamClient implements Connection {
     }
 
     void confirmReceipt() {
-        client.receive(
-                new Puback(unreceived.removeFirst().packetId(), ReasonCode.SUCCESS, Details.NONE));
+        puback(unreceived.removeFirst().packetId());
     }
 
     void settle(Seen delivery, String payload) {
@@ -218,7 +198,7 @@ final class StreamClient implements Connection {
             settle(delivery, positive ? "done" : "retry");
             return;
         }
-        client.receive(
+        toBroker(
                 new Puback(
                         delivery.packetId(),
                         positive ? ReasonCode.SUCCESS : ReasonCode.UNSPECIFIED_ERROR,
@@ -232,12 +212,12 @@ final class StreamClient implements Connection {
 
     void reject(Seen delivery, Details details) {
         unanswered.remove(delivery);
-        client.receive(new Puback(delivery.packetId(), ReasonCode.UNSPECIFIED_ERROR, details));
+        toBroker(new Puback(delivery.packetId(), ReasonCode.UNSPECIFIED_ERROR, details));
     }
 
     void cut() {
-        closed = true;
-        client.closed();
+        close();
+        drop();
     }
 
     void kill() {
@@ -302,40 +282,7 @@ final class StreamClient implements Connection {
     }
 
     @Override
-    public void established(
-            ProtocolVersion version, long maximum, int aliases, boolean problemInformation) {}
-
-    @Override
-    public boolean fits(Publish publish, long expiry, int[] identifiers) {
-        return true;
-    }
-
-    @Override
-    public boolean isWritable() {
-        return true;
-    }
-
-    @Override
-    public void setReading(boolean reading) {}
-
-    @Override
     public boolean isReading() {
         return !unread;
-    }
-
-    @Override
-    public void close() {
-        closed = true;
-    }
-
-    @Override
-    public void moveTo(int shard, Connect connect) {
-        client = node.shard(shard).accept(this);
-        client.receive(connect);
-    }
-
-    @Override
-    public ConnectionInfo info() {
-        return new ConnectionInfo("test", "test:1", null);
     }
 }

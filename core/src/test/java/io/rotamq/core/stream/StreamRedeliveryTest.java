@@ -109,7 +109,7 @@ class StreamRedeliveryTest {
         world.publish(2, StreamWorld.keys(20));
         world.pass(5_500);
 
-        assertThat(silent.closed).isEqualTo(type != SubscriptionType.SHARED);
+        assertThat(silent.isClosed()).isEqualTo(type != SubscriptionType.SHARED);
         assertThat(b.payloads()).hasSize(40).doesNotHaveDuplicates();
     }
 
@@ -122,7 +122,7 @@ class StreamRedeliveryTest {
             Arrays.setAll(
                     consumers,
                     i ->
-                            consumers[i] == null || consumers[i].closed
+                            consumers[i] == null || consumers[i].isClosed()
                                     ? world.consumer("c" + i, 32)
                                     : consumers[i]);
             world.pass(1_000);

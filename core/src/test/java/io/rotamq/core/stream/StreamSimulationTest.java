@@ -127,7 +127,7 @@ class StreamSimulationTest {
         }
 
         private void publish() {
-            if (publishers.isEmpty() || publishers.getLast().closed) {
+            if (publishers.isEmpty() || publishers.getLast().isClosed()) {
                 publishers.add(world.connect("p" + publishers.size(), 1, 0));
             }
             String key = "k" + random.nextInt(12);
@@ -152,7 +152,7 @@ class StreamSimulationTest {
 
         private void leave() {
             StreamClient client = consumers.get("c" + random.nextInt(4));
-            if (client == null || client.closed) {
+            if (client == null || client.isClosed()) {
                 return;
             }
             switch (random.nextInt(4)) {
@@ -165,12 +165,12 @@ class StreamSimulationTest {
         private void answerOne() {
             StreamClient client = consumers.get("c" + random.nextInt(4));
             if (client != null
-                    && !client.closed
+                    && !client.isClosed()
                     && !client.unreceived.isEmpty()
                     && random.nextBoolean()) {
                 client.confirmReceipt();
             } else if (client != null
-                    && !client.closed
+                    && !client.isClosed()
                     && client.explicit
                     && !client.unanswered.isEmpty()
                     && random.nextInt(4) == 0) {
@@ -182,7 +182,7 @@ class StreamSimulationTest {
         }
 
         private void answer(StreamClient client, Seen seen, boolean positive) {
-            if (client.closed) {
+            if (client.isClosed()) {
                 return;
             }
             if (positive) {
@@ -216,7 +216,7 @@ class StreamSimulationTest {
                     seen);
             for (StreamClient other : consumers.values()) {
                 require(
-                        other.closed
+                        other.isClosed()
                                 || other.unanswered.stream()
                                         .noneMatch(
                                                 held -> conflicts(held, seen, other == receiver)),

@@ -356,7 +356,7 @@ class StreamWorld {
     StreamClient connect(String id, int window, long expiry) {
         StreamClient client =
                 new StreamClient(this, id, Math.floorMod(id.hashCode(), awake.length));
-        clients.removeIf(each -> each.closed);
+        clients.removeIf(each -> each.isClosed());
         clients.add(client);
         client.connect(window, expiry);
         return client;
@@ -381,7 +381,7 @@ class StreamWorld {
     /** Publishes {@code key:n} for each key, counting from 0, so many times. */
     void publish(int rounds, String... keys) {
         StreamClient client =
-                publisher == null || publisher.closed ? connect("publisher", 1, 0) : publisher;
+                publisher == null || publisher.isClosed() ? connect("publisher", 1, 0) : publisher;
         publisher = client;
         for (int i = 0; i < rounds * keys.length; i++) {
             String key = keys[i % keys.length];

@@ -78,7 +78,7 @@ class TightDispatchSimulationTest {
             world.switchAffinity();
         }
         int i = random.nextInt(workers.length);
-        if (workers[i] == null || workers[i].closed) {
+        if (workers[i] == null || workers[i].isClosed()) {
             workers[i] = world.consumer("w" + i, 1 + random.nextInt(8));
         } else if (random.nextInt(5) == 0) {
             workers[i].kill();
