@@ -13,15 +13,23 @@ import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
 import io.rotamq.testkit.RecoveryCluster;
 import io.rotamq.testkit.TestCluster;
+import io.rotamq.testkit.process.SlowDisk;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +42,14 @@ import org.junit.jupiter.api.io.TempDir;
 class GrowingIT {
     private static final int JOBS = 40;
     private static final int FINISHED = 10;
+
+    /** So many that most of them are in pages on disk. */
+    private static final int QUEUED = 2_500;
+
+    private static final int LARGE_BYTES = 128 << 10;
+    private static final int LARGE_JOBS = 96;
+    private static final int LARGE_DELAYED = 16;
+    private static final String PROGRESS = "(?s).*copied [1-9][\\d,]* of [\\d,]+ records.*";
     private static final String GROUP = "$share/billing/orders/#";
 
     @TempDir private Path directory;
@@ -59,6 +75,7 @@ class GrowingIT {
         cluster.launch("n2");
 
         assertWholeFromTheFirstMoment(export);
+        assertTheStreamsBypassedTheStoreOf("n2");
         assertAFileAppliesOnAllNodes(export);
     }
 
@@ -76,6 +93,53 @@ class GrowingIT {
         cluster.launch("n2", "n3");
 
         assertWholeFromTheFirstMoment(export);
+    }
+
+    @Test
+    @Tag("full")
+    void showsItsProgressOnAllNodesAndContinuesAfterAKill() throws Exception {
+        String export = runStandalone("n2");
+        SlowDisk disk = cluster.node("n2").disk();
+        cluster.launch("n1", "n3");
+        FutureTask<?> start = new FutureTask<>(() -> cluster.node("n2").start(), null);
+        Thread starter = Thread.ofPlatform().daemon().start(start);
+        try {
+            awaitReadiness("n2", "(?s).*copied [\\d,]+ of [\\d,]+ records.*");
+            disk.delay(Duration.ofMillis(500));
+            List.of("n2", "n1", "n3").forEach(node -> awaitReadiness(node, PROGRESS));
+        } finally {
+            starter.interrupt(); // which kills its process
+            starter.join();
+        }
+        assertThat(cluster.running()).isEmpty();
+        disk.heal();
+        cluster.launch("n2");
+
+        assertWholeFromTheFirstMoment(export);
+        assertTheStreamsBypassedTheStoreOf("n2");
+    }
+
+    /** Of a node that is still starting. */
+    private void awaitReadiness(String node, String pattern) {
+        String port =
+                Stream.of(cluster.settingsOf(node))
+                        .filter(setting -> setting.startsWith("admin.port="))
+                        .toList()
+                        .getLast()
+                        .replace("admin.port=", "");
+        HttpRequest request =
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/health/ready"))
+                        .build();
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            eventually()
+                    .atMost(TestCluster.PATIENCE.multipliedBy(3))
+                    .pollInterval(Duration.ofMillis(50))
+                    .ignoreExceptions()
+                    .untilAsserted(
+                            () ->
+                                    assertThat(http.send(request, BodyHandlers.ofString()).body())
+                                            .matches(pattern));
+        }
     }
 
     @Test
@@ -101,6 +165,7 @@ class GrowingIT {
                         cluster.data(node),
                         BrokerProcess.ADMINISTERED,
                         "admin.port=0",
+                        "storage.sync=os",
                         "security.allow-anonymous=true")) {
             String url = broker.admin().url();
             Cli.output(
@@ -114,6 +179,7 @@ class GrowingIT {
                     "2",
                     "--admin",
                     url);
+            Cli.output("groups", "create", "scans", "scans/#", "--partitions", "3", "--admin", url);
             Cli.output("users", "add", "meter", "--force", "--admin", url);
             Cli.output("acl", "add", "#", "--force", "--admin", url);
             try (RawClient device = RawClient.connect(broker.port());
@@ -122,7 +188,12 @@ class GrowingIT {
                 device.subscribe("commands", 1);
                 device.leave();
                 publisher.connect(ConnectPacket.v5(Fresh.id()));
-                publisher.publish("commands", "queued", 1);
+                IntStream.range(0, QUEUED).forEach(i -> publisher.publish("commands", "" + i, 1));
+                String large = "x".repeat(LARGE_BYTES);
+                IntStream.range(0, LARGE_JOBS)
+                        .forEach(i -> publisher.publish("scans/" + i, large, 1));
+                IntStream.range(0, LARGE_DELAYED)
+                        .forEach(_ -> publisher.publish("$delayed/86400/later", large, 1));
                 publisher.publish(PublishPacket.of("state", "on").qos(1, 1).retain());
                 IntStream.range(0, JOBS).forEach(job -> publisher.publish("orders/a", "" + job, 1));
                 publisher.subscribe(GROUP, 1);
@@ -146,7 +217,9 @@ class GrowingIT {
         assertThat(Cli.output("export", "--admin", cluster.url("n3"))).isEqualTo(export);
         RawClient client = connect(node, ConnectPacket.v5(Fresh.id()), false);
         assertThat(client.publish("orders/a", "" + JOBS, 1).code()).isZero();
-        assertThat(connect(node, device(), true).receive().text()).isEqualTo("queued");
+        assertThat(connect(node, device(), true).receive(QUEUED))
+                .map(message -> Integer.valueOf(message.text()))
+                .isEqualTo(IntStream.range(0, QUEUED).boxed().toList());
         cluster.start();
         cluster.awaitInSync();
 
@@ -154,6 +227,18 @@ class GrowingIT {
         assertThat(client.receive().text()).isEqualTo("on");
         assertTheUnfinishedJobsArrive(client);
         assertThat(Cli.output("users", "list", "--admin", cluster.url("n3"))).contains("meter");
+        assertThat(Cli.output("streams", "show", "scans", "--admin", cluster.url("n3")))
+                .contains("messages " + LARGE_JOBS + ",");
+        assertThat(Cli.output("delayed", "list", "--admin", cluster.url("n3")))
+                .contains(LARGE_DELAYED + " of " + LARGE_DELAYED);
+    }
+
+    /** Neither their records nor the delayed messages, which are rows, were copied twice. */
+    private void assertTheStreamsBypassedTheStoreOf(String node) {
+        assertThat(cluster.node(node).admin().metric("rotamq_storage_bytes_total"))
+                .isPositive()
+                .isLessThan(LARGE_DELAYED * LARGE_BYTES);
+        assertThat(cluster.data(node).resolve("store.seed")).doesNotExist();
     }
 
     /**

@@ -45,7 +45,9 @@ final class Coordinator implements ControlLoop.Step {
     private final Interval maintenance = new Interval(Duration.ofSeconds(1));
     private GroupBootstrap bootstrap;
     private boolean diskNearlyFull;
+    private final Interval importReport = new Interval(Duration.ofSeconds(1));
     private volatile boolean imported;
+    private volatile String importProgress = "";
     private volatile String unregistered = "etcd has not answered";
     private volatile @Nullable ClusterConflict conflict;
 
@@ -78,6 +80,11 @@ final class Coordinator implements ControlLoop.Step {
         return conflict;
     }
 
+    /** Has etcd told how far this node's import is, if the cluster waits for it. Any thread. */
+    void reportImport(String progress) {
+        importProgress = progress;
+    }
+
     /** Has etcd told that this node has no more standalone data to import. Any thread. */
     void finishImport() {
         imported = true;
@@ -107,6 +114,8 @@ final class Coordinator implements ControlLoop.Step {
             removals.forEach(local.records()::remove);
             if (imported) {
                 local.records().finishImport(local.settings().node());
+            } else if (importReport.tryRestart()) {
+                local.records().reportImport(local.settings().node(), importProgress);
             }
             expirePeers();
             local.topology().slotNames().forEach(this::replaceIsolatedLeader);

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *     store/                       the node's own store, replicated or not
  *     store.seed/                  an unreplicated store while it is copied into its group
  *     replication/id               the Raft peer id
+ *     replication/seeded           names the group that has got all of store.seed
  *     replication/records          the copy of the records in etcd
  *     replication/groups/UUID/     Raft log, snapshot and store of each replica
  *     replication/seeds/           replicas from a backup; see {@link ReplicaBackup}
@@ -40,6 +41,7 @@ public final class DataDirectory implements AutoCloseable {
     static final String REPLACE = "replace";
 
     private static final String CLEAN_STOP = "clean-stop";
+    private static final String SEEDED = "seeded";
     private static final long MIN_BUFFER = 4 << 20;
     private static final int MIN_OPEN_FILES = 32;
 
@@ -188,6 +190,7 @@ public final class DataDirectory implements AutoCloseable {
         if (empty && !restored) {
             DurableFiles.delete(store);
         } else {
+            DurableFiles.delete(root.resolve(SEEDED));
             DurableFiles.move(store, ownSeed());
         }
     }
@@ -214,6 +217,21 @@ public final class DataDirectory implements AutoCloseable {
 
     Path ownSeed() {
         return seedOf(store);
+    }
+
+    /** Precedes the end of a seeding, so that a seed which a crash leaves is known as copied. */
+    void markSeeded(UUID group) throws IOException {
+        DurableFiles.write(root.resolve(SEEDED), group.toString());
+    }
+
+    boolean isSeeded(UUID group) throws IOException {
+        Path mark = root.resolve(SEEDED);
+        return Files.exists(mark) && Files.readString(mark).equals(group.toString());
+    }
+
+    void deleteOwnSeed() throws IOException {
+        DurableFiles.delete(ownSeed());
+        DurableFiles.delete(root.resolve(SEEDED));
     }
 
     /** The replicas that were yet to be restored when this process started. */

@@ -10,15 +10,18 @@ import io.rotamq.replication.raft.GroupWriter;
 import io.rotamq.replication.raft.Replica;
 import io.rotamq.replication.raft.StorePhase;
 import io.rotamq.storage.RocksDbStore;
-import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +39,10 @@ final class ReplicatedNodeStores implements NodeStores {
     private final CompletableFuture<Boolean> fenced = new CompletableFuture<>();
     private final Interval connected = new Interval(Duration.ofSeconds(5));
     private volatile @Nullable GroupWriter own;
+    private volatile @Nullable OpenSeed importing;
+
+    /** A seed that is copied but for its logs, and the group that it is copied into. */
+    private record OpenSeed(RocksDbStore store, UUID group) {}
 
     ReplicatedNodeStores(LocalPeer local) {
         this.local = local;
@@ -49,8 +56,12 @@ final class ReplicatedNodeStores implements NodeStores {
         return own != null;
     }
 
-    /** Opens this node's store, seeding it if need be; null unless this node leads its group. */
-    @Nullable RocksDbStore tryOpenOwn() throws IOException {
+    /**
+     * Opens this node's store, seeding it if need be; null unless this node leads its group.
+     *
+     * @param progress takes how much of how much is seeded
+     */
+    @Nullable RocksDbStore tryOpenOwn(Consumer<String> progress) throws IOException {
         GroupName name = local.settings().ownStore();
         Replica replica = local.ledReplica(name);
         if (replica == null || !replica.verify()) {
@@ -62,17 +73,43 @@ final class ReplicatedNodeStores implements NodeStores {
         if (!new Interval(REPORT_WAIT).await(() -> local.tryUse(name, replica))) {
             return null;
         }
+        boolean seeds = needsSeeding(replica);
+        GroupWriter writer;
+        try {
+            writer =
+                    replica.openWriter(
+                            seeds ? StorePhase.SEEDING : StorePhase.ACTIVE,
+                            GroupWriter.Lifetime.UNTIL_FENCED);
+        } catch (StoreException lostLeadership) {
+            return null;
+        }
+        if (seeds) {
+            seed(writer, replica.id(), progress);
+        } else {
+            local.files().deleteOwnSeed();
+        }
+        own = writer;
+        if (importing == null) {
+            awaitRecoverable();
+        }
+        return writer.store();
+    }
+
+    private boolean needsSeeding(Replica replica) throws IOException {
         Path seed = local.files().ownSeed();
-        if (replica.phase() != StorePhase.SEEDING
-                && isRestoredByAnother(replica)
-                && Files.exists(seed)) {
+        if (replica.phase() == StorePhase.SEEDING) {
+            return true;
+        }
+        if (!Files.exists(seed) || local.files().isSeeded(replica.id())) {
+            return false;
+        }
+        if (isRestoredByAnother(replica)) {
             LOG.warn(
                     "Another node's backup has restored this node's store already: deleting this"
                             + " node's restored copy");
-            DurableFiles.delete(seed);
+            return false;
         }
-        boolean seeds = Files.exists(seed) || replica.phase() == StorePhase.SEEDING;
-        if (seeds && replica.phase() == StorePhase.ACTIVE) {
+        if (replica.phase() == StorePhase.ACTIVE) {
             Path consent = seed.resolve(DataDirectory.REPLACE);
             if (!Files.exists(consent)) {
                 throw new IOException(
@@ -86,22 +123,65 @@ final class ReplicatedNodeStores implements NodeStores {
                             + " {} is a backup",
                     copy);
         }
-        GroupWriter writer;
-        try {
-            writer =
-                    replica.openWriter(
-                            seeds ? StorePhase.SEEDING : StorePhase.ACTIVE,
-                            GroupWriter.Lifetime.UNTIL_FENCED);
-        } catch (StoreException lostLeadership) {
-            return null;
+        return true;
+    }
+
+    /**
+     * A founder's streams go from the seed straight into the slots, so its seeding lasts until
+     * {@link #finishImport}. Until then nobody adopts the store, and a restart seeds it anew. That
+     * undoes nothing only because no node serves clients while a founder imports.
+     */
+    private void seed(GroupWriter writer, UUID group, Consumer<String> progress)
+            throws IOException {
+        Path seed = local.files().ownSeed();
+        if (!Files.exists(seed)) {
+            Seeding.clear(writer.store());
+        } else {
+            RocksDbStore source = RocksDbStore.open(local.files().secondaryStorage(seed));
+            importing = new OpenSeed(source, group);
+            boolean leavesLogs =
+                    local.records().importing().contains(local.settings().node())
+                            && !Seeding.isEmpty(source, Store.Kind.CURSOR);
+            Seeding.copy(source, !leavesLogs, writer.store(), progress);
+            if (leavesLogs) {
+                return;
+            }
         }
-        if (seeds) {
-            Seeding.run(local.files().secondaryStorage(seed), writer);
+        activate(writer, group);
+    }
+
+    /** The seed, while it has the logs that this node's store lacks. */
+    Optional<RocksDbStore> importSource() {
+        return Optional.ofNullable(importing).map(OpenSeed::store);
+    }
+
+    /** Ends a seeding that has left out the logs, once they are in the slots. */
+    void finishImport() throws IOException {
+        OpenSeed seed = importing;
+        if (seed != null) {
+            try {
+                activate(Objects.requireNonNull(own), seed.group());
+            } catch (StoreException e) {
+                throw new IOException(e.getMessage() + "; the next start continues", e);
+            }
+            awaitRecoverable();
         }
-        DurableFiles.delete(seed);
-        own = writer;
+    }
+
+    private void activate(GroupWriter writer, UUID group) throws IOException {
+        closeSeed();
+        local.files().markSeeded(group);
+        writer.setPhase(StorePhase.ACTIVE);
+        local.files().deleteOwnSeed();
+    }
+
+    void closeSeed() {
+        importSource().ifPresent(RocksDbStore::close);
+        importing = null;
+    }
+
+    private void awaitRecoverable() {
         new Interval(REPORT_WAIT).await(() -> isRecoverable(local.settings().node()));
-        return writer.store();
     }
 
     /** Its sessions may have been adopted since, so a second restore would duplicate them. */

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -40,6 +41,7 @@ public final class Replication implements AutoCloseable {
     private final SlotLeadership slots;
     private final ReplicatedNodeStores stores;
     private final Coordinator coordinator;
+    private final Interval progressLog = new Interval(PROGRESS);
     private volatile boolean cancelled;
     private volatile String awaited = "";
 
@@ -115,7 +117,7 @@ public final class Replication implements AutoCloseable {
                                                     || (coordinator.unregistered().isEmpty()
                                                             && local.ledReplica(name) != null));
             checkCluster();
-            RocksDbStore store = ready ? stores.tryOpenOwn() : null;
+            RocksDbStore store = ready ? stores.tryOpenOwn(this::reportSeeding) : null;
             if (store != null) {
                 awaited = "";
                 return store;
@@ -124,6 +126,34 @@ public final class Replication implements AutoCloseable {
             LOG.warn("{}", awaited);
         }
         throw new IOException("stopped while waiting for a majority");
+    }
+
+    private void reportSeeding(String progress) {
+        reportCopy(progress + " of its store");
+    }
+
+    /**
+     * Shows how far this node has copied its data, in its log, in {@link #awaited} and on the nodes
+     * that wait for it. For the thread that starts the node.
+     *
+     * @param progress such as "10 of 40 records of its streams"
+     */
+    @Internal
+    public void reportCopy(String progress) {
+        awaited = "Bringing this node's data into the cluster: copied " + progress;
+        coordinator.reportImport(progress);
+        if (progressLog.tryRestart()) {
+            LOG.info("{}", awaited);
+        }
+    }
+
+    /**
+     * The formerly standalone store, if this node's own was seeded from it without the logs of its
+     * streams. It is open until {@link #awaitImports}.
+     */
+    @Internal
+    public Optional<RocksDbStore> importSource() {
+        return stores.importSource();
     }
 
     /**
@@ -135,6 +165,7 @@ public final class Replication implements AutoCloseable {
      */
     @Internal
     public boolean awaitImports() throws IOException {
+        stores.finishImport();
         coordinator.finishImport();
         loop.wake();
         boolean waits = !local.records().importing().isEmpty();
@@ -143,14 +174,18 @@ public final class Replication implements AutoCloseable {
                 throw new IOException("stopped while waiting for the data of a standalone broker");
             }
             checkCluster();
-            awaited = StartupAdvice.importing(local.records().importing());
-            if (!new Interval(PROGRESS)
-                    .await(() -> cancelled || local.records().importing().isEmpty())) {
+            if (!new Interval(PROGRESS).await(() -> cancelled || areImportsDone())) {
                 LOG.warn("{}", awaited);
             }
         }
         awaited = "";
         return waits;
+    }
+
+    private boolean areImportsDone() {
+        Map<String, String> imports = local.records().imports();
+        awaited = imports.isEmpty() ? "" : StartupAdvice.importing(imports);
+        return imports.isEmpty();
     }
 
     /** What the start has been waiting for, for the operator; empty if nothing. */
@@ -362,6 +397,7 @@ public final class Replication implements AutoCloseable {
         cancelOpening();
         loop.close();
         slots.close();
+        stores.closeSeed();
         boolean orderly = stores.isOwnStoreClosedInOrder();
         try (DataDirectory files = local.files()) {
             local.host().close();

@@ -7,7 +7,9 @@ import io.rotamq.replication.placement.PeerRecord;
 import io.rotamq.replication.placement.Topology;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 
 /** Tells the operator why a node cannot open its store, and what to do. */
 final class StartupAdvice {
@@ -35,9 +37,15 @@ final class StartupAdvice {
                 .formatted(voters.stream().map(PeerRecord::nodeOf).sorted().toList(), reason);
     }
 
-    static String importing(List<String> nodes) {
-        return "Waiting for %s to bring the data of its standalone broker into the cluster; its log shows the progress. To do without that data, start it with an empty data directory"
-                .formatted(String.join(" and ", nodes));
+    /** Takes the progress of each node, which is empty if the node has reported none. */
+    static String importing(Map<String, String> imports) {
+        String progress =
+                imports.entrySet().stream()
+                        .filter(each -> !each.getValue().isEmpty())
+                        .map(each -> ". %s has copied %s".formatted(each.getKey(), each.getValue()))
+                        .collect(Collectors.joining());
+        return "Waiting for %s to bring the data of its standalone broker into the cluster%s. To do without that data, start it with an empty data directory"
+                .formatted(String.join(" and ", imports.keySet()), progress);
     }
 
     static String conflict(LocalPeer local, ClusterConflict conflict) {

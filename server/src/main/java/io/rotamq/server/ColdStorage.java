@@ -10,7 +10,6 @@ import io.rotamq.core.replica.Slots;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.stream.lifecycle.TieredSlots;
-import io.rotamq.storage.RocksDbStore;
 import io.rotamq.storage.cold.ColdTier;
 import io.rotamq.storage.cold.ColdUsage;
 import io.rotamq.storage.cold.DirectoryObjectStore;
@@ -52,7 +51,7 @@ final class ColdStorage implements AutoCloseable {
      * @throws StoreException if the store needs a cold tier and has none, or its directory cannot
      *     be created
      */
-    static ColdStorage open(RocksDbStore store, ColdTierSettings settings) {
+    static ColdStorage open(Store store, Logs local, ColdTierSettings settings) {
         List<String> offloaded =
                 ColdUsage.byLog(visitor -> store.forEach(Store.Kind.META, visitor))
                         .keySet()
@@ -69,7 +68,7 @@ final class ColdStorage implements AutoCloseable {
                             + " nor storage.cold.s3.bucket is set");
         }
         if (location == null) {
-            return new ColdStorage(store::log, null);
+            return new ColdStorage(local, null);
         }
         ObjectStore objects =
                 switch (location) {
@@ -79,13 +78,13 @@ final class ColdStorage implements AutoCloseable {
         ColdTier tier =
                 new ColdTier(
                         store,
-                        store::log,
+                        local,
                         objects,
                         policy(settings),
                         STREAM_RECORDS,
                         SteadyClock.SYSTEM);
         tier.start();
-        return new ColdStorage(store::log, tier);
+        return new ColdStorage(local, tier);
     }
 
     private static TierPolicy policy(ColdTierSettings settings) {

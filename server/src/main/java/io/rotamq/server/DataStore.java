@@ -16,6 +16,7 @@ import io.rotamq.core.replica.Slots;
 import io.rotamq.core.stream.catalog.CatalogVersion;
 import io.rotamq.formats.text.FileErrors;
 import io.rotamq.replication.DataDirectory;
+import io.rotamq.replication.Replication;
 import io.rotamq.replication.RestoredDirectory;
 import io.rotamq.server.backup.ClusterBackup;
 import io.rotamq.server.backup.LastBackup;
@@ -56,6 +57,7 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
     private static final Duration COMMIT_LIMIT = Duration.ofSeconds(15);
 
     private final RocksDbStore store;
+    private final RocksDbStore logStore;
     private final ColdStorage cold;
     private final Path directory;
     private final @Nullable ClusterReplication replication;
@@ -70,11 +72,16 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
             @Nullable ClusterReplication replication) {
         this.replication = replication;
         this.store = store;
+        this.logStore =
+                Optional.ofNullable(replication)
+                        .flatMap(ClusterReplication::running)
+                        .flatMap(Replication::importSource)
+                        .orElse(store);
         this.directory = directory;
         this.lastBackup = new LastBackup(directory.resolveSibling("last-backup"));
         deleteUnfinishedDownload(directory.resolveSibling(DOWNLOAD));
         try {
-            this.cold = ColdStorage.open(store, coldTier);
+            this.cold = ColdStorage.open(store, logStore::log, coldTier);
         } catch (StoreException e) {
             store.close();
             throw e;
@@ -149,6 +156,11 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
 
     Logs logs() {
         return cold.logs();
+    }
+
+    /** The store of {@link #logs}: its own, or the standalone one that this node is importing. */
+    Store logStore() {
+        return logStore;
     }
 
     /** The slots for streams; null on a standalone broker. Called once. */

@@ -93,7 +93,8 @@ record StorageWiring(
         try {
             if (data != null) {
                 node.streams().delayed().limits(configuration.delayed());
-                lifecycle.open(data.store(), data.logs(), data.slots());
+                lifecycle.open(
+                        data.store(), data.logStore(), data.logs(), data.slots(), this::reportCopy);
                 streams.deadLetters()
                         .enable(
                                 node.deadLetterStore(),
@@ -104,6 +105,13 @@ record StorageWiring(
                     "storage: " + configuration.storeDirectory() + ": " + e.getMessage(), e);
         }
         return streams;
+    }
+
+    private void reportCopy(String progress) {
+        Optional.ofNullable(membership)
+                .map(ClusterMembership::replication)
+                .flatMap(ClusterReplication::running)
+                .ifPresent(replication -> replication.reportCopy(progress));
     }
 
     /** A node without storage also answers, so that no backup waits for it. */

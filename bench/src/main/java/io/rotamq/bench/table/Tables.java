@@ -23,6 +23,7 @@ import io.rotamq.bench.table.stream.DelayedTable;
 import io.rotamq.bench.table.stream.DurableTable;
 import io.rotamq.bench.table.stream.FailoverTable;
 import io.rotamq.bench.table.stream.GateTables;
+import io.rotamq.bench.table.stream.GrowTable;
 import io.rotamq.bench.table.stream.IdleClusterTable;
 import io.rotamq.bench.table.stream.KafkaOutputTable;
 import io.rotamq.bench.table.stream.MakeDurableTable;
@@ -118,6 +119,7 @@ final class Tables implements Iterable<String> {
         add("dashboard-large", DashboardTables::large, USUAL);
         add("adoption", new AdoptionTable(), USUAL);
         add("cluster-start", new ClusterStartTable(), USUAL);
+        add("grow", new GrowTable(), USUAL.withRows("^2,000"));
         add("bridge", BridgeTables::rate, USUAL);
         add("bridge-queue", BridgeTables::queue, USUAL);
         add("store", ComponentTables::store, USUAL);

@@ -8,6 +8,7 @@ import static io.rotamq.replication.placement.RecordSet.SLOTS;
 
 import io.rotamq.core.registry.RecordFields;
 import io.rotamq.core.registry.Registry;
+import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,7 +35,7 @@ public final class ClusterRecords {
     private volatile ClusterIdentity identity;
     private volatile boolean replacedDisk;
     private volatile int slotCount;
-    private volatile List<String> importing = List.of();
+    private volatile Map<String, String> imports = Map.of();
 
     /** Starts from the local copy in {@code file}; {@code wake} runs when a refresh is due. */
     public ClusterRecords(Registry registry, Path file, RecordSet backup, Runnable wake)
@@ -83,7 +84,7 @@ public final class ClusterRecords {
 
     private Topology read() {
         slotCount = mirror.local().slotCount();
-        importing = mirror.local().importing();
+        imports = mirror.local().imports();
         return mirror.local().topology(peer -> peer.id().equals(leaseHolder(peer.node())));
     }
 
@@ -203,11 +204,24 @@ public final class ClusterRecords {
 
     /** See {@link RecordSet#withImports}. Any thread. */
     public List<String> importing() {
-        return importing;
+        return List.copyOf(imports.keySet());
+    }
+
+    /** The progress of each node that is {@link #importing}. Any thread. */
+    @Internal
+    public Map<String, String> imports() {
+        return imports;
+    }
+
+    @Internal
+    public void reportImport(String node, String progress) {
+        if (!imports.getOrDefault(node, progress).equals(progress)) {
+            mirror.update(RecordSet.IMPORT + node, RecordSet.importFields(progress));
+        }
     }
 
     public void finishImport(String node) {
-        if (importing.contains(node)) {
+        if (imports.containsKey(node)) {
             mirror.update(RecordSet.IMPORT + node, RecordSet.importFields(true));
         }
     }

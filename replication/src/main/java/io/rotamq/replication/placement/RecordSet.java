@@ -74,12 +74,21 @@ public record RecordSet(Map<String, String> values) {
         return new RecordFields().with("done", done ? 1 : 0);
     }
 
-    /** Those of {@link #withImports} that have not finished. */
-    List<String> importing() {
-        return under(IMPORT).entrySet().stream()
-                .filter(each -> each.getValue().number("done", 0) == 0)
-                .map(Map.Entry::getKey)
-                .toList();
+    static RecordFields importFields(String progress) {
+        return importFields(false).with("progress", progress);
+    }
+
+    /** Those of {@link #withImports} that have not finished, each with its progress. */
+    Map<String, String> imports() {
+        Map<String, String> unfinished = new TreeMap<>();
+        under(IMPORT)
+                .forEach(
+                        (node, fields) -> {
+                            if (fields.number("done", 0) == 0) {
+                                unfinished.put(node, fields.text("progress", ""));
+                            }
+                        });
+        return unfinished;
     }
 
     /** Earlier releases read only the count, and create that many slots. */

@@ -72,7 +72,7 @@ public final class GroupWriter implements AutoCloseable {
         return epoch;
     }
 
-    /** Blocks until it is committed. No write of the store may be pending. */
+    /** Blocks until it is committed. It does not wait for the queued writes. */
     public void setPhase(StorePhase phase) {
         replicate(Command.PHASE, ByteString.copyFrom(new byte[] {phase.code}));
     }

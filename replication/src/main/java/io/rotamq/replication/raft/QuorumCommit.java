@@ -14,10 +14,13 @@ final class QuorumCommit {
     /** Splits a write batch into entries that Ratis accepts; replicas apply it with the last. */
     void commit(byte[] writeBatch) {
         ByteString rest = UnsafeByteOperations.unsafeWrap(writeBatch);
-        while (rest.size() > Command.MAX_PAYLOAD) {
-            writer.replicate(Command.CHUNK, rest.substring(0, Command.MAX_PAYLOAD));
-            rest = rest.substring(Command.MAX_PAYLOAD);
+        // A change of phase between the entries would discard the earlier ones.
+        synchronized (writer) {
+            while (rest.size() > Command.MAX_PAYLOAD) {
+                writer.replicate(Command.CHUNK, rest.substring(0, Command.MAX_PAYLOAD));
+                rest = rest.substring(Command.MAX_PAYLOAD);
+            }
+            writer.replicate(Command.WRITE, rest);
         }
-        writer.replicate(Command.WRITE, rest);
     }
 }

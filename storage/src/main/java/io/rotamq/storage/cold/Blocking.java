@@ -37,11 +37,16 @@ public final class Blocking {
     }
 
     static Page read(Log log, long from, int max) throws IOException {
+        return join(startRead(log, from, max, SegmentWriter.BLOCK_BYTES));
+    }
+
+    /** For a later {@link #join}. */
+    static CompletableFuture<Page> startRead(Log log, long from, int max, int maxBytes) {
         CompletableFuture<Page> result = new CompletableFuture<>();
         log.read(
                 from,
                 max,
-                SegmentWriter.BLOCK_BYTES,
+                maxBytes,
                 new Log.Reading() {
                     @Override
                     public void read(List<Log.Entry> entries, long end) {
@@ -53,7 +58,7 @@ public final class Blocking {
                         fail(result, failure.message());
                     }
                 });
-        return join(result);
+        return result;
     }
 
     /** The first rows of a range. */
@@ -151,7 +156,7 @@ public final class Blocking {
         result.completeExceptionally(new IOException(message));
     }
 
-    private static <T> T join(CompletableFuture<T> result) throws IOException {
+    static <T> T join(CompletableFuture<T> result) throws IOException {
         try {
             return result.join();
         } catch (CompletionException e) {

@@ -23,9 +23,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,28 +38,38 @@ import org.slf4j.LoggerFactory;
  * Moves the streams of a formerly standalone store into the slots of a new cluster: copies the
  * logs, declares the streams, then deletes the originals. The next start continues an interrupted
  * import.
+ *
+ * <p>The logs are in the node's store, or else in the one from which it is being seeded. Each start
+ * then resets the node's store to that seed, until the import has ended.
  */
 final class StandaloneImport {
     private static final Logger LOG = LoggerFactory.getLogger(StandaloneImport.class);
     private static final Duration ELECTION = Duration.ofSeconds(60);
     private static final Duration POLL = Duration.ofMillis(20);
-    private static final Duration PROGRESS = Duration.ofSeconds(2);
 
     /**
-     * In the source store from the end of the copy to that of the import. Equal identifiers prove
-     * no copy: the store may come from a backup.
+     * In the store of the logs from the end of the copy to that of the import. Equal identifiers
+     * prove no copy: the store may come from a backup.
      */
     private static final byte[] COPIED = "stream-import-copied".getBytes(UTF_8);
 
     private final Store store;
+    private final Store logStore;
     private final Logs logs;
     private final ClusterStreams cluster;
-    private long reportedAt = System.nanoTime();
+    private final Consumer<String> progress;
 
-    StandaloneImport(Store store, Logs logs, ClusterStreams cluster) {
+    StandaloneImport(
+            Store store,
+            Store logStore,
+            Logs logs,
+            ClusterStreams cluster,
+            Consumer<String> progress) {
         this.store = store;
+        this.logStore = logStore;
         this.logs = logs;
         this.cluster = cluster;
+        this.progress = progress;
     }
 
     /**
@@ -121,20 +136,53 @@ final class StandaloneImport {
 
     private void copyAndDeclare(Catalog imported) throws IOException, StreamException {
         cluster.slots().start();
+        Map<String, Long> sizes = new HashMap<>();
+        for (StreamDefinition stream : imported.streams()) {
+            for (int partition : stream.indexes()) {
+                String name = stream.logName(partition);
+                sizes.put(name, LogTransfer.size(logs.open(name)));
+            }
+        }
+        long total = sizes.values().stream().mapToLong(Long::longValue).sum();
+        long done = 0;
         for (StreamDefinition stream : imported.streams()) {
             LOG.info("Moving stream {} into the cluster", stream.name());
             List<String> cursors = cursors(imported, stream);
             for (int partition : stream.indexes()) {
-                String name = stream.logName(partition);
-                LogTransfer.copy(
-                        logs.open(name),
-                        awaitLeadership(stream, partition).logs().open(name),
-                        cursors,
-                        left -> report(stream, partition, left));
+                done += sizes.getOrDefault(stream.logName(partition), 0L);
+                long end = done;
+                copy(stream, partition, cursors, left -> report(end - left, total));
             }
         }
-        Blocking.write(store, new Batch().put(Store.Kind.META, COPIED, new byte[1]).essential());
+        LOG.info("Copied the streams into the cluster: {} records", total);
+        Blocking.write(logStore, new Batch().put(Store.Kind.META, COPIED, new byte[1]).essential());
         BlockingCall.<Catalog>of(then -> cluster.adopt(imported, then));
+    }
+
+    /** An election ends this node's term in a slot, which then comes back to it. */
+    private void copy(
+            StreamDefinition stream, int partition, List<String> cursors, LongConsumer left)
+            throws IOException {
+        String name = stream.logName(partition);
+        while (true) {
+            Slots.Leadership term = awaitLeadership(stream, partition);
+            try {
+                LogTransfer.copy(logs.open(name), term.logs().open(name), cursors, left);
+                return;
+            } catch (IOException | StoreException e) {
+                if (!hasEnded(term)) {
+                    throw e;
+                }
+                LOG.warn(
+                        "Moving stream {} goes on after an election: {}",
+                        stream.name(),
+                        e.getMessage());
+            }
+        }
+    }
+
+    private static boolean hasEnded(Slots.Leadership term) {
+        return term.store().state() instanceof Store.State.Failed;
     }
 
     /** Any subscription may have redriven dead letters from the stream. */
@@ -153,25 +201,19 @@ final class StandaloneImport {
             throws IOException {
         for (long begun = System.nanoTime(); System.nanoTime() - begun < ELECTION.toNanos(); ) {
             Slots.Leadership leadership = cluster.slots().find(stream, partition);
-            if (leadership != null) {
+            if (leadership != null && !hasEnded(leadership)) {
                 return leadership;
             }
             LockSupport.parkNanos(POLL.toNanos());
         }
         throw new IOException(
-                "this node does not lead all slots; it must be the first node of a new cluster");
+                "this node does not lead all slots; it must be the first node of a new cluster, and"
+                    + " most of the nodes must run");
     }
 
-    private void report(StreamDefinition stream, int partition, long left) {
-        if (System.nanoTime() - reportedAt >= PROGRESS.toNanos()) {
-            reportedAt = System.nanoTime();
-            LOG.info(
-                    "Moving stream {}, partition {} of {}: {} messages left",
-                    stream.name(),
-                    partition + 1,
-                    stream.partitions(),
-                    left);
-        }
+    private void report(long copied, long total) {
+        progress.accept(
+                String.format(Locale.ROOT, "%,d of %,d records of its streams", copied, total));
     }
 
     private void removeOriginal(CatalogRecord record) throws IOException {

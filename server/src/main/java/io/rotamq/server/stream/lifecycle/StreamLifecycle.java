@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +54,22 @@ public final class StreamLifecycle {
      * @param slots null on a standalone broker
      */
     public void open(Store store, Logs logs, @Nullable Slots slots) {
+        open(store, store, logs, slots, _ -> {});
+    }
+
+    /**
+     * The same for a node that may bring standalone streams into its cluster.
+     *
+     * @param logStore holds the logs
+     * @param progress takes how much of how much is imported, for the operator
+     */
+    @Internal
+    public void open(
+            Store store,
+            Store logStore,
+            Logs logs,
+            @Nullable Slots slots,
+            Consumer<String> progress) {
         long bufferBytes = Math.min(MAX_BUFFER_BYTES, Runtime.getRuntime().maxMemory() / 8);
         if (cluster != null && slots != null) {
             replicated =
@@ -63,7 +80,7 @@ public final class StreamLifecycle {
                             slots,
                             Thread::startVirtualThread,
                             bufferBytes);
-            standalone = new StandaloneImport(store, logs, replicated);
+            standalone = new StandaloneImport(store, logStore, logs, replicated, progress);
             return;
         }
         if (!CatalogVersion.stored(store).catalog().streams().isEmpty()) {
