@@ -100,13 +100,14 @@ class GrowingIT {
     void showsItsProgressOnAllNodesAndContinuesAfterAKill() throws Exception {
         String export = runStandalone("n2");
         SlowDisk disk = cluster.node("n2").disk();
+        List<URI> probes = Stream.of("n2", "n1", "n3").map(this::readiness).toList();
         cluster.launch("n1", "n3");
-        FutureTask<?> start = new FutureTask<>(() -> cluster.node("n2").start(), null);
-        Thread starter = Thread.ofPlatform().daemon().start(start);
+        FutureTask<?> doomed = new FutureTask<>(() -> cluster.node("n2").start(), null);
+        Thread starter = Thread.ofPlatform().daemon().start(doomed);
         try {
-            awaitReadiness("n2", "(?s).*copied [\\d,]+ of [\\d,]+ records.*");
+            awaitText(probes.getFirst(), "(?s).*copied [\\d,]+ of [\\d,]+ records.*");
             disk.delay(Duration.ofMillis(500));
-            List.of("n2", "n1", "n3").forEach(node -> awaitReadiness(node, PROGRESS));
+            probes.forEach(probe -> awaitText(probe, PROGRESS));
         } finally {
             starter.interrupt(); // which kills its process
             starter.join();
@@ -119,17 +120,19 @@ class GrowingIT {
         assertTheStreamsBypassedTheStoreOf("n2");
     }
 
-    /** Of a node that is still starting. */
-    private void awaitReadiness(String node, String pattern) {
+    /** Known before the node has started, unlike its {@link ClusterNode#admin}. */
+    private URI readiness(String node) {
         String port =
                 Stream.of(cluster.settingsOf(node))
                         .filter(setting -> setting.startsWith("admin.port="))
                         .toList()
                         .getLast()
                         .replace("admin.port=", "");
-        HttpRequest request =
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/health/ready"))
-                        .build();
+        return URI.create("http://127.0.0.1:" + port + "/health/ready");
+    }
+
+    private static void awaitText(URI probe, String pattern) {
+        HttpRequest request = HttpRequest.newBuilder(probe).build();
         try (HttpClient http = HttpClient.newHttpClient()) {
             eventually()
                     .atMost(TestCluster.PATIENCE.multipliedBy(3))

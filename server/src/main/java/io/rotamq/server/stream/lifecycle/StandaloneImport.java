@@ -208,7 +208,7 @@ final class StandaloneImport {
         }
         throw new IOException(
                 "this node does not lead all slots; it must be the first node of a new cluster, and"
-                    + " most of the nodes must run");
+                        + " most of the nodes must run");
     }
 
     private void report(long copied, long total) {
