@@ -76,13 +76,13 @@
     <corretto-crypto.version>2.5.0</corretto-crypto.version>
     <failsafe.version>3.3.2</failsafe.version>
     <grpc.version>1.85.1</grpc.version>
-    <httpclient.version>5.6.4</httpclient.version>
+    <httpclient.version>5.6.5</httpclient.version>
     <jackson.version>3.3.0</jackson.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jetty.version>12.1.15</jetty.version>
-    <jctools.version>4.0.5</jctools.version>
+    <jctools.version>4.0.7</jctools.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.8</logback.version>
     <micrometer.version>1.18.0</micrometer.version>
     <kafka.version>4.4.0</kafka.version>
     <mustache.version>0.9.14</mustache.version>
