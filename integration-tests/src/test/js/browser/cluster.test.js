@@ -21,8 +21,10 @@ test("drains another node, and ends that", async (t) => {
   await open("cluster");
   const row = card("Nodes").locator('tr[data-key="N2"]');
   await button("Drain", row).click();
+  await page.getByLabel("Delay").fill("0");
+  await page.getByLabel("Job timeout").fill("1m");
   await button("Drain", page.getByRole("dialog")).click();
-  await see(/draining\s*(no|\d+) clients? left/, row);
+  await see(/draining\s*no clients left; it can be restarted/, row);
   await assert.rejects(connect(t, "late"), /use another server/i);
   await open("overview");
   await see("Node N2: draining", card("Needs attention"));

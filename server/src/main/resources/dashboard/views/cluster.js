@@ -120,10 +120,17 @@ function drainButton(node, draining, page) {
   return actionButton({
     label: "Drain",
     destructive: true,
-    question: () => [name(node), " refuses new clients and disconnects the others, so that they move to other nodes."],
-    fields: () => field("Rate", input("rate", { value: "100/s" }), "Workers go last, and finish their jobs first."),
-    async run({ rate }) {
-      await change("POST", path, { body: { rate } });
+    question: () => [
+      name(node),
+      " hands over its leadership and its clients to the other nodes. Its health then says whether it can be restarted.",
+    ],
+    fields: () => [
+      field("Rate", input("rate", { value: "100/s" }), "How fast it disconnects its clients."),
+      field("Delay", input("delay", { value: "10s" }), "It accepts clients until load balancers have noticed."),
+      field("Job timeout", input("job-timeout", { placeholder: "20s" }), "Workers go last, and may finish their jobs."),
+    ],
+    async run({ rate, delay, "job-timeout": jobTimeout }) {
+      await change("POST", path, { body: { rate, delay, "job-timeout": jobTimeout } });
       page.refresh();
       return `${node} is draining.`;
     },

@@ -11,6 +11,7 @@ import io.rotamq.manual.Page;
 import io.rotamq.server.Broker;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.ConnectPacket;
+import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.WillMessage;
 import io.rotamq.testkit.process.FreePort;
@@ -35,6 +36,7 @@ import javax.net.SocketFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,6 +57,7 @@ class LoadBalancerPageIT {
 
     private final int port = FreePort.take();
     private final Map<Integer, RawClient> devices = new TreeMap<>();
+    private final String run = Fresh.id();
     private String section;
     private int connects;
 
@@ -147,6 +150,18 @@ class LoadBalancerPageIT {
         }
     }
 
+    /** The balancer must notice within the default delay, in which the node refuses nobody. */
+    @Test
+    void devicesThatComeOnlineDuringADrainAllConnect() throws IOException {
+        section = "by-client-id";
+        try (var _ = haproxy()) {
+            rotamq("cluster drain n2 --no-wait");
+            reconnectAll();
+            assertThat(rotamq("cluster drain n2 --wait")).contains("n2 is drained. Restart it");
+            assertThat(reconnectAll()).doesNotContainValue("n2");
+        }
+    }
+
     private SystemServer haproxy() throws IOException {
         Page page =
                 Page.read("docs/operations/load-balancer.md")
@@ -186,7 +201,7 @@ class LoadBalancerPageIT {
                                     0));
             devices.put(device, client);
             assertThat(client.connect(connect(device)).sessionPresent()).isEqualTo(known);
-            JsonNode seen = show(section + device);
+            JsonNode seen = show(run + device);
             assertThat(seen.path("remote-address").asString()).startsWith(address + ":");
             nodes.put(device, seen.path("node").asString());
         }
@@ -206,7 +221,7 @@ class LoadBalancerPageIT {
     }
 
     private ConnectPacket connect(int device) {
-        String id = section + device;
+        String id = run + device;
         ConnectPacket connect =
                 device % 2 == 0
                         ? ConnectPacket.v4(id).resume()

@@ -10,22 +10,16 @@ import io.rotamq.testkit.Await;
 import io.rotamq.testkit.ClusterNode;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
-import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
 import io.rotamq.testkit.SubscribePacket;
 import io.rotamq.testkit.TestBroker;
 import io.rotamq.testkit.TestCluster;
-import io.rotamq.testkit.Type;
-import io.rotamq.testkit.WillMessage;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -36,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** {@code rotamq cluster drain} on three replicated nodes. Commands go to n1, and n2 drains. */
 class DrainIT {
@@ -78,7 +74,10 @@ class DrainIT {
 
     @Test
     void devicesMoveOnceWithTheirSessionsAndEndUpOnline() {
-        List<Device> devices = IntStream.range(0, DEVICES).mapToObj(Device::new).toList();
+        List<RoamingDevice> devices =
+                IntStream.range(0, DEVICES)
+                        .mapToObj(i -> new RoamingDevice(cluster, topic, i))
+                        .toList();
         RawClient observer = n3.v5();
         observer.subscribe(topic + "/status/+", 1 | SubscribePacket.RETAIN_NEVER);
         Feed commands = new Feed(n1.v5(), "command", topic + "/commands", 1);
@@ -97,7 +96,7 @@ class DrainIT {
         eventually().until(() -> devices.stream().allMatch(each -> each.nodes.size() == 2));
         running = false;
         traffic.join();
-        for (Device device : devices) {
+        for (RoamingDevice device : devices) {
             assertThat(device.nodes).hasSize(2).first().isEqualTo("n2");
             assertThat(device.nodes.getLast()).isNotEqualTo("n2");
             assertThat(device.farewells)
@@ -120,7 +119,7 @@ class DrainIT {
             eventually().untilAsserted(() -> assertThat(statuses(node)).containsOnly("online"));
         }
         assertThat(n2.admin().metric("rotamq_drain_disconnects_total") - before).isEqualTo(DEVICES);
-        devices.forEach(Device::stop);
+        devices.forEach(RoamingDevice::stop);
     }
 
     private List<String> statuses(ClusterNode node) {
@@ -131,7 +130,7 @@ class DrainIT {
     }
 
     @Test
-    void aDrainingNodeSaysSoAndRefusesClientsUntilItIsCancelled() {
+    void duringItsDelayANodeIsUnreadyButAcceptsClients() {
         RawClient staying = n2.v5();
         try (CapturedLog audit = new CapturedLog("io.rotamq.server.logging.AuditLog")) {
             succeed("cluster drain n2 --no-wait --delay 1h --rate 5/s");
@@ -148,6 +147,28 @@ class DrainIT {
                 .containsPattern("draining +n2: 0 disconnected, 1 left");
         assertThat(succeed("cluster drain n2 --no-wait")).contains("at 5/s");
         assertThat(succeed("cluster drain n2 --no-wait --rate 7/s")).contains("at 7/s");
+        n2.v5().ping().leave();
+        n2.client(ConnectPacket.v4(Fresh.id())).leave();
+        assertThat(n2.admin().metric("rotamq_drain_restart_safe")).isZero();
+        staying.ping().leave();
+    }
+
+    @Test
+    void aClientThatCameDuringTheDelayIsDisconnectedToo() {
+        succeed("cluster drain n2 --no-wait --delay 5s");
+        RawClient late = n2.v5();
+
+        assertThat(succeed("cluster drain n2")).contains("n2 is drained");
+
+        late.expectDisconnect(USE_ANOTHER_SERVER);
+    }
+
+    @Test
+    void aDrainedNodeRefusesClientsUntilItIsCancelled() {
+        succeed("cluster drain n2 --delay 0");
+
+        assertThat(n2.admin().ready().text()).contains("no clients left; it can be restarted");
+        assertThat(n2.admin().metric("rotamq_drain_restart_safe")).isOne();
         assertThat(n2.open().tryConnect(ConnectPacket.v5(Fresh.id())).code())
                 .isEqualTo(USE_ANOTHER_SERVER);
         assertThat(n2.open().tryConnect(ConnectPacket.v4(Fresh.id())).code()).isEqualTo(3);
@@ -157,7 +178,6 @@ class DrainIT {
 
         assertThat(n2.admin().ready().status()).isEqualTo(200);
         assertThat(succeed("cluster drain n2 --cancel")).contains("n2 is not draining");
-        staying.ping().leave();
         n2.v5().leave();
     }
 
@@ -201,7 +221,10 @@ class DrainIT {
         giveJob(n1.v5(), worker, "slow");
         RawClient successor = member(n3, share);
 
-        succeed("cluster drain n2 --delay 0");
+        succeed("cluster drain n2 --delay 0 --job-timeout 1h --no-wait");
+        eventually().until(() -> succeed("cluster status").contains("(1 finishing jobs)"));
+        Await.silence(Duration.ofSeconds(1), worker, successor);
+        succeed("cluster drain n2 --job-timeout 500ms");
 
         worker.expectDisconnect(USE_ANOTHER_SERVER);
         assertThat(successor.receive().text()).isEqualTo("slow");
@@ -266,6 +289,78 @@ class DrainIT {
     }
 
     @Test
+    void aNodeThatIsDownOrDrainingForbidsTheRestartOfAnother() {
+        succeed("cluster drain n3 --no-wait --delay 1h");
+        succeed("cluster drain n2 --no-wait --delay 0");
+        eventually().until(() -> n2.admin().ready().text().contains("because n3 is draining"));
+        n3.stop();
+
+        Cli refused = rotamq("cluster drain n2");
+
+        assertThat(refused.status()).isOne();
+        assertThat(refused.out()).doesNotContain("Restart it");
+        assertThat(refused.err())
+                .contains(
+                        "do not restart n2",
+                        "node-n1",
+                        "would lose their majority, because n3 is down");
+        assertThat(rotamq("status").out())
+                .contains("do not restart it")
+                .doesNotContain("Restart it");
+        assertThat(n2.admin().metric("rotamq_drain_restart_safe")).isZero();
+
+        CompletableFuture<Cli> waiting =
+                CompletableFuture.supplyAsync(
+                        () -> rotamq("cluster drain n2 --wait"), Thread::startVirtualThread);
+        n3.start();
+
+        assertThat(waiting.join().status()).isZero();
+        assertThat(waiting.join().out()).contains("n2 is drained. Restart it");
+    }
+
+    /** The jobs run from before the drain of their leader until after it leads again. */
+    @Test
+    void runningJobsOutlastTheDrainAndRestartOfTheirLeader() {
+        String share = Fresh.id();
+        succeed("streams create %s --topic %s/# --partitions 3 --slots 3".formatted(share, topic));
+        succeed("groups create %s %s/# --type shared".formatted(share, topic));
+        eventually().until(() -> leadersOf(share).contains("n2"));
+        RawClient worker = n3.v5();
+        worker.subscribe("$share/" + share + "/" + topic + "/#", 1);
+        RawClient publisher = n1.v5();
+        List<Received> jobs = new ArrayList<>();
+        for (int i = 0; i < 15; i++) {
+            publisher.publish(topic + "/" + i, "job " + i, 1);
+            jobs.add(worker.delivery());
+        }
+
+        succeed("cluster drain n2 --delay 0 --wait");
+        eventually().until(() -> !leadersOf(share).contains("n2"));
+        jobs.subList(0, 5).forEach(worker::acknowledge);
+        n2.stop();
+        jobs.subList(5, 10).forEach(worker::acknowledge);
+        n2.start();
+        eventually().until(() -> leadersOf(share).contains("n2"));
+        jobs.subList(10, 15).forEach(worker::acknowledge);
+
+        for (int i = 0; i < 15; i++) {
+            publisher.publish(topic + "/" + i, "later", 1);
+            assertThat(worker.receive().text()).isEqualTo("later");
+        }
+        eventually().until(() -> stream(share).at("/subscriptions/0/lag").asLong(-1) == 0);
+        Await.silence(Duration.ofMillis(500), worker);
+        worker.leave();
+    }
+
+    private static JsonNode stream(String name) {
+        return JsonMapper.shared().readTree(succeed("streams show --json " + name));
+    }
+
+    private static List<String> leadersOf(String stream) {
+        return stream(stream).findValuesAsString("leader");
+    }
+
+    @Test
     void theLastReadyNodeIsNotDrainedEvenIfAllAreAskedAtOnce() {
         List<Cli> results =
                 Stream.of(n1, n2, n3)
@@ -307,6 +402,9 @@ class DrainIT {
                     n2 --rate 0/s         | 2 | a rate such as 100/s
                     n2 --rate off         | 2 | a rate such as 100/s
                     n2 --delay soon       | 2 | delay: "soon"
+                    n2 --job-timeout -1s  | 2 | job-timeout: "-1s"
+                    n2 --wait --no-wait   | 2 | exclude each other
+                    n2 --cancel --wait    | 2 | --cancel takes neither
                     n2 --cancel --delay 0 | 2 | --cancel takes neither
                     """)
     void badArgumentsAreRefusedWithTheCause(String arguments, int status, String cause) {
@@ -343,72 +441,5 @@ class DrainIT {
 
     private static CompletableFuture<Void> inBackground(Runnable task) {
         return CompletableFuture.runAsync(task, Thread.ofPlatform().daemon()::start);
-    }
-
-    /** Begins at n2, says that it is online at each connect, and then picks nodes at random. */
-    private final class Device {
-        final boolean isV5;
-        final List<String> nodes = new CopyOnWriteArrayList<>();
-        final List<String> received = new CopyOnWriteArrayList<>();
-        final List<Integer> farewells = new CopyOnWriteArrayList<>();
-        private final String status;
-        private final ConnectPacket connect;
-        private final Random random;
-        private final CompletableFuture<Void> life;
-        private volatile boolean stopped;
-
-        Device(int number) {
-            isV5 = number % 2 == 0;
-            status = topic + "/status/" + number;
-            random = new Random(number * 7_919L);
-            connect =
-                    (isV5
-                                    ? ConnectPacket.v5(Fresh.id()).lasting(600)
-                                    : ConnectPacket.v4(Fresh.id()).resume())
-                            .will(WillMessage.of(status, "offline").qos(1).retain());
-            RawClient first = n2.client(connect);
-            first.subscribe(topic + "/commands", 1);
-            announce(first, n2);
-            life = inBackground(() -> live(first));
-        }
-
-        private void announce(RawClient client, ClusterNode node) {
-            client.publish(PublishPacket.of(status, "online").qos(1, 1).retain());
-            nodes.add(node.name);
-        }
-
-        private void live(RawClient first) {
-            receive(first);
-            while (!stopped) {
-                ClusterNode node = cluster.running().get(random.nextInt(3));
-                try (RawClient client = node.open()) {
-                    if (client.tryConnect(connect).code() == 0) {
-                        announce(client, node);
-                        receive(client);
-                    }
-                }
-            }
-        }
-
-        private void receive(RawClient client) {
-            try (client) {
-                while (!stopped) {
-                    Received packet = client.poll(Duration.ofMillis(50));
-                    if (packet != null && packet.type() == Type.DISCONNECT) {
-                        farewells.add(packet.code());
-                    } else if (packet != null) {
-                        received.add(packet.text());
-                        client.acknowledge(packet);
-                    }
-                }
-            } catch (AssertionError | UncheckedIOException e) {
-                // The node has closed the connection.
-            }
-        }
-
-        void stop() {
-            stopped = true;
-            life.join();
-        }
     }
 }

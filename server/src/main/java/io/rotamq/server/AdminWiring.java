@@ -107,7 +107,7 @@ final class AdminWiring {
         this.adoptions = adoptions;
         this.configuration = configuration;
         this.node = node;
-        this.drain = new NodeDrain(node);
+        this.drain = new NodeDrain(node, demotion);
         this.certificates = new NodeCertificates(configuration);
         this.rebalance = new NodeRebalance(node.admin(), () -> drain.status().draining());
         this.loops = loops;
@@ -236,7 +236,7 @@ final class AdminWiring {
                                 drain::status, loops.admission(), rebalance::status),
                         configuration.limits().memory());
         all.add(overview);
-        all.add(new DrainRoutes(drain, nodes, membership != null, overview));
+        all.add(new DrainRoutes(drain, nodes, membership, overview));
         all.add(
                 new DoctorRoutes(
                         configuration,

@@ -96,7 +96,10 @@ final class Attention {
                 add(
                         "node " + name,
                         health,
-                        "Restart it once it is empty, or run rotamq cluster drain "
+                        (node.at("/drain/restart/safe").asBoolean(false)
+                                        ? "Restart it"
+                                        : "Wait until it can be restarted")
+                                + ", or run rotamq cluster drain "
                                 + name
                                 + " --cancel.");
             } else if (!health.equals("ready")) {

@@ -4,9 +4,12 @@ import io.rotamq.commands.remote.AdminClient;
 import io.rotamq.commands.remote.ApiCommand;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
+import io.rotamq.commands.terminal.Table;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -17,9 +20,11 @@ import tools.jackson.databind.node.MissingNode;
 @Command(
         name = "drain",
         description = {
-            "Makes a node unready, and disconnects its clients at a set pace so that they move to"
-                    + " the other nodes. Workers go last, and finish their jobs first.",
-            "Waits until none is left; interrupting it does not end the drain. The node refuses"
+            "Prepares a node for its restart. The node becomes unready, hands over its leadership,"
+                + " and disconnects its clients at a set pace so that they move to the other nodes."
+                + " Workers go last, and finish their jobs first.",
+            "Waits until that is done, and fails if a restart would cost a Raft group or etcd its"
+                    + " majority. Neither that nor an interruption ends the drain: the node refuses"
                     + " clients until it is restarted or the drain is cancelled."
         })
 final class DrainCommand extends ApiCommand {
@@ -27,6 +32,9 @@ final class DrainCommand extends ApiCommand {
 
     /** A busy node may miss a few polls. */
     private static final int MAX_MISSED = 10;
+
+    /** A replica may seem to lag for a moment, as after a change of leader. */
+    private static final int MAX_UNSAFE = 5;
 
     @Parameters(index = "0", paramLabel = "NODE", description = "Its cluster.node.")
     private String node = "";
@@ -42,9 +50,22 @@ final class DrainCommand extends ApiCommand {
             names = "--delay",
             paramLabel = "TIME",
             description =
-                    "The time before the first disconnect, in which load balancers notice"
-                            + " (default: 10s).")
+                    "The time in which load balancers notice. Until it ends, the node keeps its"
+                            + " clients and accepts new ones (default: 10s).")
     private String delay = "";
+
+    @Option(
+            names = "--job-timeout",
+            paramLabel = "TIME",
+            description =
+                    "How long a worker may take to finish its jobs (default: 20s). It also changes"
+                            + " a running drain.")
+    private String jobTimeout = "";
+
+    @Option(
+            names = "--wait",
+            description = "If a restart would cost a majority, wait until it does not.")
+    private boolean untilSafe;
 
     @Option(names = "--no-wait", description = "Return once the drain has begun.")
     private boolean noWait;
@@ -54,6 +75,8 @@ final class DrainCommand extends ApiCommand {
             description = "End the drain, so that the node accepts clients again.")
     private boolean cancel;
 
+    private String shown = "";
+
     DrainCommand(CommandContext context) {
         super(context);
     }
@@ -62,45 +85,116 @@ final class DrainCommand extends ApiCommand {
     protected void execute(AdminClient broker) throws AdminClient.Failed {
         String path = ClusterCommand.pathOf(node) + "/drain";
         if (cancel) {
-            if (!rate.isEmpty() || !delay.isEmpty()) {
-                throw new AdminClient.Failed(
-                        "--cancel takes neither --rate nor --delay", ExitStatus.USAGE);
-            }
-            boolean cancelled = broker.delete(path, Map.of()).path("cancelled").asBoolean();
-            printLine(node + (cancelled ? " accepts clients again." : " is not draining."));
+            cancel(broker, path);
             return;
         }
-        JsonNode drain = broker.post(path, Map.of("rate", rate, "delay", delay));
-        printLine(
-                "%s refuses new clients, and disconnects the others at %s."
-                        .formatted(node, drain.path("rate").asString()));
+        if (untilSafe && noWait) {
+            throw new AdminClient.Failed(
+                    "--wait and --no-wait exclude each other", ExitStatus.USAGE);
+        }
+        Map<String, String> body = new HashMap<>(Map.of("rate", rate, "delay", delay));
+        if (!jobTimeout.isEmpty()) {
+            body.put("job-timeout", jobTimeout); // an earlier release refuses the field
+        }
+        JsonNode drain = broker.post(path, body);
+        String begun =
+                drain.at("/restart/accepting").asBoolean(false)
+                        ? "%s is unready. After its delay it refuses new clients, and disconnects"
+                                + " the others at %s."
+                        : "%s refuses new clients, and disconnects the others at %s.";
+        printLine(begun.formatted(node, drain.path("rate").asString()));
         if (!noWait) {
-            follow(broker, drain);
-            printLine(
-                    "%1$s is drained. Restart it, or run: rotamq cluster drain %1$s --cancel"
-                            .formatted(node));
+            advise(broker, follow(broker, drain));
         }
     }
 
-    private void follow(AdminClient broker, JsonNode first) throws AdminClient.Failed {
-        String shown = "";
-        for (JsonNode drain = first; drain.path("clients").asInt() > 0; drain = next(broker)) {
-            String now = progress(drain);
-            if (!now.equals(shown)) {
-                printLine(now);
-                context.out().flush();
-                shown = now;
+    private void cancel(AdminClient broker, String path) throws AdminClient.Failed {
+        if (!rate.isEmpty() || !delay.isEmpty() || !jobTimeout.isEmpty() || untilSafe) {
+            throw new AdminClient.Failed(
+                    "--cancel takes neither --rate, --delay, --job-timeout nor --wait",
+                    ExitStatus.USAGE);
+        }
+        boolean cancelled = broker.delete(path, Map.of()).path("cancelled").asBoolean();
+        printLine(node + (cancelled ? " accepts clients again." : " is not draining."));
+    }
+
+    private JsonNode follow(AdminClient broker, JsonNode first) throws AdminClient.Failed {
+        JsonNode drain = first;
+        for (; !isDrained(drain); drain = next(broker)) {
+            show(progress(drain));
+        }
+        return drain;
+    }
+
+    private static boolean isDrained(JsonNode drain) {
+        return drain.at("/restart/drained").asBoolean(drain.path("clients").asInt() == 0);
+    }
+
+    private void advise(AdminClient broker, JsonNode drained) throws AdminClient.Failed {
+        if (!drained.path("restart").isObject()) {
+            adviseUnchecked();
+            return;
+        }
+        JsonNode drain = drained;
+        for (int unsafe = 0; !drain.at("/restart/safe").asBoolean(false); drain = next(broker)) {
+            String obstacles = joined(drain, "obstacles", "; ");
+            if (obstacles.isEmpty()) {
+                continue;
             }
+            if (untilSafe) {
+                show("Waiting: " + obstacles);
+            } else if (++unsafe > MAX_UNSAFE) {
+                throw failed(
+                        "do not restart %1$s: %2$s. It stays drained. Run this again with --wait, or with --cancel"
+                                .formatted(node, obstacles));
+            }
+        }
+        String warnings = joined(drain, "warnings", "; ");
+        if (!warnings.isEmpty()) {
+            printLine("Warning: " + warnings + ".");
+        }
+        printLine(
+                "%1$s is drained. Restart it, or run: rotamq cluster drain %1$s --cancel"
+                        .formatted(node));
+    }
+
+    private void adviseUnchecked() throws AdminClient.Failed {
+        String advice =
+                "%s is drained. An older release cannot tell whether a restart is safe: first check that /health/caught-up answers 200 on every other node"
+                        .formatted(node);
+        if (untilSafe) {
+            throw failed(advice);
+        }
+        printLine(advice + ".");
+    }
+
+    private void show(String line) {
+        if (!line.equals(shown)) {
+            printLine(line);
+            context.out().flush();
+            shown = line;
         }
     }
 
     static String progress(JsonNode drain) {
         int finishing = drain.path("finishing").asInt();
-        return "%d disconnected, %d left%s"
+        String leads = joined(drain, "leads", ", ");
+        String obstacles = joined(drain, "obstacles", "; ");
+        return "%d disconnected, %d left%s%s%s"
                 .formatted(
                         drain.path("disconnected").asLong(),
                         drain.path("clients").asInt(),
-                        finishing == 0 ? "" : " (" + finishing + " finishing jobs)");
+                        finishing == 0 ? "" : " (" + finishing + " finishing jobs)",
+                        leads.isEmpty() ? "" : "; it still leads " + leads,
+                        obstacles.isEmpty() ? "" : "; a restart is not safe now");
+    }
+
+    private static String joined(JsonNode drain, String field, String separator) {
+        return drain.path("restart")
+                .path(field)
+                .valueStream()
+                .map(each -> Table.escapeControls(each.asString()))
+                .collect(Collectors.joining(separator));
     }
 
     private JsonNode next(AdminClient broker) throws AdminClient.Failed {

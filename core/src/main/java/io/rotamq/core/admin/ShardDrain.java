@@ -40,8 +40,9 @@ public final class ShardDrain {
 
     private int disconnected;
     private long nextScan = Long.MIN_VALUE;
+    private long finishMillis = FINISH_MILLIS;
 
-    private record Finishing(SessionEntry entry, long deadline) {}
+    private record Finishing(SessionEntry entry, long since) {}
 
     /**
      * The result of one step.
@@ -51,7 +52,16 @@ public final class ShardDrain {
      * @param clients those that are left, without the workers
      * @param finishing those of the workers that get no further jobs
      */
-    public record Step(int used, int disconnected, int clients, int workers, int finishing) {}
+    public record Step(int used, int disconnected, int clients, int workers, int finishing) {
+        public Step plus(Step other) {
+            return new Step(
+                    used + other.used,
+                    disconnected + other.disconnected,
+                    clients + other.clients,
+                    workers + other.workers,
+                    finishing + other.finishing);
+        }
+    }
 
     ShardDrain(EventLoop loop, SessionLifecycle sessions) {
         this.loop = loop;
@@ -61,6 +71,16 @@ public final class ShardDrain {
     /** Sends up to {@code limit} clients away; workers only {@code withWorkers}. */
     public void step(int limit, boolean withWorkers, Consumer<Step> then) {
         loop.execute(() -> then.accept(step(limit, withWorkers)));
+    }
+
+    /** Sets the time for a worker's jobs, also for those that are finishing already. */
+    public void finishWithin(long millis) {
+        loop.execute(() -> finishMillis = millis);
+    }
+
+    /** Makes the next step count the clients anew. */
+    public void recount() {
+        loop.execute(() -> nextScan = Long.MIN_VALUE);
     }
 
     /** The workers that were finishing their jobs get new ones again. No step may follow. */
@@ -127,7 +147,7 @@ public final class ShardDrain {
             return false;
         }
         AckHandler.withholdJobs(entry.session(), true);
-        finishing.put(client, new Finishing(entry, loop.now() + FINISH_MILLIS));
+        finishing.put(client, new Finishing(entry, loop.now()));
         return true;
     }
 
@@ -138,7 +158,7 @@ public final class ShardDrain {
             return true;
         }
         boolean idle = entry.session().sourceDeliveries().unfinished() == 0;
-        return (idle || loop.now() >= worker.deadline()) && disconnect(entry);
+        return (idle || loop.now() - worker.since() >= finishMillis) && disconnect(entry);
     }
 
     /** False if it has left since the scan. */

@@ -12,10 +12,13 @@ import io.rotamq.formats.text.Tokens;
 import io.rotamq.server.api.resource.OverviewRoutes;
 import io.rotamq.server.api.resource.OverviewRoutes.NodeStatus;
 import io.rotamq.server.status.DrainStatus;
+import io.rotamq.server.status.Membership;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Starts and cancels the drain of any node of the cluster. */
@@ -29,12 +32,21 @@ public final class DrainRoutes implements ApiModule {
     private final OverviewRoutes overview;
     private final NodeQuery<DrainOrder, DrainStatus> orders;
 
-    public DrainRoutes(NodeDrain drain, Nodes nodes, boolean clustered, OverviewRoutes overview) {
+    public DrainRoutes(
+            NodeDrain drain, Nodes nodes, @Nullable Membership cluster, OverviewRoutes overview) {
         this.drain = drain;
         this.local = nodes.local();
-        this.clustered = clustered;
+        this.clustered = cluster != null;
         this.overview = overview;
         this.orders = nodes.register("drain", DrainOrder.class, DrainStatus.class, drain::apply);
+        if (cluster != null) {
+            drain.checkBy(() -> RestartCheck.of(cluster, health(overview.statuses())));
+        }
+    }
+
+    private static Map<String, String> health(Answers<NodeStatus> nodes) {
+        return nodes.byNode().values().stream()
+                .collect(Collectors.toMap(NodeStatus::node, NodeStatus::health));
     }
 
     @Override
@@ -54,11 +66,20 @@ public final class DrainRoutes implements ApiModule {
 
     private ObjectNode start(ApiRequest request) throws ApiException, IOException {
         String node = request.path("node");
-        Map<String, String> fields = request.fields("rate", "delay");
+        Map<String, String> fields = request.fields("rate", "delay", "job-timeout");
         DrainOrder order =
-                DrainOrder.parse(fields.getOrDefault("rate", ""), fields.getOrDefault("delay", ""));
+                DrainOrder.parse(
+                        fields.getOrDefault("rate", ""),
+                        fields.getOrDefault("delay", ""),
+                        fields.getOrDefault("job-timeout", ""));
         Answers<NodeStatus> nodes = overview.statuses();
-        if (statusOf(node, nodes).draining()) {
+        DrainStatus before = statusOf(node, nodes);
+        if (order.jobTimeoutMillis() != null && before.restart() == null) {
+            throw ApiException.conflict(
+                    "node %s runs an older release, which gives jobs 20s: drain it without job-timeout"
+                            .formatted(node));
+        }
+        if (before.draining()) {
             return send(node, order);
         }
         if (!hasOtherReadyNode(node, nodes)) {

@@ -9,8 +9,10 @@ import io.rotamq.core.admin.NodeAdmin;
 import io.rotamq.core.admin.ShardAdmin;
 import io.rotamq.core.admin.ShardDrain;
 import io.rotamq.core.port.Counter;
+import io.rotamq.server.demotion.Demotion;
 import io.rotamq.server.status.DrainStatus;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -21,13 +23,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drains this node: refuses new clients, and paces the disconnects of all shards. Nothing is
- * stored, so a restart ends a drain. Thread-safe.
+ * Drains this node: hands over its leadership, refuses new clients after a delay, paces the
+ * disconnects of all shards, and checks whether it can be restarted. Nothing is stored, so a
+ * restart ends a drain. Thread-safe.
  */
 public final class NodeDrain implements MetricsSource {
     private static final Logger LOG = LoggerFactory.getLogger(NodeDrain.class);
 
+    private static final long CHECK_MILLIS = 500;
+
     private final NodeAdmin admin;
+    private final Demotion demotion;
     private final IntSupplier connections;
     private volatile DrainStatus status = DrainStatus.OFF;
     private final LongAdder disconnects = new LongAdder();
@@ -35,7 +41,15 @@ public final class NodeDrain implements MetricsSource {
     /** Null unless the node drains. */
     private @Nullable Running running;
 
-    public NodeDrain(Node node) {
+    private volatile @Nullable Check check;
+
+    /** Asks the other nodes. */
+    interface Check {
+        RestartCheck.Result run() throws ApiException;
+    }
+
+    public NodeDrain(Node node, Demotion demotion) {
+        this.demotion = demotion;
         this.admin = node.admin();
         this.connections =
                 () ->
@@ -48,20 +62,21 @@ public final class NodeDrain implements MetricsSource {
         return status;
     }
 
-    /** A drain that runs already only takes the new rate. */
+    /** Before the first drain. */
+    void checkBy(Check others) {
+        check = others;
+    }
+
+    /** A drain that runs already keeps its delay, and checks the other nodes anew. */
     synchronized DrainStatus apply(DrainOrder order) {
         if (!order.drain()) {
             cancel();
         } else if (running == null) {
-            admin.refuseClients(true);
+            demotion.set(Demotion.Reason.DRAIN, true);
             running = new Running(order);
-            // Until its shards have been counted, the node must not seem to be empty.
-            status = new DrainStatus(true, running.rate, connections.getAsInt(), 0, 0);
-            running.start();
-        } else if (!order.rate().isEmpty()) {
-            running.rate = order.rate();
-            running.pace.changeTo(order.perSecond());
-            running.step();
+            running.start(order);
+        } else {
+            running.change(order);
         }
         return status;
     }
@@ -71,6 +86,7 @@ public final class NodeDrain implements MetricsSource {
             running.shards.forEach(ShardDrain::cancel);
             close();
             admin.refuseClients(false);
+            demotion.set(Demotion.Reason.DRAIN, false);
             status = DrainStatus.OFF;
             LOG.info("The drain is cancelled: this node accepts clients again");
         }
@@ -89,75 +105,157 @@ public final class NodeDrain implements MetricsSource {
                 "rotamq_drain_disconnects_total",
                 "Clients that were disconnected to drain this node",
                 disconnects.sum());
+        DrainStatus.Restart restart = status.restart();
+        sink.gauge(
+                "rotamq_drain_restart_safe",
+                "1 while this node is drained, and its restart would cost no majority that the"
+                        + " cluster can keep",
+                restart != null && restart.safe() ? 1 : 0);
     }
 
     /** One drain, under the lock of its {@link NodeDrain}. */
     private final class Running {
         final List<ShardDrain> shards = admin.shards().stream().map(ShardAdmin::newDrain).toList();
+
+        /** Two threads, since a check may wait for a node that does not reply. */
         final ScheduledExecutorService timer =
-                Executors.newSingleThreadScheduledExecutor(
-                        Thread.ofVirtual().name("rotamq-drain").factory());
-        final DisconnectPace pace;
-        String rate;
+                Executors.newScheduledThreadPool(
+                        2, Thread.ofVirtual().name("rotamq-drain").factory());
+
+        private final long delayEnd;
+        private final DisconnectPace pace;
+        private String rate = DisconnectPace.DEFAULT_RATE;
+        private boolean accepting = true;
         private boolean onlyWorkersLeft;
 
+        /** Until the shards have been counted, the node must not seem to be empty. */
+        private ShardDrain.Step total = new ShardDrain.Step(0, 0, connections.getAsInt(), 0, 0);
+
+        private boolean counted;
+
+        /** Null until a check has ended that began after the latest order. */
+        private RestartCheck.@Nullable Result checked;
+
+        private int orders;
+
         Running(DrainOrder order) {
-            rate = order.rate().isEmpty() ? DisconnectPace.DEFAULT_RATE : order.rate();
-            long delay = TimeUnit.MILLISECONDS.toNanos(order.delayMillis());
-            pace = new DisconnectPace(order.perSecond(), System.nanoTime() + delay);
+            delayEnd = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(order.delayMillis());
+            pace = new DisconnectPace(order.perSecond(), delayEnd);
         }
 
-        void start() {
-            LOG.info("Draining at {}: this node refuses new clients", rate);
-            step();
+        void start(DrainOrder order) {
+            LOG.info("Draining: this node is unready, and hands over its leadership");
+            change(order);
+            long step = DisconnectPace.STEP_MILLIS;
+            var _ = timer.scheduleWithFixedDelay(this::step, step, step, TimeUnit.MILLISECONDS);
             var _ =
                     timer.scheduleWithFixedDelay(
-                            this::step,
-                            DisconnectPace.STEP_MILLIS,
-                            DisconnectPace.STEP_MILLIS,
-                            TimeUnit.MILLISECONDS);
+                            this::checkOthers, 0, CHECK_MILLIS, TimeUnit.MILLISECONDS);
         }
 
-        void step() {
+        void change(DrainOrder order) {
+            if (!order.rate().isEmpty()) {
+                rate = order.rate();
+                pace.changeTo(order.perSecond());
+            }
+            Long jobTimeout = order.jobTimeoutMillis();
+            if (jobTimeout != null) {
+                shards.forEach(shard -> shard.finishWithin(jobTimeout));
+            }
+            orders++;
+            checked = null;
+            step();
+        }
+
+        private void step() {
             synchronized (NodeDrain.this) {
                 if (timer.isShutdown()) {
                     return;
                 }
-                pace.refill(System.nanoTime());
+                long now = System.nanoTime();
+                if (accepting && now - delayEnd >= 0) {
+                    refuseClients();
+                }
+                pace.refill(now);
                 try {
-                    report(stepShards());
+                    stepShards();
                 } catch (ApiException e) {
                     LOG.warn("The drain waits for a busy shard");
                 }
+                report();
             }
         }
 
-        private DrainStatus stepShards() throws ApiException {
+        private void refuseClients() {
+            LOG.info("Draining at {}: this node refuses new clients", rate);
+            admin.refuseClients(true);
+            shards.forEach(ShardDrain::recount);
+            accepting = false;
+            onlyWorkersLeft = false;
+            counted = false;
+        }
+
+        private void stepShards() throws ApiException {
             boolean withWorkers = onlyWorkersLeft;
-            int clients = 0;
-            int workers = 0;
-            int finishing = 0;
-            long disconnected = 0;
+            ShardDrain.Step sum = new ShardDrain.Step(0, 0, 0, 0, 0);
             for (ShardDrain shard : shards) {
                 int limit = pace.allowed();
                 ShardDrain.Step step = Futures.call(then -> shard.step(limit, withWorkers, then));
                 pace.use(step.used());
-                clients += step.clients();
-                workers += step.workers();
-                finishing += step.finishing();
-                disconnected += step.disconnected();
+                sum = sum.plus(step);
             }
-            onlyWorkersLeft = clients == 0;
-            return new DrainStatus(true, rate, clients + workers, finishing, disconnected);
+            onlyWorkersLeft = sum.clients() == 0;
+            disconnects.add(sum.disconnected() - total.disconnected());
+            total = sum;
+            counted = true;
         }
 
-        private void report(DrainStatus next) {
-            DrainStatus before = status;
-            disconnects.add(next.disconnected() - before.disconnected());
-            status = next;
-            if (next.clients() == 0 && before.clients() > 0) {
-                LOG.info("Drained: {} clients were disconnected", next.disconnected());
+        /** Without the lock, since it asks this node for its status too. */
+        private void checkOthers() {
+            int order;
+            synchronized (NodeDrain.this) {
+                order = orders;
             }
+            RestartCheck.Result result;
+            try {
+                result = Objects.requireNonNull(check).run();
+            } catch (ApiException e) {
+                result =
+                        new RestartCheck.Result(
+                                List.of("the other nodes could not be asked: " + e.getMessage()),
+                                List.of());
+            }
+            synchronized (NodeDrain.this) {
+                if (order == orders) {
+                    checked = result;
+                }
+            }
+        }
+
+        private void report() {
+            int left = total.clients() + total.workers();
+            List<String> leads = demotion.pending();
+            boolean drained =
+                    !accepting && counted && left == 0 && leads.isEmpty() && checked != null;
+            List<String> obstacles = checked == null ? List.of() : checked.obstacles();
+            List<String> warnings = checked == null ? List.of() : checked.warnings();
+            if (left == 0 && !accepting && status.clients() > 0) {
+                LOG.info("Drained: {} clients were disconnected", total.disconnected());
+            }
+            status =
+                    new DrainStatus(
+                            true,
+                            rate,
+                            left,
+                            total.finishing(),
+                            total.disconnected(),
+                            new DrainStatus.Restart(
+                                    drained,
+                                    drained && obstacles.isEmpty(),
+                                    accepting,
+                                    leads,
+                                    obstacles,
+                                    warnings));
         }
     }
 }
