@@ -61,6 +61,19 @@ serviceAccountName: ""
 # The user and group of all pods. With `auto` the platform assigns them, as OpenShift does.
 userId: 10001
 
+# Runs `rotamq cluster drain` in a pod before it stops.
+drain:
+  # A Secret whose key `token` is an admin's token; by default the release's name with `-token`.
+  # Until it exists, pods stop without a drain.
+  tokenSecret: ""
+  # The command's options of these names.
+  rate: 100/s
+  delay: 10s
+  jobTimeout: 20s
+  # Then the pod stops, drained or not. It must cover the delay, the clients at that rate, and the
+  # jobs. 0 turns the drain off.
+  deadlineSeconds: 180
+
 # Downloads a backup of the cluster into a volume, on a schedule.
 backup:
   # In cron's format, such as "0 2 * * *"; empty for never.

@@ -64,7 +64,7 @@ metadata:
   name: rotamq
   annotations:
     rotamq.io/nodes: "3"
-    rotamq.io/rollout: "14aff189315547b3" # tells an upgrade whether it restarts pods
+    rotamq.io/rollout: "65878f6a89cf4cf7" # tells an upgrade whether it restarts pods
 spec:
   serviceName: rotamq-nodes
   replicas: 3
@@ -85,7 +85,7 @@ spec:
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
-      terminationGracePeriodSeconds: 120
+      terminationGracePeriodSeconds: 300
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -124,6 +124,20 @@ spec:
             httpGet: {path: /health/caught-up, port: 8080, scheme: HTTPS}
             periodSeconds: 5
             timeoutSeconds: 5
+          # The pod is stopped whatever comes of this. A failure shows as the event FailedPreStopHook.
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - sh
+                  - -c
+                  - exec timeout 180 rotamq cluster drain "$ROTAMQ_CLUSTER_NODE" "$@"
+                  - drain
+                  - --config=/etc/rotamq/rotamq.yaml
+                  - --token-file=/etc/rotamq-drain/token
+                  - "--delay=10s"
+                  - "--job-timeout=20s"
+                  - "--rate=100/s"
           resources:
             limits:
               memory: 2Gi
@@ -133,6 +147,7 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/rotamq}
             - {name: folder, mountPath: /etc/rotamq, readOnly: true}
+            - {name: drain, mountPath: /etc/rotamq-drain, readOnly: true}
             - {name: tmp, mountPath: /tmp} # native libraries are unpacked here
           securityContext:
             allowPrivilegeEscalation: false
@@ -140,6 +155,7 @@ spec:
             capabilities: {drop: [ALL]}
       volumes:
         - {name: folder, secret: {secretName: "rotamq", defaultMode: 288}} # r--r-----
+        - {name: drain, secret: {secretName: "rotamq-token", optional: true, defaultMode: 288}}
         - {name: tmp, emptyDir: {}}
   volumeClaimTemplates:
     - metadata:

@@ -2,6 +2,10 @@
 {{ .Values.folderSecret | default .Release.Name | quote }}
 {{- end }}
 
+{{- define "rotamq.drainSecret" -}}
+{{ (.Values.drain | default dict).tokenSecret | default (print .Release.Name "-token") | quote }}
+{{- end }}
+
 {{- define "rotamq.viewerSecret" -}}
 {{ required "viewerSecret must name a Secret with a viewer's token, for the ServiceMonitor and KEDA" .Values.viewerSecret | quote }}
 {{- end }}

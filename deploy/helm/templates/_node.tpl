@@ -1,6 +1,9 @@
 {{/* The pod template of the StatefulSet. */}}
 {{- define "rotamq.node" -}}
 {{- $name := .Release.Name -}}
+{{- /* An upgrade with --reuse-values has none of the defaults that are newer than the release. */}}
+{{- $drain := .Values.drain | default dict }}
+{{- $deadline := gt (int .Values.nodes) 1 | ternary (dig "deadlineSeconds" 180 $drain | int) 0 -}}
 metadata:
   labels: {app: {{ $name }}}
   {{- with .Values.podAnnotations }}
@@ -8,7 +11,7 @@ metadata:
   {{- end }}
 spec:
   {{- include "rotamq.pod" . | nindent 2 }}
-  terminationGracePeriodSeconds: 120
+  terminationGracePeriodSeconds: {{ add $deadline 120 }}
   {{- with include "rotamq.placement" . | trim }}
   {{- nindent 2 . }}
   {{- end }}
@@ -73,6 +76,24 @@ spec:
         httpGet: {path: /health/caught-up, port: 8080, scheme: HTTPS}
         periodSeconds: 5
         timeoutSeconds: 5
+      {{- if $deadline }}
+      # The pod is stopped whatever comes of this. A failure shows as the event FailedPreStopHook.
+      lifecycle:
+        preStop:
+          exec:
+            command:
+              - sh
+              - -c
+              - exec timeout {{ $deadline }} rotamq cluster drain "$ROTAMQ_CLUSTER_NODE" "$@"
+              - drain
+              - --config=/etc/rotamq/rotamq.yaml
+              - --token-file=/etc/rotamq-drain/token
+              {{- range $flag, $key := dict "rate" "rate" "delay" "delay" "job-timeout" "jobTimeout" }}
+              {{- if hasKey $drain $key }}
+              - {{ printf "--%s=%v" $flag (get $drain $key) | quote }}
+              {{- end }}
+              {{- end }}
+      {{- end }}
       resources:
         {{- toYaml .Values.resources | nindent 8 }}
       volumeMounts:
@@ -80,6 +101,9 @@ spec:
         - {name: folder, mountPath: /etc/rotamq, readOnly: true}
         {{- if .Values.tls.secret }}
         - {name: tls, mountPath: /etc/rotamq-tls, readOnly: true}
+        {{- end }}
+        {{- if $deadline }}
+        - {name: drain, mountPath: /etc/rotamq-drain, readOnly: true}
         {{- end }}
         - {name: tmp, mountPath: /tmp} # native libraries are unpacked here
         {{- range .Values.extraVolumeMounts }}
@@ -90,6 +114,9 @@ spec:
     - {name: folder, secret: {secretName: {{ include "rotamq.folderSecret" . }}, defaultMode: 288}} # r--r-----
     {{- with .Values.tls.secret }}
     - {name: tls, secret: {secretName: {{ quote . }}, defaultMode: 288}}
+    {{- end }}
+    {{- if $deadline }}
+    - {name: drain, secret: {secretName: {{ include "rotamq.drainSecret" . }}, optional: true, defaultMode: 288}}
     {{- end }}
     - {name: tmp, emptyDir: {}}
     {{- range .Values.extraVolumes }}

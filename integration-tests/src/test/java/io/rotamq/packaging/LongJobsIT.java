@@ -72,6 +72,32 @@ class LongJobsIT {
         assertThat(time(nodes, "terminationGracePeriodSeconds: ")).isGreaterThan(OWN_LIMIT);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    {}                                              | 180 | --job-timeout=20s
+                    drain: {deadlineSeconds: 900, jobTimeout: 10m} | 900 | --job-timeout=10m
+                    drain: null                                     | 180 | "mq-token", optional: true
+                    drain: {tokenSecret: ops}                       | 180 | "ops", optional: true
+                    """)
+    void aNodeIsDrainedWithinADeadlineAndThenHasItsTimeToStop(
+            String values, int deadline, String part) throws Exception {
+        String nodes = render("nodes", values);
+
+        assertThat(nodes)
+                .contains("preStop:", "timeout " + deadline + " rotamq cluster drain", part);
+        assertThat(time(nodes, "terminationGracePeriodSeconds: "))
+                .isGreaterThan(OWN_LIMIT.plusSeconds(deadline));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"nodes: 1", "drain: {deadlineSeconds: 0}"})
+    void aSingleNodeIsNotDrainedNorOneWhoseDrainIsOff(String values) throws Exception {
+        assertThat(render("nodes", values)).doesNotContain("preStop", "mq-token");
+    }
+
     @Test
     void systemdAndComposeWaitUntilAProcessHasEndedByItself() throws Exception {
         assertThat(time(source("packaging/debian/rotamq-work@.service"), "TimeoutStopSec="))
