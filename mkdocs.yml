@@ -1,4 +1,4 @@
-# Build with scripts/site. Its hooks choose the files, and take the navigation from docs/README.md.
+# Build with scripts/site. Its hooks choose the files, and take the navigation from docs/README.md and CONTRIBUTING.md.
 site_name: RotaMQ
 site_description: An MQTT broker for worker pools
 site_dir: target/site

@@ -21,19 +21,21 @@ INDEX_ROW = re.compile(r"\| *\[(.+?)]\(([^)#]+)\)")
 
 def on_config(config: MkDocsConfig) -> None:
     others = sorted(page.name for page in ROOT.glob("*.md") if page.name != "README.md")
-    config.nav = [{"Overview": "README.md"}, {"Contents": INDEX}, *index_sections(), {"Project": others}]
+    config.nav = [{"Overview": "README.md"}, {"Contents": INDEX}, *sections(INDEX), {"Project": others}]
+    config.nav += sections("CONTRIBUTING.md")
     config.watch = [str(page) for page in ROOT.glob("*.md")]
 
 
-def index_sections() -> list[dict[str, list[dict[str, str]]]]:
-    """Each heading of the index, with the pages that begin the rows of its tables."""
-    sections = []
-    for section in re.split(r"(?m)^## ", (ROOT / INDEX).read_text("utf-8"))[1:]:
+def sections(index: str) -> list[dict[str, list[dict[str, str]]]]:
+    """Each heading of a page, with the pages that begin the rows of its tables."""
+    found = []
+    folder = Path(index).parent
+    for section in re.split(r"(?m)^## ", (ROOT / index).read_text("utf-8"))[1:]:
         heading, *lines = section.splitlines()
         rows = filter(None, map(INDEX_ROW.match, lines))
-        if pages := [{row[1].replace("`", ""): os.path.normpath(f"docs/{row[2]}")} for row in rows]:
-            sections.append({heading: pages})
-    return sections
+        if pages := [{row[1].replace("`", ""): os.path.normpath(folder / row[2])} for row in rows]:
+            found.append({heading: pages})
+    return found
 
 
 def on_files(files: Files, config: MkDocsConfig) -> Files:

@@ -157,12 +157,18 @@ class PagesTest {
     }
 
     @Test
-    void theIndexListsEveryPage() throws IOException {
+    void everyPageIsInTheIndexOrIsListedForContributors() throws IOException {
         String index = read(DOCS.resolve("README.md"));
+        String contributing = read(ROOT.resolve("CONTRIBUTING.md"));
         assertThat(pages())
                 .filteredOn(page -> page.startsWith(DOCS) && !page.getParent().equals(DOCS))
                 .isNotEmpty()
-                .allMatch(page -> index.contains("](" + DOCS.relativize(page) + ")"));
+                .allMatch(
+                        page ->
+                                isForContributors(page)
+                                        ? contributing.contains(
+                                                "](" + ROOT.relativize(page) + ") |")
+                                        : index.contains("](" + DOCS.relativize(page) + ") |"));
     }
 
     @Test
