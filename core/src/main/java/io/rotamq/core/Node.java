@@ -190,7 +190,7 @@ public final class Node {
                 : MessageIds.of(cluster.ports().node(), cluster.ports().incarnation(), shard);
     }
 
-    /** The latest identity of each message series seen by this node's plain subscribers. */
+    /** The latest identity of each message series seen by this node's non-shared subscribers. */
     List<Long> highWaterMarks() {
         List<Long> latest = new ArrayList<>();
         for (Shard shard : shards) {

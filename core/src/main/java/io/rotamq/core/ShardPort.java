@@ -249,7 +249,7 @@ final class ShardPort implements LocalShard, GroupPort {
     }
 
     @Override
-    public void deliverPlain(Message message, PlainCallback callback) {
+    public void deliverNonShared(Message message, NonSharedCallback callback) {
         shard.pipeline().publishForwarded(message, callback);
     }
 

@@ -6,7 +6,7 @@ import io.rotamq.core.publish.PublishPort;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.topic.TopicName;
 
-/** Connects one shard's publish path to the plain subscribers of all shards. */
+/** Connects one shard's publish path to the non-shared subscribers of all shards. */
 final class ShardPublishPort implements PublishPort {
     private final Shard shard;
     private final Node node;

@@ -17,8 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request from one shard to another. A bare {@link Message} in a mailbox is for the shard's plain
- * subscriptions; it is not wrapped, to avoid an allocation.
+ * A request from one shard to another. A bare {@link Message} in a mailbox is for the shard's
+ * non-shared subscriptions; it is not wrapped, to avoid an allocation.
  */
 sealed interface Task {
     /** Delivers a group's message to a member on this shard. */

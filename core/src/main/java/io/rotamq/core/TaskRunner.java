@@ -25,7 +25,7 @@ final class TaskRunner implements Mailbox.Reader {
     @Override
     public void read(Object entry) {
         if (entry instanceof Message message) {
-            deliverPlain(message);
+            deliverNonShared(message);
             return;
         }
         switch ((Task) entry) {
@@ -61,7 +61,7 @@ final class TaskRunner implements Mailbox.Reader {
         }
     }
 
-    private void deliverPlain(Message message) {
+    private void deliverNonShared(Message message) {
         shard.plain().deliver(message);
         // The publisher's commit may be waiting for this shard's delivery records.
         StoredMessage stored = message.stored();

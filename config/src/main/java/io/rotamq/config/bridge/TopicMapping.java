@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Which topics cross a bridge, and what they are called on each side.
  *
  * @param qos 0 or 1
- * @param share the share name to join at the remote broker; null for a plain subscription
+ * @param share the share name to join at the remote broker; null for a non-shared subscription
  */
 public record TopicMapping(
         Direction direction, int qos, Side local, Side remote, @Nullable String share) {

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param usersFile the names and password hashes; null if there are no users
  * @param acl in file order. The first access rule that applies decides, and no match denies; an
  *     empty list allows everything
- * @param filterDeliveries whether the ACL applies to each message of a plain subscription
+ * @param filterDeliveries whether the ACL applies to each message of a non-shared subscription
  * @param certificateLogin whether a verified client certificate needs no user name
  * @param runtimeUsers whether user names are verified against the users added while running
  */

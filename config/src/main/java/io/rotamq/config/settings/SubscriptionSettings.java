@@ -7,7 +7,7 @@ import io.rotamq.config.parser.Values;
 import java.util.List;
 
 /**
- * Plain subscriptions.
+ * Non-shared subscriptions.
  *
  * @param overlap what a client gets when several of its subscriptions match one message
  */

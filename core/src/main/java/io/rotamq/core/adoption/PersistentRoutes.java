@@ -6,7 +6,9 @@ import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 
-/** The filters for which other nodes have plain subscribers with stored sessions. Any thread. */
+/**
+ * The filters for which other nodes have non-shared subscribers with stored sessions. Any thread.
+ */
 @Internal
 public final class PersistentRoutes {
     private final TopicTrie<Long> slots;

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * link's threads to the {@link ClusterShard} that handles them.
  */
 public final class Cluster {
-    /** The most peers whose plain subscribers a node can forward to. */
+    /** The most peers whose non-shared subscribers a node can forward to. */
     public static final int MAXIMUM_PEERS = Peers.SLOTS;
 
     /**
@@ -260,7 +260,9 @@ public final class Cluster {
         return membership.isOutdated();
     }
 
-    /** Passes the id of the latest plain message of each series that was received from a peer. */
+    /**
+     * Passes the id of the latest non-shared message of each series that was received from a peer.
+     */
     public void forEachLatest(LongConsumer sink) {
         peers.all().forEach(peer -> peer.received().forEachLatest(sink));
     }

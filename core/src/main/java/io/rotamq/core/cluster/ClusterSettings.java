@@ -7,11 +7,11 @@ import io.rotamq.core.cluster.forward.ForwardSettings;
  *
  * @param answerTimeout after this time an unanswered forwarded message is in doubt
  * @param ackWait the longest that a publisher's acknowledgement waits for peers
- * @param peerWait how long messages for plain subscribers of an unreachable peer are queued
+ * @param peerWait how long messages for non-shared subscribers of an unreachable peer are queued
  * @param agreementWait the longest that SUBACK or UNSUBACK waits for the registry and the other
  *     nodes
  * @param takeoverWait the longest that CONNECT waits for a session to migrate from a peer
- * @param peerBytes limit on the bytes queued for the plain subscribers of one peer
+ * @param peerBytes limit on the bytes queued for the non-shared subscribers of one peer
  * @param replicated whether the store is replicated, so that another node can adopt it
  */
 public record ClusterSettings(

@@ -109,8 +109,8 @@ public final class ClusterShard {
         return remoteAcks.end();
     }
 
-    /** Sends a message once to each node in the bit set, for its plain subscribers. */
-    public void forwardPlain(long peers, Message message, boolean fromClient) {
+    /** Sends a message once to each node in the bit set, for its non-shared subscribers. */
+    public void forwardNonShared(long peers, Message message, boolean fromClient) {
         long stored = message.stored() == null ? 0 : storedCopies(peers, message);
         for (long rest = peers; rest != 0; rest &= rest - 1) {
             Peer peer = cluster.peers().slot(Long.numberOfTrailingZeros(rest));
@@ -272,8 +272,8 @@ public final class ClusterShard {
         receiver.receiveDirected(peer, frame);
     }
 
-    void receivePlain(Peer peer, Frame.Plain frame) {
-        receiver.receivePlain(peer, frame);
+    void receiveNonShared(Peer peer, Frame.Plain frame) {
+        receiver.receiveNonShared(peer, frame);
     }
 
     void receiveRetained(Peer peer, Frame.Retained frame) {

@@ -29,8 +29,8 @@ public record ClusterSnapshot(
      *
      * @param reachable whether the link to it is up
      * @param silent whether it missed an answer time-out and has sent nothing since
-     * @param beyond whether it exceeds the limit on peers, so that its plain subscribers get no
-     *     messages from this node
+     * @param beyond whether it exceeds the limit on peers, so that its non-shared subscribers get
+     *     no messages from this node
      * @param members the number of its group members
      */
     public record PeerSnapshot(

@@ -187,12 +187,14 @@ final class FrameDispatcher implements Link.Listener {
         if (isNew(peer, frame.id(), frame.message())) {
             int shard = shard(frame.message());
             ClusterShard target = cluster.shard(shard);
-            node.execute(shard, () -> target.receivePlain(peer, frame));
+            node.execute(shard, () -> target.receiveNonShared(peer, frame));
             peer.received().record(frame.message().identity());
         }
     }
 
-    /** Uses the same shard as the plain message that follows it, so that it is applied first. */
+    /**
+     * Uses the same shard as the non-shared message that follows it, so that it is applied first.
+     */
     private void dispatch(Peer peer, Frame.Retained frame) {
         int shard = shard(frame.message());
         ClusterShard target = cluster.shard(shard);

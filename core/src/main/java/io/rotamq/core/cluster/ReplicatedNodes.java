@@ -184,7 +184,9 @@ public final class ReplicatedNodes {
         transferSignals = listener;
     }
 
-    /** Resumes a recovered copy for another node's plain subscribers; before the shards run. */
+    /**
+     * Resumes a recovered copy for another node's non-shared subscribers; before the shards run.
+     */
     public void restoreForward(String peer, Message message, MessageRef ref) {
         cluster.shard(0).restoreForward(peers.get(peer), message, ref);
     }

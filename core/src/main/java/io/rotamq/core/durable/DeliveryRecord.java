@@ -9,7 +9,8 @@ import io.rotamq.mqtt.Internal;
  *
  * @param sequence orders the deliveries of a session
  * @param message the message's id
- * @param group the group that dispatched it, as {@code $share/...}; empty for a plain subscription
+ * @param group the group that dispatched it, as {@code $share/...}; empty for a non-shared
+ *     subscription
  * @param packetId 0 unless it may have been sent
  */
 @Internal

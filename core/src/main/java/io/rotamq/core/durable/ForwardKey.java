@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * another node.
  *
  * @param receipt the id under which that node remembers a group's QoS 2 message
- * @param group empty if the message is for that node's plain subscribers
+ * @param group empty if the message is for that node's non-shared subscribers
  */
 @Internal
 public record ForwardKey(String node, long receipt, String group) {

@@ -9,7 +9,7 @@ import io.rotamq.mqtt.Internal;
  *
  * @param session the session's id; 0 for a group's backlog
  * @param sequence the delivery's sequence number in that session
- * @param group as {@code $share/...}; empty for a plain subscription
+ * @param group as {@code $share/...}; empty for a non-shared subscription
  */
 @Internal
 public record MessageRef(StoredMessage stored, long session, long sequence, String group) {

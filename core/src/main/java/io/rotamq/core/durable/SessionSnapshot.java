@@ -57,7 +57,7 @@ public record SessionSnapshot(
     private static final String COUNT = "count";
 
     /**
-     * The identities of plain messages that may also reach the session by another route.
+     * The identities of non-shared messages that may also reach the session by another route.
      *
      * @param seen individual messages that the session has received
      * @param highWaterMarks for each series of identities, the latest that the session's previous

@@ -31,8 +31,8 @@ public record SubscriptionRecord(
     /** Adds the group's choice. Earlier releases read every record that has none. */
     private static final int WITH_CHOICE = 2;
 
-    /** Whether it is a plain subscription whose messages are queued. */
-    public boolean queuesPlain() {
+    /** Whether it is a non-shared subscription whose messages are queued. */
+    public boolean queuesNonShared() {
         return !filter.isShared() && options.qos() > 0;
     }
 

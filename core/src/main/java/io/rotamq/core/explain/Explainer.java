@@ -71,7 +71,7 @@ public final class Explainer {
         return List.of(routes.match(topic).groups());
     }
 
-    /** The clients of this shard that a plain subscription gives the message to. */
+    /** The clients of this shard that a non-shared subscription gives the message to. */
     @Internal
     public List<String> subscribers(Message message) {
         return plain.subscribers(message.topic()).stream()

@@ -17,10 +17,7 @@ public sealed interface Frame {
     /** The id of a request that gets no answer. */
     long UNANSWERED = 0;
 
-    /**
-     * A message for all plain (non-shared) subscribers of the receiver. Answered unless it is QoS
-     * 0.
-     */
+    /** A message for all non-shared subscribers of the receiver. Answered unless it is QoS 0. */
     record Plain(long id, Carried message) implements Frame {}
 
     /**
@@ -187,7 +184,7 @@ public sealed interface Frame {
     }
 
     /**
-     * Requests a {@link Flushed} after all plain messages that the receiver routed before it
+     * Requests a {@link Flushed} after all non-shared messages that the receiver routed before it
      * applied that registry revision. Repeated until it is answered.
      */
     record Flush(long id, long revision) implements Frame {}

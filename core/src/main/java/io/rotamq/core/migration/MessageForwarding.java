@@ -134,7 +134,7 @@ final class MessageForwarding {
     /** The same, if only its receipt or the registry says so. */
     void resume(SessionEntry entry, @Nullable Request request) {
         if (request == null && entry.snapshots() != SessionEntry.Snapshots.LATEST) {
-            entry.session().transfer().keepPlainMessages();
+            entry.session().transfer().keepNonSharedMessages();
         }
         Forwarder forwarder = begin(entry, request, NEVER);
         // It may have unsubscribed while it was in doubt, or before a restart.
@@ -187,7 +187,7 @@ final class MessageForwarding {
         }
     }
 
-    /** Ends an evicted session that no other node has, and forwards its plain messages. */
+    /** Ends an evicted session that no other node has, and forwards its non-shared messages. */
     void endAndForward(SessionEntry entry) {
         SessionSnapshot unstored = snapshots.drainQueued(entry);
         sessions.endEvicted(entry);
@@ -332,7 +332,7 @@ final class MessageForwarding {
         Forwarder(SessionEntry entry, int ownerSeen) {
             this.entry = entry;
             this.ownerSeen = ownerSeen;
-            this.endAwaited = entry.session().transfer().forwardsPlain();
+            this.endAwaited = entry.session().transfer().forwardsNonShared();
         }
 
         /**
@@ -367,14 +367,14 @@ final class MessageForwarding {
          * store has failed, the session stays subscribed until that restart.
          */
         private void routesUpdated() {
-            entry.session().transfer().erasePlainSubscriptions();
+            entry.session().transfer().eraseNonSharedSubscriptions();
             loop.afterCommit(this::unsubscribe, () -> {});
         }
 
         /** Under steady traffic the queue would never drain if the session stayed subscribed. */
         private void unsubscribe() {
             flushed = true;
-            entry.session().transfer().unsubscribePlain();
+            entry.session().transfer().unsubscribeNonShared();
             if (pause != null) {
                 pause.cancel();
                 next();

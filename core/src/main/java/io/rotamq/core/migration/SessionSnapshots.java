@@ -57,7 +57,7 @@ public final class SessionSnapshots {
     /** Whether a client has just got an empty session, and is about to subscribe again. */
     boolean isSubscribing(SessionEntry entry) {
         return entry.client() != null
-                && !entry.session().transfer().forwardsPlain()
+                && !entry.session().transfer().forwardsNonShared()
                 && clock.wallMillis() - entry.connectedAt() < SUBSCRIBE_MILLIS;
     }
 

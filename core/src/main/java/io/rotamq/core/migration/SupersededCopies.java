@@ -388,9 +388,9 @@ final class SupersededCopies {
                     && !(owner.node().equals(router.peers.self()) && isCurrent(entry))
                     && !owned.isAcquiring(entry.clientId())
                     && open.stream().noneMatch(each -> each.node().equals(owner.node()))
-                    && (resumable || entry.session().transfer().forwardsPlain())) {
+                    && (resumable || entry.session().transfer().forwardsNonShared())) {
                 replaced();
-                entry.session().transfer().unsubscribePlain();
+                entry.session().transfer().unsubscribeNonShared();
             }
         }
 

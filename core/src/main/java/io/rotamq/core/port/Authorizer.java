@@ -104,14 +104,14 @@ public interface Authorizer {
     }
 
     /**
-     * Whether every plain subscription is accepted, and {@link #receive} decides on each of its
-     * messages instead. Must not change while the broker runs.
+     * Whether every non-shared subscription is accepted, and {@link #receive} decides on each of
+     * its messages instead. Must not change while the broker runs.
      */
     default boolean filtersDeliveries() {
         return false;
     }
 
-    /** Whether the client may read a topic through a plain subscription. */
+    /** Whether the client may read a topic through a non-shared subscription. */
     default Decision receive(Identity client, TopicName topic) {
         return subscribe(client, Objects.requireNonNull(TopicFilter.parse(topic.toString())));
     }

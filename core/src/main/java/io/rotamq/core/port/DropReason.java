@@ -32,7 +32,7 @@ public enum DropReason {
     NEGATIVE_ACK,
     /** A QoS 2 delivery was in progress when its session ended, so no other member may get it. */
     QOS2_SESSION_ENDED,
-    /** Queued or in flight for a plain subscription when the session ended. */
+    /** Queued or in flight for a non-shared subscription when the session ended. */
     SESSION_ENDED,
     /** The publisher may not publish to the topic, or the subscriber may no longer receive it. */
     NOT_AUTHORIZED,
@@ -46,7 +46,7 @@ public enum DropReason {
     RETAINED_FULL,
     /** A lost node may have delivered it, and it must not be delivered twice. */
     UNCERTAIN,
-    /** For plain subscribers of another node that was lost or unreachable for too long. */
+    /** For non-shared subscribers of another node that was lost or unreachable for too long. */
     PEER_LOST,
     /** Its delivery attempts are used up, and no dead-letter subscription took it. */
     MAX_ATTEMPTS,

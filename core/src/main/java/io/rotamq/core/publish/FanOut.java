@@ -71,7 +71,7 @@ public final class FanOut {
     void toPeers(Routes.Match match, Message message, boolean fromClient) {
         if (cluster != null) {
             cluster.beginPublish(message);
-            cluster.forwardPlain(match.peers(), message, fromClient);
+            cluster.forwardNonShared(match.peers(), message, fromClient);
         }
     }
 

@@ -265,7 +265,7 @@ public final class PublishPipeline {
                         : null;
         append(message, match, captures, watcher, commit, attempt);
 
-        // Deliver: one copy per shard and node with plain subscribers, and one per group.
+        // Deliver: one copy per shard and node with non-shared subscribers, and one per group.
         if (match.isEmpty() && !captured) {
             if (!publisher.equals(Publisher.BROKER)) {
                 loop.meter().count(Counter.NOT_MATCHED);
@@ -325,7 +325,7 @@ public final class PublishPipeline {
     }
 
     /**
-     * Gives a refused will to the plain subscribers and retains it, at QoS 0 if nothing can be
+     * Gives a refused will to the non-shared subscribers and retains it, at QoS 0 if nothing can be
      * stored. Nobody repeats a will, so they would otherwise take its client for online for good.
      */
     public PublishResult salvageWill(Publish will, Publisher publisher) {
@@ -356,8 +356,8 @@ public final class PublishPipeline {
         return result;
     }
 
-    /** Delivers another node's message to plain subscribers; that node serves the groups. */
-    public void publishForwarded(Message message, LocalShard.PlainCallback callback) {
+    /** Delivers another node's message to non-shared subscribers; that node serves the groups. */
+    public void publishForwarded(Message message, LocalShard.NonSharedCallback callback) {
         Routes.Match match = matches.match(message.topic());
         boolean persistent = persistence.mayHavePersistentSubscriber(match, message);
         // Its publisher may have been acknowledged, so without a quorum it waits for the commit.

@@ -11,15 +11,17 @@ public interface PublishPort {
     /** Bit set of the shards that have persistent sessions. */
     long durableShards();
 
-    /** Whether a persistent session on that shard has a plain subscription to the topic. */
+    /** Whether a persistent session on that shard has a non-shared subscription to the topic. */
     boolean hasPersistentSubscriber(int shard, TopicName topic);
 
-    /** Whether a plain subscriber on that shard has no memory to queue a message for the topic. */
+    /**
+     * Whether a non-shared subscriber on that shard has no memory to queue a message for the topic.
+     */
     default boolean lacksMemory(int shard, TopicName topic) {
         return false;
     }
 
-    /** Posts a message to the plain subscribers of a shard. */
+    /** Posts a message to the non-shared subscribers of a shard. */
     void post(int shard, Message message);
 
     /** Has {@link PendingCommit#complete} called on this shard; any shard. */

@@ -25,11 +25,11 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps this node's records in the registry up to date: its registration, the filters of its plain
- * subscribers and its group members. Records are leased, except those of persistent members and
- * stored sessions' routes, which outlive their node. Shards report changes, and each record is
- * rewritten until the registry confirms it. All state is guarded by the monitor; writes of one key
- * are issued in order.
+ * Keeps this node's records in the registry up to date: its registration, the filters of its
+ * non-shared subscribers and its group members. Records are leased, except those of persistent
+ * members and stored sessions' routes, which outlive their node. Shards report changes, and each
+ * record is rewritten until the registry confirms it. All state is guarded by the monitor; writes
+ * of one key are issued in order.
  */
 @Internal
 public final class RegistryAnnouncer implements Announcer {

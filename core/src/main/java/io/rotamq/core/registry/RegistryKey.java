@@ -24,7 +24,9 @@ public sealed interface RegistryKey {
     /** The registry has had all records of a node's replicated store; never removed. */
     record OfMarker(String node) implements RegistryKey {}
 
-    /** A node has plain subscribers for a filter; leased unless their sessions are replicated. */
+    /**
+     * A node has non-shared subscribers for a filter; leased unless their sessions are replicated.
+     */
     record OfRoute(String node, String filter) implements RegistryKey {}
 
     /** A member of a group; leased unless its session is persistent. */

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Plain routes that vanished from the registry although their node did not remove them. They stay
- * in use for a grace period, so that messages are queued as for an unreachable peer: delivered if
- * the node has only lost its lease, and otherwise counted. Guarded by its user.
+ * Non-shared routes that vanished from the registry although their node did not remove them. They
+ * stay in use for a grace period, so that messages are queued as for an unreachable peer: delivered
+ * if the node has only lost its lease, and otherwise counted. Guarded by its user.
  */
 @Internal
 public final class StaleRoutes {

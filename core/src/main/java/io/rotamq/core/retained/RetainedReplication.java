@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 
 /**
  * Replicates retained messages to all nodes. A change is broadcast at once, ahead of the copies for
- * plain subscribers. Anti-entropy repairs lost broadcasts: when a link comes up, the peer gets a
- * digest of versions and requests those it lacks, then advertises them to the others. When a node
+ * non-shared subscribers. Anti-entropy repairs lost broadcasts: when a link comes up, the peer gets
+ * a digest of versions and requests those it lacks, then advertises them to the others. When a node
  * dies the survivors exchange digests, since its last changes may have reached only some.
  *
  * <p>Owned by the first shard, except where a method says otherwise.

@@ -7,7 +7,7 @@ import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The destinations of one topic filter: its groups, and the shards and other nodes with plain
+ * The destinations of one topic filter: its groups, and the shards and other nodes with non-shared
  * subscribers. Immutable; adding or removing a group is cheap however many there are.
  */
 @Internal

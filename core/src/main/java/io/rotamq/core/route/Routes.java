@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The node's routing table: for each topic filter, the groups, and the shards and other nodes with
- * plain subscribers. All shards read it without a lock, and any may write it. A change is visible
- * to every later match once the call returns, so the SUBACK can then be sent.
+ * non-shared subscribers. All shards read it without a lock, and any may write it. A change is
+ * visible to every later match once the call returns, so the SUBACK can then be sent.
  */
 public final class Routes {
     /** Held from the check of a group's member limit until the new member has joined. */
@@ -169,7 +169,8 @@ public final class Routes {
     }
 
     /**
-     * Announces a change in the number of a filter's plain subscriptions whose messages are stored.
+     * Announces a change in the number of a filter's non-shared subscriptions whose messages are
+     * stored.
      */
     public void countPersistent(TopicFilter filter, int change) {
         announcer.persistent(filter, change);
@@ -180,7 +181,7 @@ public final class Routes {
         announcer.plain(filter, shard, false);
     }
 
-    /** Adds the node in that peer slot to those with plain subscribers for the filter. */
+    /** Adds the node in that peer slot to those with non-shared subscribers for the filter. */
     public void addPeer(TopicFilter filter, int slot) {
         trie.update(filter, route -> (route == null ? FilterRoute.NONE : route).withPeer(slot));
     }
@@ -352,8 +353,8 @@ public final class Routes {
     /**
      * The destinations of a topic.
      *
-     * @param shards bit set of the shards with plain subscribers
-     * @param peers bit set of the slots of other nodes with plain subscribers
+     * @param shards bit set of the shards with non-shared subscribers
+     * @param peers bit set of the slots of other nodes with non-shared subscribers
      */
     public record Match(long shards, long peers, Group[] groups) {
         /** This match without the given group, named as {@code $share/name/filter}. */
@@ -409,10 +410,12 @@ public final class Routes {
                     public void left(Member member) {}
                 };
 
-        /** A shard has gained its first plain subscriber for a filter, or lost its last. */
+        /** A shard has gained its first non-shared subscriber for a filter, or lost its last. */
         void plain(TopicFilter filter, int shard, boolean subscribed);
 
-        /** The number of a filter's plain subscriptions whose messages are stored has changed. */
+        /**
+         * The number of a filter's non-shared subscriptions whose messages are stored has changed.
+         */
         default void persistent(TopicFilter filter, int change) {}
 
         /** A member has joined, or its options or connection status have changed. */

@@ -31,7 +31,7 @@ final class InflightDelivery {
     /** Whether it is a retained message for a new subscription. */
     final boolean replayed;
 
-    /** The group member that it was dispatched to; null for a plain subscription. */
+    /** The group member that it was dispatched to; null for a non-shared subscription. */
     final @Nullable Member member;
 
     /** The lock on its routing key, held until the delivery ends; null if there is none. */

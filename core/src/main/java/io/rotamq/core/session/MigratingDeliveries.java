@@ -91,10 +91,10 @@ final class MigratingDeliveries {
     }
 
     /**
-     * The other node may have an earlier snapshot, so queued plain messages must still be
+     * The other node may have an earlier snapshot, so queued non-shared messages must still be
      * forwarded.
      */
-    void excludePlainFromSnapshot() {
+    void excludeNonSharedFromSnapshot() {
         if (session.outbox.snapshotted != null) {
             session.outbox.snapshotted.removeIf(queued -> queued.member() == null);
         }
@@ -279,11 +279,11 @@ final class MigratingDeliveries {
     }
 
     /**
-     * Takes the plain messages out of a stale copy, for the session that the client has now. A
+     * Takes the non-shared messages out of a stale copy, for the session that the client has now. A
      * stored copy writes them to pages, which stay until that session has committed them; any other
      * adds them to the snapshot. Unacknowledged QoS 2 stays behind, since the client may have it.
      */
-    void movePlainTo(SnapshotBuilder builder) {
+    void moveNonSharedTo(SnapshotBuilder builder) {
         List<InflightDelivery> unacknowledged = new ArrayList<>();
         for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
             if (o.member == null && o.qos == 1 && o.ref != null) {

@@ -5,7 +5,7 @@ import io.rotamq.core.strategy.Message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session that gets one copy of a topic's messages through its plain subscriptions.
+ * A session that gets one copy of a topic's messages through its non-shared subscriptions.
  *
  * @param ownMessagesGrant the grant for the client's own messages, which omits its No Local
  *     subscriptions; null if none remains

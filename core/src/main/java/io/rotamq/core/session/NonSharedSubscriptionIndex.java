@@ -23,9 +23,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Indexes the plain (non-shared) subscriptions of one shard's sessions. A message reaches the shard
- * once, and is fanned out here into one copy per session or per subscription, as configured.
- * Matches are cached by topic until the subscriptions change. Owned by the shard.
+ * Indexes the non-shared subscriptions of one shard's sessions. A message reaches the shard once,
+ * and is fanned out here into one copy per session or per subscription, as configured. Matches are
+ * cached by topic until the subscriptions change. Owned by the shard.
  */
 @Internal
 public final class NonSharedSubscriptionIndex {
@@ -50,7 +50,7 @@ public final class NonSharedSubscriptionIndex {
         this.merge = merge;
     }
 
-    /** Delivers a message to every session that has a matching plain subscription. */
+    /** Delivers a message to every session that has a matching non-shared subscription. */
     public void deliver(Message message) {
         for (NonSharedSubscriber target : resolve(message.topic())) {
             if (!mayReceive(target.session(), message.topic())) {
@@ -250,7 +250,7 @@ public final class NonSharedSubscriptionIndex {
         return before.size() == 1 ? null : before.without(at);
     }
 
-    /** The sessions that may receive the topic by a plain subscription. */
+    /** The sessions that may receive the topic by a non-shared subscription. */
     public List<Session> subscribers(TopicName topic) {
         return Arrays.stream(resolve(topic))
                 .map(NonSharedSubscriber::session)

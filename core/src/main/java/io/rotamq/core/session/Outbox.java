@@ -214,13 +214,13 @@ final class Outbox {
         quota.close();
     }
 
-    void subscribedPlain() {
+    void subscribedNonShared() {
         if (session.deduplicator != null) {
             session.deduplicator.subscribed(port.hasAllReceipts(session.clientId()));
         }
     }
 
-    /** Like {@link #deliverPlain}, for a message that must not overtake forwarded ones. */
+    /** Like {@link #deliverNonShared}, for a message that must not overtake forwarded ones. */
     void deliverDirect(Message message, Grant grant) {
         if (held != null && grant.qosOf(message) > 0) {
             stopHoldingWithoutMemory();
@@ -229,7 +229,7 @@ final class Outbox {
                 schedulePurge();
             }
         }
-        deliverPlain(message, grant);
+        deliverNonShared(message, grant);
     }
 
     /** Held messages are not paged, and their order is not worth their loss. */
@@ -277,8 +277,8 @@ final class Outbox {
         return held != null && held.contains(message);
     }
 
-    /** Sends, queues or drops a message for the session's plain subscriptions. */
-    void deliverPlain(Message message, Grant grant) {
+    /** Sends, queues or drops a message for the session's non-shared subscriptions. */
+    void deliverNonShared(Message message, Grant grant) {
         if (state.isTraced(message)) {
             state.trace(message, grant, null).matched();
         }
@@ -287,12 +287,12 @@ final class Outbox {
         }
         Connection to = sender.connection();
         if (grant.qosOf(message) == 0) {
-            deliverPlainQos0(to, message, grant);
+            deliverNonSharedQos0(to, message, grant);
         } else if (to != null && !hasQueued() && !isHeld(message) && window().claim() >= 0) {
-            sender.send(to, plainDelivery(message, grant), false);
+            sender.send(to, nonSharedDelivery(message, grant), false);
             sendQueued();
         } else if (to != null || session.isPersistent() || session.expiryInterval() > 0) {
-            enqueue(plainDelivery(message, grant));
+            enqueue(nonSharedDelivery(message, grant));
             if (quota.isWithheld()) {
                 sendQueued(); // a running job may wait for this message
             }
@@ -301,7 +301,7 @@ final class Outbox {
         }
     }
 
-    private static QueuedDelivery plainDelivery(Message message, Grant grant) {
+    private static QueuedDelivery nonSharedDelivery(Message message, Grant grant) {
         return new QueuedDelivery(message, grant, null, null, null);
     }
 
@@ -310,13 +310,13 @@ final class Outbox {
         schedulePurgeIfNeeded();
     }
 
-    private void deliverPlainQos0(@Nullable Connection to, Message message, Grant grant) {
+    private void deliverNonSharedQos0(@Nullable Connection to, Message message, Grant grant) {
         if (to == null) {
             sender.drop(DropReason.OFFLINE, null, message);
         } else if (!to.isWritable() && !to.absorbsBurst()) {
             sender.drop(DropReason.SLOW_READER, null, message);
         } else {
-            sender.send(to, plainDelivery(message, grant), false);
+            sender.send(to, nonSharedDelivery(message, grant), false);
         }
     }
 

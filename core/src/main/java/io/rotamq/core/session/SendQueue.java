@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A session's queued QoS 1 and 2 messages, which wait because the client is offline or its window
- * is full. Limited by count, bytes and optionally age. On overflow a plain message follows the
+ * is full. Limited by count, bytes and optionally age. On overflow a non-shared message follows the
  * configured policy, while a group's message never displaces an older one.
  *
- * <p>While it {@linkplain SessionPages pages}, new plain messages join a tail behind those on disk.
- * Searches and removals cover the head and that tail; only the head is sent.
+ * <p>While it {@linkplain SessionPages pages}, new non-shared messages join a tail behind those on
+ * disk. Searches and removals cover the head and that tail; only the head is sent.
  */
 final class SendQueue {
     /** Bytes of one entry. The message itself is charged once, however many sessions hold it. */
@@ -70,7 +70,7 @@ final class SendQueue {
     /**
      * A delivery that has not been sent yet.
      *
-     * @param member the member that the group chose; null for a plain subscription
+     * @param member the member that the group chose; null for a non-shared subscription
      * @param keyLock the lock on its routing key; null if there is none
      * @param ref its reference to the stored message; null if the delivery is not stored
      */

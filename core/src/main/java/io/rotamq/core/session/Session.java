@@ -394,7 +394,7 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
         memory.end();
     }
 
-    /** Delivers a message for its plain subscriptions, unless it is a duplicate. */
+    /** Delivers a message for its non-shared subscriptions, unless it is a duplicate. */
     void deliver(Message message, Grant grant) {
         if ((deduplicator == null || deduplicator.admitsDirect(message))
                 && (message.qos() < 2
@@ -403,7 +403,7 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
         }
     }
 
-    /** The grants under which its plain subscriptions deliver a message now: one per copy. */
+    /** The grants under which its non-shared subscriptions deliver a message now: one per copy. */
     public List<Grant> plainGrants(Message message) {
         return subscriptions.plainGrants(message);
     }

@@ -27,9 +27,9 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pages the plain messages of a session's {@link SendQueue}. Expiry, revocation and the overflow
- * policy are applied to paged messages as they are read. After a migration, the segments that other
- * nodes still send come before the session's own. Owned by the session's shard.
+ * Pages the non-shared messages of a session's {@link SendQueue}. Expiry, revocation and the
+ * overflow policy are applied to paged messages as they are read. After a migration, the segments
+ * that other nodes still send come before the session's own. Owned by the session's shard.
  */
 final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     /**

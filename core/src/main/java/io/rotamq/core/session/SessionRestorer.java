@@ -179,7 +179,7 @@ public final class SessionRestorer {
     }
 
     /**
-     * Null for a plain delivery, or if the group has ended. A session that has left the group
+     * Null for a non-shared delivery, or if the group has ended. A session that has left the group
      * completes what it was sent, and returns the rest when it ends.
      */
     private @Nullable Member member(String group, Grant grant) {

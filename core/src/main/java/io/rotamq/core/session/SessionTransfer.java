@@ -103,7 +103,7 @@ public final class SessionTransfer {
         SessionSnapshot snapshot =
                 builder.session(state.record(), will, history)
                         .withForwarding(
-                                forwardsPlain() ? Forwarding.FOLLOWS : Forwarding.UNREPORTED);
+                                forwardsNonShared() ? Forwarding.FOLLOWS : Forwarding.UNREPORTED);
         SessionPages pages = state.queue.pages();
         return pages == null
                 ? snapshot
@@ -111,9 +111,9 @@ public final class SessionTransfer {
     }
 
     /** Whether the next owner holds its messages until {@link Forwarding#ENDED}. */
-    public boolean forwardsPlain() {
+    public boolean forwardsNonShared() {
         return subscriptions.values().stream()
-                .anyMatch(each -> each.record(SessionSnapshot.SESSION).queuesPlain());
+                .anyMatch(each -> each.record(SessionSnapshot.SESSION).queuesNonShared());
     }
 
     /** False for a QoS 2 message that another node has sent before; else records its receipt. */
@@ -151,8 +151,8 @@ public final class SessionTransfer {
     }
 
     /** Call before {@link #snapshotAccepted} if it is unknown which snapshot the other node has. */
-    public void keepPlainMessages() {
-        deliveries.excludePlainFromSnapshot();
+    public void keepNonSharedMessages() {
+        deliveries.excludeNonSharedFromSnapshot();
     }
 
     /** Its QoS 2 messages whose publish is not committed, and would be repeated after a crash. */
@@ -160,10 +160,10 @@ public final class SessionTransfer {
         return deliveries.uncommitted();
     }
 
-    /** Queued plain messages, and the action that removes them once the new owner has them. */
+    /** Queued non-shared messages, and the action that removes them once the new owner has them. */
     public record QueuedMessages(SessionSnapshot messages, Runnable remove) {}
 
-    /** The plain messages that were queued after the snapshot; they stay until they are removed. */
+    /** The non-shared messages queued after the snapshot; they stay until they are removed. */
     public QueuedMessages copyQueued(Clock clock) {
         SnapshotBuilder builder = new SnapshotBuilder(session.clientId(), clock);
         List<QueuedDelivery> plain = state.queue.select(each -> each.member() == null);
@@ -228,15 +228,17 @@ public final class SessionTransfer {
         deliveries.snapshotInDoubt();
     }
 
-    /** Empties a stale copy of its plain messages, and returns those that no page has taken. */
+    /**
+     * Empties a stale copy of its non-shared messages, and returns those that no page has taken.
+     */
     public SessionSnapshot takeQueued(Clock clock) {
         SnapshotBuilder builder = new SnapshotBuilder(session.clientId(), clock);
-        deliveries.movePlainTo(builder);
+        deliveries.moveNonSharedTo(builder);
         return builder.messagesOnly(MigrationState.LOCAL, outbox.snapshotGap, session.storeId());
     }
 
-    /** Deletes the records of the plain subscriptions, which stay in effect until a restart. */
-    public void erasePlainSubscriptions() {
+    /** Deletes the records of non-shared subscriptions, which stay in effect until a restart. */
+    public void eraseNonSharedSubscriptions() {
         subscriptions.values().stream()
                 .filter(each -> each.member() == null)
                 .forEach(
@@ -244,7 +246,7 @@ public final class SessionTransfer {
     }
 
     /** Every node routes to the new owner, so nothing more needs to be queued here. */
-    public void unsubscribePlain() {
+    public void unsubscribeNonShared() {
         List.copyOf(subscriptions.values()).stream()
                 .filter(each -> each.member() == null)
                 .forEach(each -> session.subscriptionEditor().unsubscribe(each.filter()));
@@ -450,7 +452,7 @@ public final class SessionTransfer {
             port.meter().count(Counter.CLUSTER_UNCERTAIN);
         }
         if (following) {
-            outbox.deliverPlain(message, grant);
+            outbox.deliverNonShared(message, grant);
         } else {
             outbox.deliverDirect(message, grant);
         }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One subscription of a session. Immutable: it is replaced when the client subscribes again.
  *
- * @param member the session's membership of the group; null for a plain subscription
+ * @param member the session's membership of the group; null for a non-shared subscription
  * @param since the generation of the first SUBSCRIBE to the filter
  */
 public record Subscription(

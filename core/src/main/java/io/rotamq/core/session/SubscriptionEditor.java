@@ -76,7 +76,7 @@ public final class SubscriptionEditor {
                         .withJobDetails(jobDetails)
                         .withEnrollment(enrollment);
         if (!filter.isShared() && state.subscriptions.get(filter) == null) {
-            outbox.subscribedPlain();
+            outbox.subscribedNonShared();
         }
         state.deniedGroup &= !filter.isShared();
         return state.execute(SessionCommands.subscribe(state, filter, grant, keys));

@@ -5,7 +5,7 @@ import io.rotamq.mqtt.Internal;
 
 /**
  * The granted subscription options that apply to a delivery: those of one subscription, or of a
- * client's overlapping plain subscriptions merged into one copy.
+ * client's overlapping non-shared subscriptions merged into one copy.
  *
  * @param qos the highest granted QoS
  * @param noLocal whether any of the subscriptions excludes the client's own messages

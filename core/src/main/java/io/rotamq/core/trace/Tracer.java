@@ -101,7 +101,7 @@ public final class Tracer {
     /**
      * Records a hop between nodes.
      *
-     * @param group null for the copy that serves a node's plain subscribers
+     * @param group null for the copy that serves a node's non-shared subscribers
      */
     public void hop(
             Step type,

@@ -28,7 +28,7 @@ record NodeExplanation(
         @Nullable List<GroupExplanation.Placement> streams) {
     static final int MAX_SUBSCRIBERS = 50;
 
-    /** The clients with a matching plain subscription, and the first few of them by name. */
+    /** The clients with a matching non-shared subscription, and the first few of them by name. */
     record Subscribers(int count, List<String> clients) {}
 
     List<GroupExplanation.Placement> placements() {

@@ -66,8 +66,8 @@ public interface Membership {
      * Another node.
      *
      * @param registered whether etcd has it
-     * @param overPeerLimit whether it exceeds the peer limit, so that its plain subscribers get
-     *     nothing from this node
+     * @param overPeerLimit whether it exceeds the peer limit, so that its non-shared subscribers
+     *     get nothing from this node
      * @param breaker the state of the link's circuit breaker
      */
     record Peer(

@@ -1,4 +1,4 @@
-/** Plain subscriptions in the admin API: the list of all, and subscribing over HTTP. */
+/** Non-shared subscriptions in the admin API: the list of all, and subscribing over HTTP. */
 @NullMarked
 package io.rotamq.server.subscription;
 

@@ -48,7 +48,7 @@ public final class ForwardReceiver {
     private final CreditUpdates credits;
     private final Receipts receipts;
 
-    /** Plain messages that wait for disk space; their senders' windows bound them. */
+    /** Non-shared messages that wait for disk space; their senders' windows bound them. */
     private final Deque<Runnable> unstorable = new ArrayDeque<>(0);
 
     /** Later messages of these topics wait too, whatever the store's state is by then. */
@@ -65,8 +65,8 @@ public final class ForwardReceiver {
         this.credits = credits;
     }
 
-    /** Delivers a message to the plain (non-shared) subscribers of this node. */
-    public void receivePlain(Peer peer, Frame.Plain frame) {
+    /** Delivers a message to the non-shared subscribers of this node. */
+    public void receiveNonShared(Peer peer, Frame.Plain frame) {
         shard.meter().count(Counter.CLUSTER_ARRIVED);
         retryUnstorable();
         deliver(peer, frame);
@@ -99,9 +99,9 @@ public final class ForwardReceiver {
                         ? traced(frame.message(), peer)
                         : message(frame.message());
         shard.meter().tracer().hop(TraceEvent.Step.RECEIVE, message, peer.name(), null, null);
-        shard.deliverPlain(
+        shard.deliverNonShared(
                 message,
-                new LocalShard.PlainCallback() {
+                new LocalShard.NonSharedCallback() {
                     @Override
                     public void committed() {
                         answer(peer, frame.id(), Verdict.ACCEPTED, 0);
@@ -145,7 +145,9 @@ public final class ForwardReceiver {
                 shard.now());
     }
 
-    /** The publisher carries the peer's name, so that a plain subscriber's trace shows the hop. */
+    /**
+     * The publisher carries the peer's name, so that a non-shared subscriber's trace shows the hop.
+     */
     private Message traced(Carried carried, Peer peer) {
         Publisher publisher = tracedPublishers.get(carried.publisher());
         if (publisher == null || !peer.name().equals(publisher.node())) {

@@ -21,8 +21,8 @@ public interface LocalShard extends SessionPort {
     /** Returns a message to its group through the mailbox, as the group may be dispatching. */
     void requeueLater(Group group, BacklogEntry pending);
 
-    /** Delivers a message to the plain subscribers of all shards. */
-    void deliverPlain(Message message, PlainCallback callback);
+    /** Delivers a message to the non-shared subscribers of all shards. */
+    void deliverNonShared(Message message, NonSharedCallback callback);
 
     /** Applies a peer's change of a retained message; true if the change was new here. */
     boolean retain(Message message, Frame.Version version);
@@ -48,8 +48,8 @@ public interface LocalShard extends SessionPort {
     /** Runs an action in a later turn of this shard. */
     void later(Runnable action);
 
-    /** The outcome of a delivery to plain subscribers. */
-    interface PlainCallback {
+    /** The outcome of a delivery to non-shared subscribers. */
+    interface NonSharedCallback {
         /** Every shard has the message, and its records are committed. */
         void committed();
 

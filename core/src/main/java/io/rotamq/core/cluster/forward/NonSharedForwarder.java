@@ -29,9 +29,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards messages to the plain (non-shared) subscribers of other nodes, one copy per node. QoS 1
- * and 2 copies are kept until they are answered, within limits of bytes and time, and are resent
- * when the link to the same process comes back. Owned by the publisher's shard.
+ * Forwards messages to the non-shared subscribers of other nodes, one copy per node. QoS 1 and 2
+ * copies are kept until they are answered, within limits of bytes and time, and are resent when the
+ * link to the same process comes back. Owned by the publisher's shard.
  *
  * <p>Between nodes with stores, copies for persistent subscribers are stored, at once or as {@link
  * DeferredCopies}, and resent to whichever process has the peer's store. A replicated peer is

@@ -121,7 +121,7 @@ abstract sealed class PendingForward {
      */
     record Target(Member member, RemoteSession session, int qos, long epoch, boolean claimed) {}
 
-    /** A message for the plain subscribers of another node. */
+    /** A message for the non-shared subscribers of another node. */
     static final class ToNode extends PendingForward {
         boolean sent;
 

@@ -45,7 +45,7 @@ public final class Peer implements LogSubject {
     /** Groups by the names used in its frames. Confined to the peer's link thread. */
     private final Map<String, Group> groups = new HashMap<>(0);
 
-    /** The latest messages received from it for plain subscribers. */
+    /** The latest messages received from it for non-shared subscribers. */
     private final MessageIds received = new MessageIds();
 
     private final AtomicInteger recoveredCopies = new AtomicInteger();
@@ -111,7 +111,8 @@ public final class Peer implements LogSubject {
     }
 
     /**
-     * Whether it is registered but has no route slot, so that its plain subscribers get nothing.
+     * Whether it is registered but has no route slot, so that its non-shared subscribers get
+     * nothing.
      */
     public boolean lacksSlot() {
         return record != null && slot < 0;
@@ -220,12 +221,12 @@ public final class Peer implements LogSubject {
         return replicated;
     }
 
-    /** Whether it is registered, or publishes still match its plain subscriptions. */
+    /** Whether it is registered, or publishes still match its non-shared subscriptions. */
     public boolean hasRoutes() {
         return slot >= 0;
     }
 
-    /** The unconfirmed copies for its plain subscribers that an earlier process has stored. */
+    /** The unconfirmed copies for its non-shared subscribers that an earlier process has stored. */
     public AtomicInteger recoveredCopies() {
         return recoveredCopies;
     }

@@ -8,8 +8,8 @@ import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers a plain message once after a migration, when it may arrive directly, forwarded by the
- * previous owner, or both. Owned by the session's shard.
+ * Delivers a non-shared message once after a migration, when it may arrive directly, forwarded by
+ * the previous owner, or both. Owned by the session's shard.
  *
  * <p>Messages up to that node's high-water marks at the snapshot are its responsibility, however
  * late they arrive here. The identities of later ones are remembered while it forwards.
@@ -123,7 +123,7 @@ public final class Deduplicator {
     }
 
     /**
-     * The session has a new plain subscription.
+     * The session has a new non-shared subscription.
      *
      * @param replacing whether it replaces one on a silent node. Until that node is back,
      *     publishers store everything for it too, which it then forwards.

@@ -17,8 +17,9 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 
 /**
- * The plain messages that must wait while a session's previous owners may still forward older ones.
- * They are queued and stored as usual, but neither sent nor paged. Owned by the session's shard.
+ * The non-shared messages that must wait while a session's previous owners may still forward older
+ * ones. They are queued and stored as usual, but neither sent nor paged. Owned by the session's
+ * shard.
  *
  * <p>Each previous owner forwards in order for as long as it is subscribed, and the next one has
  * subscribed before that ends. So a message has a <em>rank</em>: the position of the oldest owner
@@ -75,7 +76,7 @@ public final class HeldMessages {
     public HeldMessages(List<SubscriptionRecord> subscriptions, Waiting earlier, long now) {
         filters =
                 subscriptions.stream()
-                        .filter(SubscriptionRecord::queuesPlain)
+                        .filter(SubscriptionRecord::queuesNonShared)
                         .map(SubscriptionRecord::filter)
                         .toList();
         for (Waiting.Source each : earlier.sources()) {

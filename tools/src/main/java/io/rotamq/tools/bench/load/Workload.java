@@ -78,11 +78,11 @@ public record Workload(
     }
 
     /**
-     * Subscribers that divide the messages among them. A plain subscriber is a group of one.
+     * Subscribers that divide the messages among them. A non-shared subscriber is a group of one.
      *
      * @param filters one per member
      * @param ordered whether the group as a whole must keep the order per publisher and topic
-     * @param share the share name; empty for a plain subscriber
+     * @param share the share name; empty for a non-shared subscriber
      * @param streamType the type of the durable subscription that they expect, if any
      */
     public record Group(
