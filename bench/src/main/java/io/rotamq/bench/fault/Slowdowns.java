@@ -17,7 +17,7 @@ final class Slowdowns {
     /** A node calls its disk slow until a calm minute has passed. */
     private static final Duration CALM_TIME = Duration.ofSeconds(75);
 
-    private static final Pattern SLOW_DISK = Pattern.compile("\\bslow\\b");
+    private static final Pattern SLOW_DISK = Pattern.compile("the disk of .* (is|was) slow");
 
     private final Workspace workspace;
     private final List<SlowDisk> disks = new ArrayList<>();
