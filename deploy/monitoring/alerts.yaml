@@ -203,6 +203,18 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires within 14 days.
+      - alert: RotaMQFileDiffers
+        expr: max by (job, node, file) (rotamq_file_differs) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.node }} has another {{ $labels.file }} file than its peers. `rotamq status` says more.
+      - alert: RotaMQFileNotInForce
+        expr: max by (job, node, file) (rotamq_file_not_in_force) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.node }} does not use what its {{ $labels.file }} file holds. `rotamq status` says why.
       - alert: RotaMQPeerUnreachable
         expr: rotamq_cluster_peers_reachable < rotamq_cluster_peers
         for: 2m

@@ -413,6 +413,7 @@ declare namespace Api {
     nodes: Node[];
     unreachable: string[];
     etcd?: { serving: boolean; revision: number; members?: { node: string; state: string }[] };
+    "file-problems"?: { node: string; kind: string; text: string; fix: string }[];
     peers?: Peer[];
     replication?: Replication;
   }

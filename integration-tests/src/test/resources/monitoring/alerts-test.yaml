@@ -220,3 +220,21 @@ tests:
         exp_alerts:
           - exp_labels: {job: mqtt, instance: a, stage: login_hook, severity: warning}
             exp_annotations: {summary: 'Clients wait to connect to a, at the stage login_hook. `rotamq status` says what to do.'}
+  - name: a file that all nodes report raises one alert, and one that is soon copied raises none
+    interval: 1m
+    input_series:
+      - {series: 'rotamq_file_differs{job="mqtt", instance="a", node="n3", file="tokens"}', values: 1x10}
+      - {series: 'rotamq_file_differs{job="mqtt", instance="b", node="n3", file="tokens"}', values: 1x10}
+      - {series: 'rotamq_file_differs{job="mqtt", instance="a", node="n2", file="users"}', values: 0x4 1 1 1 0x3}
+      - {series: 'rotamq_file_not_in_force{job="mqtt", instance="a", node="n1", file="access-rules"}', values: 1x10}
+    alert_rule_test:
+      - eval_time: 7m
+        alertname: RotaMQFileDiffers
+        exp_alerts:
+          - exp_labels: {job: mqtt, node: n3, file: tokens, severity: warning}
+            exp_annotations: {summary: 'Node n3 has another tokens file than its peers. `rotamq status` says more.'}
+      - eval_time: 7m
+        alertname: RotaMQFileNotInForce
+        exp_alerts:
+          - exp_labels: {job: mqtt, node: n1, file: access-rules, severity: warning}
+            exp_annotations: {summary: 'Node n1 does not use what its access-rules file holds. `rotamq status` says why.'}

@@ -46,6 +46,10 @@ paths:
           etcd: {$ref: "#/components/schemas/Etcd"}
           peers: {type: array, items: {$ref: "#/components/schemas/Peer"}}
           replication: {type: object}
+          file-problems:
+            type: array
+            description: Of the files that must be equal on all nodes, once they have lasted for a minute.
+            items: {$ref: "#/components/schemas/FileProblem"}
           nodes: {type: array, items: {$ref: "#/components/schemas/NodeStatus"}}
           down: {$ref: "#/components/schemas/DownNodes"}
           unreachable: {$ref: "#/components/schemas/Unreachable"}
@@ -98,6 +102,18 @@ components:
             memory-total: {type: [integer, "null"], description: Of the machine or container.}
             disk-used: {type: [integer, "null"], description: "By all programs, on the disk of the data directory."}
             disk-total: {type: [integer, "null"]}
+    FileProblem:
+      type: object
+      required: [node, file, kind, text, fix]
+      properties:
+        node: {type: string}
+        file: {type: string, enum: [tokens, users, access-rules, jwt-keys, revocations, client-ca, cluster-ca]}
+        kind:
+          type: string
+          enum: [differs, not-in-force]
+          description: What the node has in force is not the copy that was changed last, or not what its own file holds.
+        text: {type: string}
+        fix: {type: string}
     NodeCertificate:
       type: object
       required: [name, file, expires-at, problem]

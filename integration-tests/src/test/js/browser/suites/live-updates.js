@@ -99,6 +99,18 @@ test("names a certificate that ends soon, once for all its uses", async (t) => {
   await eventually(async () => (await column("Problem")).filter((each) => each === "Certificate"), ["Certificate"]);
 });
 
+test("names the node whose file differs", async (t) => {
+  const json = await api("GET", "/cluster");
+  const text = "Its admin tokens in /<b>/tokens differ from those of n1";
+  json["file-problems"] = [{ node: "n2", file: "tokens", kind: "differs", text, fix: "Put it on every node." }];
+  await page.route("**/api/v1/cluster", (route) => route.fulfill({ json }));
+  t.after(() => page.unrouteAll());
+  await open("overview");
+  await see("File differs", card("Needs attention"));
+  await see(`Node n2: ${text}`, card("Needs attention"));
+  await see("Put it on every node.", card("Needs attention"));
+});
+
 test("says how many clients wait to connect, where and for what", async (t) => {
   const json = await api("GET", "/cluster");
   const [node] = json.nodes;

@@ -98,6 +98,10 @@ function clusterRows(cluster) {
     ...nodes
       .filter((node) => node.health !== "ready")
       .map((node) => row("Node health", "warn", `Node ${node.node}: ${node.health}`)),
+    ...(cluster["file-problems"] ?? []).map(({ node, kind, text, fix }) => ({
+      ...row(kind === "differs" ? "File differs" : "File not in force", "warn", `Node ${node}: ${text}`),
+      fix,
+    })),
     ...nodes.flatMap(({ node, certificates }) =>
       (certificates ?? []).flatMap(({ problem }) =>
         problem ? { ...row("Certificate", "warn", `Node ${node}: ${problem.text}`), fix: problem.fix } : [],

@@ -15,6 +15,7 @@ import io.rotamq.config.settings.SecuritySettings;
 import io.rotamq.config.settings.Settings;
 import io.rotamq.config.sharing.OptionSettings;
 import io.rotamq.config.sharing.SharingSettings;
+import io.rotamq.mqtt.Internal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -52,6 +53,12 @@ public final class ConfigurationSource {
         atStartup.putAll(overrides);
         // A pipe would be empty the second time, which would remove the users and the ACL.
         this.file = file != null && Files.isRegularFile(file) ? file : null;
+    }
+
+    /** The file that a reload reads; null if there is none. */
+    @Internal
+    public @Nullable Path file() {
+        return file;
     }
 
     /** The configuration to start with. */

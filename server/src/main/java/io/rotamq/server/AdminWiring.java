@@ -23,6 +23,9 @@ import io.rotamq.server.dashboard.DashboardRoutes;
 import io.rotamq.server.delayed.DelayedMetrics;
 import io.rotamq.server.delayed.DelayedRoutes;
 import io.rotamq.server.demotion.Demotion;
+import io.rotamq.server.digest.FileInUse;
+import io.rotamq.server.digest.FileMonitor;
+import io.rotamq.server.digest.SharedFile;
 import io.rotamq.server.disk.DiskMonitor;
 import io.rotamq.server.doctor.DoctorRoutes;
 import io.rotamq.server.drain.DrainRoutes;
@@ -66,6 +69,7 @@ import io.rotamq.server.topics.TopicRoutes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -93,6 +97,7 @@ final class AdminWiring {
     private List<ApiModule> modules = List.of();
     private Supplier<String> diskProblem = () -> "";
     private Supplier<Acl> acl = () -> new Acl(List.of(), List.of(), false);
+    private Supplier<Map<SharedFile, FileInUse>> sharedFiles = Map::of;
     private volatile Supplier<List<DownNodes.Down>> down = List::of;
 
     AdminWiring(
@@ -149,12 +154,15 @@ final class AdminWiring {
         GroupDirectory groups = new GroupDirectory(node, sharing, streams, acl);
         add(_ -> new DryRunRoutes(groups, sharing, streams));
         List<MetricsSource> sources = metrics(streams, groups);
+        Nodes nodes = nodes(services.membership());
+        FileMonitor files = new FileMonitor(nodes, sharedFiles);
+        sources.add(files);
         NodeMonitor monitor =
-                new NodeMonitor(configuration, node.cluster(), services.membership(), certificates);
+                new NodeMonitor(
+                        configuration, node.cluster(), services.membership(), certificates, files);
         down = monitor::down;
         Supplier<String> health = AdminServer.health(phase, sources, services);
         sources.add(new StatusMetrics(monitor, health));
-        Nodes nodes = nodes(services.membership());
         sharing.connect(nodes);
         modules =
                 modules(
@@ -164,6 +172,7 @@ final class AdminWiring {
                         new WorkerCommand(configuration, security),
                         monitor,
                         health);
+        files.start();
         if (server != null) {
             server.serve(phase, sources, services, modules);
         }
@@ -181,6 +190,11 @@ final class AdminWiring {
     /** The access rules in force; before {@link #start}. */
     void consult(Supplier<Acl> rules) {
         acl = rules;
+    }
+
+    /** The files that must be equal on all nodes; before {@link #start}. */
+    void compare(FileWiring files) {
+        sharedFiles = files::inUse;
     }
 
     /** Adds metrics; before {@link #start}. */

@@ -5,6 +5,7 @@ import io.rotamq.bridge.BridgeMetrics;
 import io.rotamq.bridge.BridgeRoutes;
 import io.rotamq.bridge.Bridges;
 import io.rotamq.bridge.local.LocalNode;
+import io.rotamq.config.ConfigurationSource;
 import io.rotamq.config.settings.Configuration;
 import io.rotamq.config.settings.SecuritySettings;
 import io.rotamq.core.Node;
@@ -78,6 +79,7 @@ public final class Broker implements RunningBroker {
     private @Nullable Adoptions adoptions;
     private @Nullable AdminWiring adminWiring;
     private @Nullable Bridges bridges;
+    private volatile @Nullable ConfigurationSource source;
     private List<Endpoint> listening = List.of();
 
     private Broker(
@@ -311,6 +313,11 @@ public final class Broker implements RunningBroker {
     }
 
     @Override
+    public void watch(ConfigurationSource watched) {
+        source = watched;
+    }
+
+    @Override
     public SecuritySettings inForce(SecuritySettings configured) {
         return access == null ? configured : access.security().settings();
     }
@@ -455,6 +462,7 @@ public final class Broker implements RunningBroker {
         adminWiring.add(nodes -> new BridgeRoutes(running, nodes, streams.deadLetters()));
         adminWiring.addAll(new StorageWiring(configuration, data, membership)::backups);
         adminWiring.measure(new BridgeMetrics(running));
+        adminWiring.compare(new FileWiring(configuration, access, admin, opened, () -> source));
         adminWiring.start(
                 admin,
                 () -> phase,

@@ -1,5 +1,6 @@
 package io.rotamq.server;
 
+import io.rotamq.config.ConfigurationSource;
 import io.rotamq.config.settings.Configuration;
 import io.rotamq.config.settings.SecuritySettings;
 import io.rotamq.server.folder.NodeServices;
@@ -24,6 +25,7 @@ public final class RestartingBroker implements RunningBroker {
     private final NodeServices services;
     private volatile Configuration configuration;
     private volatile @Nullable RunningBroker current;
+    private volatile @Nullable ConfigurationSource source;
     private volatile boolean stopping;
 
     /** Starts one broker. */
@@ -52,6 +54,10 @@ public final class RestartingBroker implements RunningBroker {
     private void startNext() throws StartException {
         RunningBroker started = starter.start(configuration);
         current = started;
+        ConfigurationSource known = source;
+        if (known != null) {
+            started.watch(known);
+        }
         started.onFenced(this::restart);
     }
 
@@ -86,6 +92,15 @@ public final class RestartingBroker implements RunningBroker {
     public List<RunningBroker.Endpoint> endpoints() {
         RunningBroker running = current;
         return running == null ? List.of() : running.endpoints();
+    }
+
+    @Override
+    public void watch(ConfigurationSource watched) {
+        source = watched;
+        RunningBroker running = current;
+        if (running != null) {
+            running.watch(watched);
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.rotamq.server;
 
+import io.rotamq.config.ConfigurationSource;
 import io.rotamq.config.settings.Configuration;
 import io.rotamq.config.settings.SecuritySettings;
 import java.io.IOException;
@@ -32,6 +33,9 @@ public interface RunningBroker {
     default void reload(Configuration configuration) throws IOException {
         throw new IOException("this broker cannot be reloaded");
     }
+
+    /** Tells it where a reload would read from, so that it notices changes that await one. */
+    default void watch(ConfigurationSource source) {}
 
     /** Its security settings as its runtime users change them. */
     default SecuritySettings inForce(SecuritySettings configured) {

@@ -89,6 +89,8 @@ final class Attention {
         if (underReplicated > 0) {
             add("cluster", "Raft groups with too few replicas in sync: " + underReplicated, see);
         }
+        cluster.path("file-problems")
+                .forEach(problem -> add("node " + problem.path("node").asString(), problem));
         for (JsonNode node : cluster.path("nodes")) {
             String health = node.path("health").asString();
             String name = node.path("node").asString();

@@ -15,6 +15,7 @@ import io.rotamq.mqtt.Internal;
 import io.rotamq.server.api.access.AccessPolicy;
 import io.rotamq.server.api.access.AdminTls;
 import io.rotamq.server.api.publish.HttpPublisher;
+import io.rotamq.server.digest.FileInUse;
 import io.rotamq.server.sharing.Sharing;
 import io.rotamq.server.status.DrainStatus;
 import io.rotamq.server.status.Durability;
@@ -115,6 +116,11 @@ public final class AdminServer {
     public static Supplier<String> health(
             Supplier<Phase> phase, List<MetricsSource> sources, Services services) {
         return ReadyHandler.of(phase, sources, services)::text;
+    }
+
+    @Internal
+    public FileInUse tokensInUse() {
+        return access.tokensInUse();
     }
 
     /** Validates the tokens and the certificate; the result puts them in use. */

@@ -95,6 +95,7 @@ public final class DoctorRoutes implements ApiModule {
         Answers<Report> answers = check.askAll(true, PATIENCE);
         List<Finding> findings = new ArrayList<>();
         answers.byNode().values().forEach(report -> findings.addAll(report.findings()));
+        findings.addAll(CopyChecks.of(monitor.files().checkNow()));
         if (membership.status().isPresent()) {
             findings.addAll(ClusterChecks.nodes(monitor.down(), answers.unreachable()));
             long asked = System.currentTimeMillis();

@@ -7,6 +7,7 @@ import io.rotamq.core.cluster.ClusterSnapshot.PeerSnapshot;
 import io.rotamq.formats.address.Peer;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.replication.ReplicationStatus;
+import io.rotamq.server.digest.FileMonitor;
 import io.rotamq.server.status.Membership;
 import io.rotamq.server.tls.NodeCertificates;
 import java.lang.management.ManagementFactory;
@@ -34,6 +35,7 @@ public final class NodeMonitor implements AutoCloseable {
     private final @Nullable Cluster cluster;
     private final Membership membership;
     private final NodeCertificates certificates;
+    private final FileMonitor files;
     private final DownNodes down = new DownNodes(this::hasLeft);
     private final Deque<CpuTime> cpu = new ArrayDeque<>();
     private final ScheduledExecutorService sampler =
@@ -46,7 +48,9 @@ public final class NodeMonitor implements AutoCloseable {
             Configuration configuration,
             @Nullable Cluster cluster,
             Membership membership,
-            NodeCertificates certificates) {
+            NodeCertificates certificates,
+            FileMonitor files) {
+        this.files = files;
         this.certificates = certificates;
         this.configuration = configuration;
         this.cluster = cluster;
@@ -88,6 +92,10 @@ public final class NodeMonitor implements AutoCloseable {
         return certificates.status(Instant.now());
     }
 
+    public FileMonitor files() {
+        return files;
+    }
+
     /** The nodes that should run and do not, as far as this one can tell. */
     public List<DownNodes.Down> down() {
         List<String> expected = new ArrayList<>();
@@ -124,5 +132,6 @@ public final class NodeMonitor implements AutoCloseable {
     @Override
     public void close() {
         sampler.shutdownNow();
+        files.close();
     }
 }

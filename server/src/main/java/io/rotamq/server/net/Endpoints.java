@@ -12,9 +12,11 @@ import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.ratelimit.Rate;
+import io.rotamq.mqtt.Internal;
 import io.rotamq.server.admission.Stage;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,6 +145,12 @@ public final class Endpoints {
     /** Connections that are open now, before CONNECT or after. */
     public int open() {
         return limiter.open();
+    }
+
+    /** The CA certificates in force; none unless a listener asks for client certificates. */
+    @Internal
+    public List<X509Certificate> clientAuthorities() {
+        return tls == null ? List.of() : tls.authorities().trusted();
     }
 
     /** Checks the certificate files for changes now. */

@@ -29,6 +29,7 @@ public final class Reloader {
     /** Enables reloads, and runs one if it was requested during startup. */
     public synchronized void attach(RunningBroker started) {
         broker = started;
+        started.watch(source);
         if (deferred) {
             reload();
         }

@@ -20,6 +20,7 @@ import io.rotamq.config.settings.JwtSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +81,18 @@ record JwtKey(JWK jwk, JWSVerifier verifier, long version) {
                                 settings.usernameClaim(),
                                 settings.aclClaim());
         return new JwtKey(jwk, verifier, version);
+    }
+
+    /** What decides which tokens it verifies. */
+    List<String> identity() {
+        try {
+            return List.of(
+                    jwk.computeThumbprint().toString(),
+                    Objects.toString(jwk.getKeyID(), ""),
+                    Objects.toString(jwk.getAlgorithm(), ""));
+        } catch (JOSEException e) {
+            throw new IllegalStateException("it had a thumbprint when it was made", e);
+        }
     }
 
     boolean verifies(SignedJWT token) {

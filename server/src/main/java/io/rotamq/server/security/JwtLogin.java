@@ -6,6 +6,8 @@ import io.rotamq.core.port.Authenticator.Result;
 import io.rotamq.formats.text.TextFile;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.server.digest.Digest;
+import io.rotamq.server.digest.FileInUse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -135,6 +137,23 @@ final class JwtLogin {
 
     JwtVerifier verifier() {
         return verifier;
+    }
+
+    synchronized FileInUse inUse() {
+        Path file = settings.jwksFile();
+        return file == null
+                ? FileInUse.NONE
+                : new FileInUse(
+                        file,
+                        digest(keySet),
+                        () ->
+                                digest(
+                                        JwtKeySet.parse(
+                                                readKeySet(settings), file.toString(), settings)));
+    }
+
+    private static Digest digest(JwtKeySet keys) {
+        return Digest.ofSet(keys.keys().stream().map(JwtKey::identity));
     }
 
     /** A message for each key of the file that is not in use. */

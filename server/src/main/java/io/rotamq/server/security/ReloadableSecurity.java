@@ -17,6 +17,8 @@ import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.admission.SlowCheck;
 import io.rotamq.server.clock.SteadyClock;
+import io.rotamq.server.digest.FileInUse;
+import io.rotamq.server.digest.SharedFile;
 import io.rotamq.server.net.ConnectPrecheck;
 import io.rotamq.server.security.acl.Acl;
 import io.rotamq.server.security.external.RuleResolver;
@@ -26,6 +28,7 @@ import io.rotamq.server.security.record.IssuedCertificate;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -126,6 +129,11 @@ public final class ReloadableSecurity
     @Internal
     public Acl acl() {
         return current.acl();
+    }
+
+    @Internal
+    public Map<SharedFile, FileInUse> filesInUse() {
+        return current.filesInUse();
     }
 
     /** A view that always answers from the current users and rules. */

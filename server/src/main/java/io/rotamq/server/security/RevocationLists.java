@@ -2,6 +2,8 @@ package io.rotamq.server.security;
 
 import io.rotamq.core.access.PeerCertificate;
 import io.rotamq.formats.text.FileErrors;
+import io.rotamq.server.digest.Digest;
+import io.rotamq.server.digest.FileInUse;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,6 +45,8 @@ final class RevocationLists {
 
     /** Serial numbers by issuer. */
     private volatile Map<String, Set<BigInteger>> revoked = Map.of();
+
+    private volatile Digest digest = Digest.ofSet(Stream.of());
 
     // Guarded by this.
     private List<?> stamp = List.of();
@@ -67,6 +72,10 @@ final class RevocationLists {
             }
         }
         return null;
+    }
+
+    FileInUse inUse() {
+        return new FileInUse(file, digest, () -> new RevocationLists(file).digest);
     }
 
     /** True if the lists have changed. An unusable file, perhaps half written, changes nothing. */
@@ -163,5 +172,19 @@ final class RevocationLists {
             }
         }
         revoked = next;
+        digest = digest(next);
+    }
+
+    /** An issuer without revocations is an entry too: without its list, its clients are refused. */
+    private static Digest digest(Map<String, Set<BigInteger>> revoked) {
+        List<List<String>> entries = new ArrayList<>();
+        revoked.forEach(
+                (issuer, serials) -> {
+                    serials.forEach(serial -> entries.add(List.of(issuer, serial.toString())));
+                    if (serials.isEmpty()) {
+                        entries.add(List.of(issuer));
+                    }
+                });
+        return Digest.ofSet(entries.stream());
     }
 }

@@ -2,12 +2,15 @@ package io.rotamq.server.security;
 
 import io.rotamq.config.settings.SecuritySettings;
 import io.rotamq.core.port.Authorizer;
+import io.rotamq.server.digest.FileInUse;
+import io.rotamq.server.digest.SharedFile;
 import io.rotamq.server.security.acl.Acl;
 import io.rotamq.server.security.external.AuthorizerChain;
 import io.rotamq.server.security.record.AccessRecord;
 import io.rotamq.server.security.record.AccessRecords;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +50,13 @@ record SecuritySnapshot(
                 new LoginChain(settings, settings.runtimeUsers() ? all : users, jwt, revocations),
                 acl,
                 AuthorizerChain.of(settings, acl.authorizer()));
+    }
+
+    Map<SharedFile, FileInUse> filesInUse() {
+        return Map.of(
+                SharedFile.USERS, users == null ? FileInUse.NONE : users.inUse(),
+                SharedFile.JWT_KEYS, jwt == null ? FileInUse.NONE : jwt.inUse(),
+                SharedFile.REVOCATIONS, revocations == null ? FileInUse.NONE : revocations.inUse());
     }
 
     /** A removed user leaves a record, so logins stay required when the last has gone. */

@@ -1,6 +1,8 @@
 package io.rotamq.server.security;
 
 import io.rotamq.formats.text.FileErrors;
+import io.rotamq.server.digest.Digest;
+import io.rotamq.server.digest.FileInUse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,9 +10,11 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +32,7 @@ final class Users implements Passwords {
 
     private final Path file;
     private volatile Map<String, Credential> credentials;
+    private volatile @Nullable Digested digested;
     private volatile long refreshedAt = System.nanoTime();
 
     // Guarded by this.
@@ -36,6 +41,9 @@ final class Users implements Passwords {
     private @Nullable Map<String, Credential> unsettled;
     private @Nullable String lastError;
     private boolean changed;
+
+    /** Kept, because a file may have many users; made without the lock, which logins need. */
+    private record Digested(Map<String, Credential> credentials, Digest digest) {}
 
     /** Size and inode reveal a replacement that keeps the modification time. */
     private record Stamp(FileTime modified, long size, @Nullable Object inode) {
@@ -95,6 +103,27 @@ final class Users implements Passwords {
     @Override
     public boolean isUpToDate() {
         return System.nanoTime() - refreshedAt < STALE_NANOS;
+    }
+
+    FileInUse inUse() {
+        Map<String, Credential> now = credentials;
+        Digested known = digested;
+        if (known == null || !known.credentials().equals(now)) {
+            known = new Digested(now, digest(now, Credential::stored));
+            digested = known;
+        }
+        return new FileInUse(
+                file, known.digest(), () -> digest(UsersFile.read(file), each -> each));
+    }
+
+    private static <T> Digest digest(Map<String, T> users, Function<T, StoredPassword> password) {
+        return Digest.ofSet(
+                users.entrySet().stream()
+                        .map(
+                                each ->
+                                        List.of(
+                                                each.getKey(),
+                                                password.apply(each.getValue()).text())));
     }
 
     /** Checks the file; true if a user was deleted or got a new password since the last poll. */

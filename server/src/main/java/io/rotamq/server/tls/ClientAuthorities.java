@@ -17,6 +17,10 @@ import java.util.stream.Stream;
 public final class ClientAuthorities {
     private volatile List<X509Certificate> trusted = List.of();
 
+    public List<X509Certificate> trusted() {
+        return trusted;
+    }
+
     /** True if that is a change. */
     public boolean replace(List<X509Certificate> next) {
         List<X509Certificate> previous = trusted;

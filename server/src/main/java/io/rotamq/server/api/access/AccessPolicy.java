@@ -4,6 +4,8 @@ import io.rotamq.api.ApiException;
 import io.rotamq.api.Caller;
 import io.rotamq.api.Role;
 import io.rotamq.api.Route;
+import io.rotamq.mqtt.Internal;
+import io.rotamq.server.digest.FileInUse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -32,6 +34,11 @@ public final class AccessPolicy {
         this.host = host;
         this.scheme = tls ? "https://" : "http://";
         this.tokens = tokensFile == null ? null : new AdminTokens(tokensFile);
+    }
+
+    @Internal
+    public FileInUse tokensInUse() {
+        return tokens == null ? FileInUse.NONE : tokens.inUse();
     }
 
     /** Returns the caller, or refuses with 401 or 403. */

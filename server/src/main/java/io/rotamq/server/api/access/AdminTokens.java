@@ -1,11 +1,15 @@
 package io.rotamq.server.api.access;
 
 import io.rotamq.api.Caller;
+import io.rotamq.server.digest.Digest;
+import io.rotamq.server.digest.FileInUse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +32,28 @@ final class AdminTokens {
 
     /** Looks up by hash, so timing reveals nothing about a token. */
     synchronized @Nullable Caller find(String token) {
+        refresh();
+        return byHash.get(TokensFile.hash(token));
+    }
+
+    synchronized FileInUse inUse() {
+        refresh();
+        return new FileInUse(file, digest(byHash), () -> digest(TokensFile.read(file)));
+    }
+
+    private static Digest digest(Map<String, Caller> byHash) {
+        return Digest.ofSet(
+                byHash.entrySet().stream().map(each -> fields(each.getKey(), each.getValue())));
+    }
+
+    private static List<String> fields(String hash, Caller caller) {
+        return Stream.concat(
+                        Stream.of(hash, caller.name(), caller.role().label()),
+                        caller.topics().stream().map(String::valueOf).sorted().distinct())
+                .toList();
+    }
+
+    private void refresh() {
         String current = version(file);
         if (!current.equals(version)) {
             version = current;
@@ -38,7 +64,6 @@ final class AdminTokens {
                 LOG.error("The previous admin tokens stay in force: {}", e.getMessage());
             }
         }
-        return byHash.get(TokensFile.hash(token));
     }
 
     private static String version(Path file) {

@@ -166,6 +166,7 @@ public final class OverviewRoutes implements ApiModule {
                 .ifPresent(view::putAll);
         Answers<NodeStatus> answers = statuses();
         view.put("nodes", answers.byNode().values());
+        view.put("file-problems", monitor.files().problems());
         view.put("down", monitor.down());
         view.put("unreachable", answers.unreachable());
         return view;

@@ -5,9 +5,12 @@ import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
+import io.rotamq.server.digest.Digest;
 import io.rotamq.server.security.record.AccessRecord;
 import io.rotamq.server.security.record.AccessRecords;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -22,6 +25,18 @@ public record Acl(List<AclRule> ofFile, List<RuntimeRule> runtime, boolean denie
     public static Acl of(List<AclRule> ofFile, AccessRecords records) {
         List<RuntimeRule> runtime = RuntimeRule.all(records);
         return new Acl(ofFile, runtime, !ofFile.isEmpty() || records.isUsed(AccessRecord.RULE));
+    }
+
+    /** Neighbours with the same permission may swap: whichever applies first, it decides alike. */
+    public static Digest digest(List<AclRule> rules) {
+        List<List<List<String>>> runs = new ArrayList<>();
+        for (int i = 0; i < rules.size(); i++) {
+            if (i == 0 || rules.get(i).permission() != rules.get(i - 1).permission()) {
+                runs.add(new ArrayList<>());
+            }
+            runs.getLast().add(List.copyOf(new TreeMap<>(rules.get(i).texts()).values()));
+        }
+        return Digest.ofSets(runs);
     }
 
     public List<AclRule> rules() {
