@@ -2,6 +2,7 @@ package io.rotamq.api.http;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -166,7 +167,8 @@ public final class HttpServer {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        try {
+        // Without acceptor threads, Jetty leaves open a socket on which it no longer accepts.
+        try (var _ = (ServerSocketChannel) connector.getTransport()) {
             jetty.stop();
         } catch (Exception e) { // as Jetty declares it; the rest of the broker must still stop
             LOG.warn("The admin port did not stop cleanly", e);

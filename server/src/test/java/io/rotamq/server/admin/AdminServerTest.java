@@ -90,6 +90,17 @@ class AdminServerTest {
         client.close();
     }
 
+    /** A fenced node starts again in the same process. */
+    @Test
+    void freesItsPortWhenItStops() throws Exception {
+        for (int round = 0; round < 5; round++) {
+            assertThat(get("/health/live").statusCode()).isEqualTo(200);
+            Listener same = new Listener(true, "127.0.0.1", server.port());
+            server.stop();
+            server = AdminServer.listen(same, AdminAccess.NONE);
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"STARTING, 503, starting", "READY, 200, ready", "STOPPING, 503, stopping"})
     void isReadyOnlyBetweenStartAndStop(Phase now, int status, String text) throws Exception {
