@@ -6,7 +6,8 @@ imagePullSecrets: []
 nodes: 3
 
 # The Secret with the folder of `rotamq cluster init`; by default it has the release's name.
-# The chart replaces the folder's cluster.peers and tls.ca.hosts.
+# The chart generates no keys, since they would change under `helm template` and split the cluster.
+# It replaces the folder's cluster.peers and tls.ca.hosts.
 folderSecret: ""
 
 # Settings by their full keys. They override the folder's, and a change restarts the pods in turn.

@@ -23,6 +23,8 @@ import org.slf4j.LoggerFactory;
  * The {@link Link} on gRPC. Each pair of nodes has one stream in each direction, each on its own
  * connection. A stream is accepted only from a process named in {@link #connect}; one that arrives
  * earlier waits briefly for that call.
+ *
+ * <p>Each attempt has a new connection, so nothing stale is reused.
  */
 public final class GrpcLink implements Link, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcLink.class);

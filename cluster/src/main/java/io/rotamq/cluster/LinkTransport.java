@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The link's threads, listening socket and outgoing connections. gRPC runs directly on these
  * threads, and each outgoing connection on its peer's thread, which avoids most thread switches.
+ *
+ * <p>On the shards' own loops the link would save a little CPU, but a shard that waits for its disk
+ * would stop the heartbeats.
  */
 final class LinkTransport {
     /** The largest MQTT message, plus room for framing. */

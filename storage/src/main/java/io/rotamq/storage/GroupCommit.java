@@ -17,6 +17,9 @@ import org.slf4j.LoggerFactory;
  * The storage thread. Requests that arrive while one group is being synced form the next group, so
  * more of them share a sync as load or disk latency rises. Every request is completed, in
  * submission order, even after a failure.
+ *
+ * <p>A full queue blocks instead of refusing, because nobody would resend an acknowledgement.
+ * Producers are throttled well before that.
  */
 final class GroupCommit {
     private static final Logger LOG = LoggerFactory.getLogger(GroupCommit.class);

@@ -19,6 +19,9 @@ import org.rocksdb.WriteBatch;
  * One replica of a replicated store. It applies RocksDB write batches, each atomically with the
  * caller's state, and does not sync them: after a power cut the replicated log supplies the rest.
  * The directory is an ordinary store plus a file that names the group. Thread-safe.
+ *
+ * <p>RocksDB's write-ahead log stays on, so that a killed node's store is whole without Ratis, and
+ * its applied index tells a damaged Raft log from a torn one.
  */
 public final class ReplicaDatabase implements AutoCloseable {
     private static final String GROUP = "replica";

@@ -1,6 +1,11 @@
 package io.rotamq.worker;
 
-/** What a worker does with a message that it cannot decode, or whose handler keeps failing. */
+/**
+ * What a worker does with a message that it cannot decode, or whose handler keeps failing.
+ *
+ * <p>The default is to stop. Any PUBACK lets the broker discard the message, so going on means
+ * keeping it elsewhere, which the application must choose.
+ */
 public enum FailurePolicy {
     /** Leaves the message unacknowledged and ends the worker; {@link Worker#await} throws. */
     STOP_WORKER,

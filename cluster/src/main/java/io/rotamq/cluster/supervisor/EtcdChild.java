@@ -19,7 +19,8 @@ final class EtcdChild {
 
     /**
      * The shell becomes etcd, and leaves a subshell that kills it when standard input closes. The
-     * kernel closes that pipe even after SIGKILL, and the signal also ends a frozen etcd.
+     * kernel closes that pipe even after SIGKILL, and the signal also ends a frozen etcd. The
+     * parent-death signal would follow the starting thread, and needs a native call.
      */
     private static final String WRAPPER =
             "exec 3<&0; (trap '' INT HUP TERM; read _ <&3; kill -9 $$) >/dev/null 2>&1 &"

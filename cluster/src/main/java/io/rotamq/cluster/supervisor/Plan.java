@@ -22,6 +22,9 @@ import java.util.stream.Stream;
  * empty cluster is founded only when every listed peer answers and their data cannot form a quorum,
  * since a silent peer may be part of one. That covers the first start, a lost majority and new
  * addresses alike; the brokers then refill etcd from their disks.
+ *
+ * <p>etcd's {@code --force-new-cluster} is not used: it would keep one member's state, which may be
+ * the older.
  */
 final class Plan {
 

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One entry of {@code bridges}.
  *
+ * <p>The ACL applies only with a local user name. The operator has named the topics already, and an
+ * ACL that denies by default would stop every new bridge.
+ *
  * @param localUsername the user whose ACL rules apply to the bridge; null if none do
  * @param notification null if the bridge does not publish its state
  */

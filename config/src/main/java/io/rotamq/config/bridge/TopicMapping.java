@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Which topics cross a bridge, and what they are called on each side.
  *
+ * <p>QoS 2 crosses as QoS 1: exactly once would need a packet identifier of one session committed
+ * together with a message of the other.
+ *
  * @param qos 0 or 1
  * @param share the share name to join at the remote broker; null for a non-shared subscription
  */

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The CAs from which a node issues its own certificates.
  *
+ * <p>Every node holds their keys, so that one folder serves all nodes and they renew without an
+ * operator.
+ *
  * @param cluster signs nodes; null for none
  * @param clients signs the listeners and devices; null for none
  * @param hosts further names of the listeners
@@ -43,7 +46,11 @@ public record Authorities(
             return CertificateAuthority.read(certificate, privateKey);
         }
 
-        /** The CA that signs devices: of two, the one that will remain. */
+        /**
+         * The CA that signs devices: of two, the one that will remain, so that a device is updated
+         * once. Cross-signing would not work, since the roots of {@code init} allow no
+         * intermediate.
+         */
         @Internal
         public CertificateAuthority readNewest() throws IOException {
             return CertificateAuthority.readAll(certificate, privateKey).getLast();

@@ -84,6 +84,7 @@ public final class OptionHelp {
         if (!choices(option).isEmpty()) {
             schema.put("enum", choices(option));
         }
+        // Not "default", which generated clients would send with every PATCH.
         schema.put("x-pool-default", OptionSettings.json(GroupOptions.POOL, option));
         return schema;
     }

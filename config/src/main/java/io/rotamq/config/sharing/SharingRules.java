@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * Resolves the settings of a group. Each option comes from the newest matching runtime rule that
  * sets it, else from the first matching rule of the file, else from the default, which can also
  * change at runtime. So a runtime rule changes only what it names. Immutable.
+ *
+ * <p>Copying the hidden options into a runtime rule instead would freeze them against a reload.
  */
 public final class SharingRules implements GroupRules {
     /** Runtime rules are limited because each new group scans them. */

@@ -20,6 +20,8 @@ import java.util.function.Consumer;
  * member of a group, first gets no further jobs and time to finish those that it has. Wills and
  * sessions are treated as when a connection is lost. Callable from any thread; the state and the
  * callbacks belong to the shard.
+ *
+ * <p>Jobs are withheld as credit, so no strategy needs to know of drains.
  */
 @Internal
 public final class ShardDrain {

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * shown a member's own record, this node knows every member that registered earlier. It waits for
  * those that are still tentative, and then {@link GroupAdmission} decides as on a single node. So
  * the registry's order picks one winner, and a loser gets no message. Owned by the client's shard.
+ *
+ * <p>A lock in etcd would save the second write, but every first member would have to take it, and
+ * none could join while etcd is down.
  */
 final class AdmissionRace {
     private static final Refused UNCONFIRMED =

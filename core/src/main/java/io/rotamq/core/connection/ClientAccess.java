@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * Authorizes one connection's requests, and caches the answers of an authorization service. An
  * answer about a publish that has just expired is used while it is refreshed, and a permission for
  * as long as the service fails. Owned by the connection's shard.
+ *
+ * <p>An outage is never reported as a denial, because an MQTT 3 publish would then be acknowledged
+ * and dropped.
  */
 final class ClientAccess {
     private static final int MAX_CACHE_BYTES = 128 * 1024;

@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Answers the SUBSCRIBE by which a worker finds a durable group by its share name, and a member
  * learns its backlog. It makes no subscription. Used on the client's shard.
+ *
+ * <p>So workers need no admin port, and at another broker the request is a harmless subscription.
  */
 final class GroupLookup {
     private static final String FILTER = "$SYS/group";

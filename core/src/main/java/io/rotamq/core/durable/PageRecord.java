@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * A queued message on disk, with its payload inline, so that recovery need not read it to count
  * references. Its key is its byte offset in a segment, so a key range is a page of bounded size.
  *
+ * <p>Pages use an existing column family, since older nodes could not read a Raft snapshot with a
+ * new one.
+ *
  * @param identity its cluster-wide identity; 0 on a standalone node
  * @param options those of a session's delivery; null in a group's backlog
  */

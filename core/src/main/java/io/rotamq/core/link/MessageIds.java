@@ -10,6 +10,9 @@ import java.util.function.LongConsumer;
  * for QoS 1 and 2, because the link keeps order within each but not between them. One number per
  * series therefore shows which messages a node has received. Written by one thread at a time; any
  * thread may read.
+ *
+ * <p>A history for each session would burden those that never move, and equal payloads can be
+ * distinct messages.
  */
 @Internal
 public final class MessageIds {

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * that process is {@linkplain PeerView#isPublishing gone}, and then claims them in turn. So a crash
  * can repeat a will, but not lose it.
  *
+ * <p>A process is not gone just because it has lost its lease, or every stall would repeat wills.
+ *
  * @param wills the oldest first
  */
 record ClaimedWills(String node, long incarnation, List<Will> wills) {

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Offers a stopping node's persistent sessions, with their delayed wills, to other nodes. The
  * registry lets only one of them accept. Owned by one shard.
+ *
+ * <p>This node keeps each session until a peer confirms it. Clients often reconnect meanwhile, and
+ * relaying through successors would make a chain of owners that could each fail.
  */
 final class ShutdownHandover {
     private static final long RETRY_MILLIS = 100;

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * to make room beside them. They are deleted in place, which leaves holes in their segment and
  * changes no order. Nothing is known of recovered segments, so the first sweep reads them whole.
  * Runs on the queue's shard, except for the store's callbacks.
+ *
+ * <p>Rewriting the survivors instead would cost as much as the queue is long.
  */
 @Internal
 public final class ExpirySweep implements Pager.Read {

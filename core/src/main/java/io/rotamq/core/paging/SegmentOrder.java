@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>When keys change owners, and after a restart, the owners' segments become shared ones, whose
  * messages are distributed again as they are read. Owned by the group's owner shard.
+ *
+ * <p>Segments go by owner because a hash bucket would mix the keys of slow and fast members.
  */
 @Internal
 public final class SegmentOrder {

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * Decides whether and how far the queue of a session or group spills to disk. A limit that the
  * operator has set always holds; one that is auto gives way to the room that the queue has.
  * Stateless, so any thread may ask.
+ *
+ * <p>The offline grace ends for all at half of the disk budget, since each quota has a floor and
+ * many small queues could otherwise take everything.
  */
 @Internal
 public final class SpillPolicy {

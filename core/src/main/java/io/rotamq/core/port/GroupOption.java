@@ -155,6 +155,8 @@ public record GroupOption<T>(
                             0x97. `auto`: as `slow`, and limits that are `auto` give way to the room
                             on disk.
                             """);
+
+    /** Not a fraction of the limit: early backpressure keeps the latency low at the same rate. */
     public static final GroupOption<Integer> HIGH_WATER =
             option("backlog.high-water", PLAIN, MESSAGES, 1_000)
                     .declare(
@@ -164,6 +166,7 @@ public record GroupOption<T>(
                             Capped at `max-messages`. A backlog of a quarter of `max-bytes` or of
                             `limits.memory` has the same effect.
                             """);
+
     public static final GroupOption<Long> SLOW_LIMIT =
             option("backlog.slow-limit", PLAIN, new Millis(HOUR), 30_000L)
                     .declare(

@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * Decides what a session sends next: resends first, then queued messages, then retained messages
  * for new subscriptions. A returned credit serves these before it goes back to the {@link Window},
  * where groups on any shard can claim it. Owned by the session's shard.
+ *
+ * <p>If groups came first, a busy one would starve the session's non-shared subscriptions.
  */
 final class Outbox {
     /** Shared by all sessions that have resent nothing, and never added to. */

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * Pages the non-shared messages of a session's {@link SendQueue}. Expiry, revocation and the
  * overflow policy are applied to paged messages as they are read. After a migration, the segments
  * that other nodes still send come before the session's own. Owned by the session's shard.
+ *
+ * <p>Checking access at CONNECT instead would read the whole queue.
  */
 final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     /**

@@ -8,6 +8,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * An unacknowledged QoS 1 delivery of a disconnected member, offered to the rest of its group.
  * Exactly one side wins, by compare-and-set: the group's owner shard takes it for another member,
  * or the original session reclaims it when its client reconnects.
+ *
+ * <p>So a CONNACK needs no round trip to the group's shard.
  */
 @Internal
 public final class RedeliveryOffer {

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A message waits for an owner that is connected but full. If the owner is unavailable, the
  * other members are tried in order of weight.
+ *
+ * <p>A table of slots would be coarse or large, and a hash ring moves more keys than it must.
  */
 public final class Rendezvous {
     private static final long MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;

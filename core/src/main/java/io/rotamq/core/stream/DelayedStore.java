@@ -20,7 +20,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A node's access to the {@linkplain DelayedStream stream of delayed messages}. Any thread. */
+/**
+ * A node's access to the {@linkplain DelayedStream stream of delayed messages}. Any thread.
+ *
+ * <p>A subscriber of {@code $delayed/#} does not stop the delay, or one debugging client would
+ * swallow every delayed job.
+ */
 @Internal
 public final class DelayedStore implements DelayedQueue.Host {
     private final Streams streams;

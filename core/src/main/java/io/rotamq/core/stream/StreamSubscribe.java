@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * The part of one SUBSCRIBE packet that concerns durable subscriptions: admits consumers, and
  * declares subscriptions from the user properties {@code subscription-type} and {@code start}. Used
  * on the client's shard, after authorization.
+ *
+ * <p>A plain group settles explicitly only by CONNECT, since released workers rely on its refusal
+ * of {@code settle=explicit} here.
  */
 @Internal
 public final class StreamSubscribe {

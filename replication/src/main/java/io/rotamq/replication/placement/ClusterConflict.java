@@ -21,7 +21,10 @@ public sealed interface ClusterConflict {
     /** The operator has asked that of another node, and this node's replicas may be newer. */
     record RecoveredByAnother() implements ClusterConflict {}
 
-    /** The node has run with another disk since, and no group needs this one any more. */
+    /**
+     * The node has run with another disk since, and no group needs this one any more. Rebuilding it
+     * would retire the newer disk, which may be one of the two that hold a write.
+     */
     record ReplacedDisk() implements ClusterConflict {}
 
     /** Only the operator knows which is right. */

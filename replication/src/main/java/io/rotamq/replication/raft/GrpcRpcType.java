@@ -13,7 +13,12 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
-/** Ratis' gRPC transport with a {@link BatchingAppender}. Ratis loads this class by name. */
+/**
+ * Ratis' gRPC transport with a {@link BatchingAppender}. Ratis loads this class by name.
+ *
+ * <p>Ratis' Netty transport could not talk to released nodes. The handlers stay off gRPC's event
+ * loop, where one replica that waits for its disk would stall the heartbeats of all groups.
+ */
 @Internal
 public final class GrpcRpcType implements RpcType {
     @Override

@@ -13,6 +13,8 @@ import java.util.stream.Collectors;
 /**
  * Finds the named parameters of a statement. It knows only as much SQL as tells code from strings,
  * quoted names and comments; the database parses the rest.
+ *
+ * <p>It refuses a second statement, which could be a COMMIT.
  */
 final class StatementScanner {
     /** None of these can end the transaction that holds the checkpoint. */

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the statement for the jobs of one transaction. A careful trial sets savepoints and halves
  * what fails, so it finds every job that fails and shows which succeed. Used by one thread.
+ *
+ * <p>Halving whole transactions instead would cost a commit for each half.
  */
 final class Trial {
     /** A batch that takes so long is cancelled, and tried again in smaller ones. */

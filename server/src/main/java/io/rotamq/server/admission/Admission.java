@@ -24,6 +24,8 @@ public final class Admission {
 
     static final long SLOW_CONNECT_MILLIS = 4_000;
     static final int MOST_SESSIONS_PER_SHARD = 128;
+
+    /** A commit or an etcd transaction costs nearly as much for one connect as for fifty. */
     static final int FEWEST_SESSIONS_PER_SHARD = 32;
 
     /** While so many clients wait between two stages, the earlier stages admit nobody. */

@@ -32,6 +32,8 @@ import tools.jackson.databind.json.JsonMapper;
  * <p>With {@code idle-seconds}, the line is never silent for that long: empty lines are sent while
  * the backup is being taken, then a line of JSON, and then the archive. That client also says when
  * it has {@link #saved} the archive, since a written byte may never arrive.
+ *
+ * <p>Heartbeats on a second connection would not show that the first has gone silent.
  */
 @Internal
 public final class ArchiveHandler implements Route.Handler {

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * so a mistake that is soon corrected leaves no trace. A new time that lasts is taken for the
  * correction, and adopted. The time that this skips is {@linkplain #skippedSince not part of any
  * age}. Thread-safe.
+ *
+ * <p>Never adopting it would leave a node that started with a wrong time apart from its peers.
  */
 public final class SteadyClock implements Clock {
     /** The process has one, as it has one system clock. */

@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
  * Drains this node: hands over its leadership, refuses new clients after a delay, paces the
  * disconnects of all shards, and checks whether it can be restarted. Nothing is stored, so a
  * restart ends a drain. Thread-safe.
+ *
+ * <p>It answers a CONNECT instead of closing its ports, so that clients learn why and a cancel
+ * cannot fail to bind.
  */
 public final class NodeDrain implements MetricsSource {
     private static final Logger LOG = LoggerFactory.getLogger(NodeDrain.class);

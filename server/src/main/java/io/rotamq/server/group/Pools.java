@@ -154,6 +154,8 @@ public record Pools(Streams streams, StreamService service) {
         StreamDefinition stream = plan.stream();
         boolean first =
                 stream.retention().untilAcknowledged() && stream.subscriptions().size() == 1;
+        // The stream would remove what its first group skips. What it still holds for a later
+        // group depends on the first one's progress, so that begins at the end.
         Object start = stated == null && first ? "earliest" : stated;
         return start == null
                 ? stream

@@ -14,6 +14,8 @@ import java.nio.channels.spi.SelectorProvider;
 /**
  * The socket implementation: epoll where the native library loads, which saves about a third of the
  * system call overhead, otherwise NIO.
+ *
+ * <p>Netty's io_uring was no cheaper, since most of what remains is the kernel's TCP send path.
  */
 record Transport(
         String name,

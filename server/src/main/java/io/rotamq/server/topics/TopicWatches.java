@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * This node's trees, one for each filter that was asked for. A tree counts messages only while
  * requests keep coming, and is kept a little longer for a page that was hidden. Any thread.
+ *
+ * <p>They observe publishes instead of subscribing. A subscriber of {@code #} would draw every
+ * message across the link, hide that a topic has no subscribers, and take dead letters.
  */
 final class TopicWatches implements PublishObserver {
     static final int MAX_TREES = 4;

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * Exclusive ownership of some devices for one transaction, used by one thread. Closing it without a
  * commit rolls back.
  *
+ * <p>A longer lease would send most records through the store to their owner, since under round
+ * robin every worker receives every device.
+ *
  * @param <T> what effects write through
  */
 public interface Lease<T extends Transaction> extends AutoCloseable {

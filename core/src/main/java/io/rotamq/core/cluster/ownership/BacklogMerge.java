@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * prefix of the backlog, and the next owner can continue wherever this one is interrupted.
  *
  * <p>Lasts for one change of owner. Owned by the group's owner shard.
+ *
+ * <p>It takes whole parts: keys pass each other on disk, so single messages cannot be merged.
  */
 final class BacklogMerge {
     /** By peer, the highest generation that it still has. */

@@ -23,6 +23,9 @@ import java.util.stream.Stream;
  * receiver commits a receipt with the session, so the sender can ask for the outcome after any
  * crash. The receipt stays until the sender has deleted its copy, and until the owners before the
  * sender have too: for so long, messages may still be forwarded. Any thread.
+ *
+ * <p>The owner record cannot decide this: without replicas, a client goes on with an empty session
+ * and overwrites it.
  */
 @Internal
 public final class TransferLedger {

@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * that one, and the third when the group has got there.
  *
  * <p>Begun on any thread; then owned by the old stream's shard.
+ *
+ * <p>It does not use the cut of {@code Cutover}, which lives in memory and may repeat messages
+ * after a fault.
  */
 final class GroupChange {
     private static final long MIN_POLL_MILLIS = 5;

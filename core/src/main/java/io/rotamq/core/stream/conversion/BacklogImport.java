@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  *
  * The group and the appender stay, for what a session or a recovered node returns later. Begun on
  * any thread; then owned by the stream's shard.
+ *
+ * <p>The group is durable from the start, so that workers need not idle and can settle explicitly.
+ * The price is that publishes during the import are stored twice.
  */
 @Internal
 public final class BacklogImport {

@@ -5,7 +5,12 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The consumers that may get a key's next job, and the choice among them. */
+/**
+ * The consumers that may get a key's next job, and the choice among them.
+ *
+ * <p>A worker states its slots. Guessing them from its load would let one long job keep the
+ * worker's other keys waiting.
+ */
 final class KeyOwner {
     /** Whether a retry under that rule could be sent now. */
     final Predicate<RetryRule> isFree = rule -> choose(rule) != null;

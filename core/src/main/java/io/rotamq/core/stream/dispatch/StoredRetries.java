@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * in order of due time, and a bit in the {@link Cursor}, so they survive restarts and elections and
  * need no heap. A row counts only while its bit is set; any other is deleted when it is due. Owned
  * by the stream's shard.
+ *
+ * <p>The delays are not in the cursor, because that is rewritten whole at every save.
  */
 final class StoredRetries {
     private static final int PAGE_ROWS = 8_192;

@@ -15,6 +15,9 @@ import java.util.function.LongConsumer;
  * Keeps a resent QoS 2 publish out of a partition that has it [MQTT-4.3.3-10], by receipts that are
  * committed with the records. It comes before the partition's own filter, and takes one append at a
  * time, so that it reads committed rows. Owned by the stream's shard.
+ *
+ * <p>A partition cannot commit together with the publisher's session. Storing an intent first, or
+ * deleting the receipt before PUBREC, would add a commit to every publish.
  */
 final class RepeatFilter implements AppendFilter {
     /** A partition does not hear of the end of a session. */

@@ -11,6 +11,8 @@ import java.util.Optional;
 /**
  * The stream whose rows are the delayed messages. Its log stays empty, and its topic is one that
  * clients cannot publish to. The broker creates it for the first delayed publish.
+ *
+ * <p>A record that waited in a log would pin it, and an index on the heap would bound their number.
  */
 @Internal
 public final class DelayedStream {

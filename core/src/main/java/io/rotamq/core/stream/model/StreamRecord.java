@@ -28,7 +28,10 @@ public final class StreamRecord {
     private static final int TARGETED = 16;
     private static final int EXEMPT = 32;
 
-    /** The publisher's name could be the broker's, and {@link #EXEMPT} tells whether it is. */
+    /**
+     * The publisher's name could be the broker's, and {@link #EXEMPT} tells whether it is. It
+     * cannot be reserved, since releases have accepted it as a client identifier.
+     */
     private static final int AMBIGUOUS_NAME = 64;
 
     private static final int REDRIVEN = 128;

@@ -13,6 +13,9 @@ import java.util.List;
  * What a slot knows of the moves of a partition, as a row of its log. It outlives the partition's
  * stay, so that a leader with an outdated catalog cannot serve what has moved away.
  *
+ * <p>So the two slots decide a move without etcd. Moves cannot be cancelled, which would need a
+ * second protocol.
+ *
  * @param moves how often the partition had moved when it came, or would have
  * @param target the slot that a sealed partition goes to
  * @param seal identifies the source's seal; one that was restored from a backup seals anew

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Hands a subscription's permits to the leaders in turn. It stores nothing: after an election it
  * begins with an empty bucket, and waits until every node has reported the jobs that still run.
+ *
+ * <p>A fixed share for each leader would slow a busy partition, and cannot divide a limit of one.
  */
 final class PermitCoordinator {
     private final long subscription;

@@ -29,6 +29,9 @@ import java.util.function.BiConsumer;
  * without asking, so the limits can add up to more than the window, and the excess is queued here.
  * If the queue stalls it is recalled, so a slow consumer holds no more than its window; the leaders
  * then get credit in turn. Owned by the stream's shard.
+ *
+ * <p>Claiming the window first would add a round trip to each batch, and splitting it fails at
+ * Receive Maximum 1.
  */
 final class ConsumerQueue {
     private static final long MAX_WAIT_MILLIS = 150;
