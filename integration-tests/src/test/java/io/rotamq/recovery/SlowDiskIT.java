@@ -165,6 +165,20 @@ class SlowDiskIT {
         fleet.assertNothingLost();
     }
 
+    /** The short run has an election beside one slow disk. */
+    @Test
+    @Tag("full")
+    void slowDisksCanElectALeader() throws Exception {
+        ClusterNode leader = startCluster();
+        cluster.running().forEach(node -> node.disk().delay(SLOW));
+        leader.kill();
+        awaitOtherLeaders(leader);
+        cluster.running().forEach(node -> node.disk().heal());
+        leader.disk().heal();
+        cluster.start(leader.name);
+        fleet.assertNothingLost();
+    }
+
     private static void awaitSyncsOf(Admin admin, double seconds) {
         eventually()
                 .until(

@@ -379,6 +379,12 @@ public final class Replication implements AutoCloseable {
         slots.setDemoted(demoted);
     }
 
+    /** While the disk is slow, snapshots wait unless the log or the disk is nearly full. */
+    @Internal
+    public void setDiskSlow(boolean slow) {
+        local.host().setDiskSlow(slow);
+    }
+
     /** The slots that this node leads although another node could. */
     @Internal
     public List<String> movableSlots() {

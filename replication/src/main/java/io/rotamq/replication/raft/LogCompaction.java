@@ -17,7 +17,10 @@ final class LogCompaction {
     private static final long INTERVAL_WHEN_FULL = Duration.ofSeconds(15).toNanos();
     private static final long MIN_INTERVAL = Duration.ofSeconds(2).toNanos();
 
-    /** By this factor the log may exceed its bounds while a follower catches up from it. */
+    /**
+     * By this factor the log may exceed its bounds on a slow disk, or while a follower catches up
+     * from it.
+     */
     private static final int CATCH_UP_FACTOR = 32;
 
     /** How often the disk space that a snapshot would free is measured. */
@@ -42,7 +45,10 @@ final class LogCompaction {
         this.replica = replica;
     }
 
-    void run(boolean diskNearlyFull) {
+    /**
+     * @param diskSlow postpones a snapshot, whose many syncs hold up all commits meanwhile
+     */
+    void run(boolean diskNearlyFull, boolean diskSlow) {
         if (!replica.isRunning()) {
             return;
         }
@@ -61,9 +67,10 @@ final class LogCompaction {
                 excess > 0 || freesSpace
                         ? MIN_INTERVAL
                         : diskNearlyFull ? INTERVAL_WHEN_FULL : INTERVAL;
+        boolean postponed = diskSlow && !diskNearlyFull;
         if (entries > 0
                 && System.nanoTime() - takenAt > interval
-                && (excess >= CATCH_UP_FACTOR || !isFollowerCatchingUp())) {
+                && (excess >= CATCH_UP_FACTOR || !(postponed || isFollowerCatchingUp()))) {
             takenAt = System.nanoTime();
             freesSpace = false;
             checkedLogBytes -= machine.bytesSinceSnapshot(); // which the snapshot resets

@@ -48,6 +48,7 @@ public final class RaftHost implements AutoCloseable {
     private final Map<UUID, FaultHistory> faults = new ConcurrentHashMap<>();
     private final Function<UUID, StorageSettings> stores;
     private final ReplicaMonitor monitor = new ReplicaMonitor(replicas.values());
+    private volatile boolean diskSlow;
     private volatile Runnable leaderChanged = () -> {};
 
     /**
@@ -310,9 +311,14 @@ public final class RaftHost implements AutoCloseable {
         return true;
     }
 
+    /** Any thread. */
+    public void setDiskSlow(boolean slow) {
+        diskSlow = slow;
+    }
+
     /** Takes the snapshots that are due. */
     public void compactLogs(boolean diskNearlyFull) {
-        compactions.values().forEach(compaction -> compaction.run(diskNearlyFull));
+        compactions.values().forEach(compaction -> compaction.run(diskNearlyFull, diskSlow));
     }
 
     /**

@@ -61,13 +61,25 @@ final class VoteFile implements RaftStorageMetadataFile {
         stored = next;
     }
 
-    /** Ratis enters the new term whether or not this works, so it must work on a full disk too. */
+    /**
+     * Ratis enters the new term whether or not this works, so it must work on a full disk too. A
+     * rename also costs a second sync, and on slow disks the vote would then come too late for
+     * every election.
+     */
     private void write(String text) throws IOException {
+        if (file.toFile().length() == SECTOR && text.length() == SECTOR) {
+            overwrite(text);
+            return;
+        }
         try {
             DurableFiles.write(file, text);
         } catch (IOException noRoomForASecondFile) {
-            DurableFiles.sync(Files.writeString(file, text, StandardOpenOption.WRITE));
+            overwrite(text);
         }
+    }
+
+    private void overwrite(String text) throws IOException {
+        DurableFiles.sync(Files.writeString(file, text, StandardOpenOption.WRITE));
     }
 
     private static String encode(RaftStorageMetadata metadata) throws IOException {

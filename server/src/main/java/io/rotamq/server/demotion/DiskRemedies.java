@@ -10,8 +10,11 @@ public record DiskRemedies(
         Demotion demotion, @Nullable ClusterReplication replication, @Nullable Cluster cluster)
         implements DiskMonitor.Remedies {
     @Override
-    public void setDemoted(boolean demoted) {
-        demotion.set(Demotion.Reason.SLOW_DISK, demoted);
+    public void setOwnDisk(boolean slow, boolean outlier) {
+        demotion.set(Demotion.Reason.SLOW_DISK, outlier);
+        if (replication != null) {
+            replication.running().ifPresent(running -> running.setDiskSlow(slow));
+        }
     }
 
     @Override
@@ -22,7 +25,7 @@ public record DiskRemedies(
     }
 
     @Override
-    public void setSlow(String peer, boolean slow) {
+    public void setPeerDisk(String peer, boolean slow) {
         if (cluster != null) {
             cluster.membership().peer(peer).setSlowDisk(slow);
         }

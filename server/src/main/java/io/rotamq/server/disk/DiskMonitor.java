@@ -49,13 +49,14 @@ public final class DiskMonitor implements HealthCheck, MetricsSource, AutoClosea
 
     /** What a cluster can do about one slow disk. No method may block. */
     public interface Remedies {
-        void setDemoted(boolean demoted);
+        /** {@code outlier} is whether most other disks are far faster. */
+        void setOwnDisk(boolean slow, boolean outlier);
 
         /** Drops the clients, so that they go to other nodes, if those can do without this one. */
         void leaveCluster(String reason);
 
         /** Publishers do not wait for the confirmations of a slow node. */
-        void setSlow(String peer, boolean slow);
+        void setPeerDisk(String peer, boolean slow);
     }
 
     /** The history may be that of an earlier broker in this process, which was fenced. */
@@ -63,7 +64,7 @@ public final class DiskMonitor implements HealthCheck, MetricsSource, AutoClosea
         this.directory = directory.toAbsolutePath().normalize();
         this.history = history;
         this.remedies = remedies;
-        remedies.setDemoted(history.isOutlier());
+        remedies.setOwnDisk(history.isSlow(), history.isOutlier());
         long period = SyncHistory.PERIOD.toMillis();
         var _ = sampler.scheduleWithFixedDelay(this::sample, 0, period, TimeUnit.MILLISECONDS);
     }
@@ -83,13 +84,13 @@ public final class DiskMonitor implements HealthCheck, MetricsSource, AutoClosea
     private void sample() {
         for (String peer : slowPeers.keySet()) {
             Integer left = slowPeers.computeIfPresent(peer, (_, n) -> n > 1 ? n - 1 : null);
-            remedies.setSlow(peer, left != null);
+            remedies.setPeerDisk(peer, left != null);
         }
         boolean wasSlow = history.isSlow();
         boolean wasOutlier = history.isOutlier();
         history.add(SyncTimer.PROCESS.read());
         boolean slower = history.calmFor().isZero() && history.compareWith(askAll());
-        remedies.setDemoted(history.isOutlier());
+        remedies.setOwnDisk(history.isSlow(), history.isOutlier());
         if ((history.isSlow() && !wasSlow) || (history.isOutlier() && !wasOutlier)) {
             LOG.warn("Degraded: {}", problem());
         } else if (wasSlow && !history.isSlow()) {
