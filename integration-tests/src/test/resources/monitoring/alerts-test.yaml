@@ -203,7 +203,7 @@ tests:
       - {series: 'rotamq_disk_slow{job="mqtt", instance="b"}', values: 0 0 1 1 0x8}
       - {series: 'rotamq_disk_sync_seconds{job="mqtt", instance="b"}', values: 0.001 0.001 0.5 0.001x8}
     alert_rule_test:
-      - eval_time: 3m
+      - eval_time: 4m
         alertname: RotaMQDiskSlow
         exp_alerts:
           - exp_labels: {job: mqtt, instance: a, severity: warning}

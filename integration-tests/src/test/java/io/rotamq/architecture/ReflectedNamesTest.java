@@ -30,7 +30,7 @@ class ReflectedNamesTest {
             Pattern.compile("\\.get(?:Method|Field)\\(\\s*\"(\\w+)\"");
     private static final Pattern OTHER_LOOKUP =
             Pattern.compile(
-                    "\\.get(?:Method|Field)\\((?!\\s*\")|getDeclared(?:Method|Field)|setAccessible|privateLookupIn");
+                    "\\.get(?:Method|Field)\\((?!\\s*[\")])|getDeclared(?:Method|Field)|setAccessible|privateLookupIn");
 
     /** The product's code, by file. */
     private static final Map<Path, String> SOURCES = new HashMap<>();

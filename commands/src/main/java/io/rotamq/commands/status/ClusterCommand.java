@@ -182,7 +182,6 @@ public final class ClusterCommand extends RemoteCommand.WithUsage {
             return;
         }
         String problem = text(status, "problem");
-        JsonNode etcd = status.path("etcd");
         Table summary = new Table("NODE", text(status, "node"));
         summary.add("state", problem.isEmpty() ? "serving" : "degraded: " + problem);
         status.path("draining")
@@ -197,6 +196,26 @@ public final class ClusterCommand extends RemoteCommand.WithUsage {
                 .forEachEntry(
                         (node, part) ->
                                 summary.add("rebalancing", RebalanceCommand.partOf(node, part)));
+        addEtcd(status.path("etcd"), summary);
+        summary.add("records", records(status));
+        summary.add("sessions", text(status, "session-owners") + " with a known owner");
+        JsonNode damaged = status.path("replication").path("set-aside");
+        if (!damaged.isEmpty()) {
+            summary.add(
+                    "damaged",
+                    String.join(", ", damaged.valueStream().map(JsonNode::asString).toList())
+                            + ": rebuilt; check the disk, then empty replication/damaged in the"
+                            + " data directory");
+        }
+        summary.print(out);
+        out.println();
+        peers(status.path("peers"), width, out);
+        if (status.has("replication")) {
+            replication(status.path("replication"), out);
+        }
+    }
+
+    private static void addEtcd(JsonNode etcd, Table summary) {
         summary.add(
                 "etcd",
                 (etcd.path("serving").asBoolean(false) ? "serving" : "unreachable")
@@ -220,22 +239,6 @@ public final class ClusterCommand extends RemoteCommand.WithUsage {
         String leader = etcd.path("leader").asString("");
         if (!leader.isEmpty()) {
             summary.add("etcd leader", Table.escapeControls(leader));
-        }
-        summary.add("records", records(status));
-        summary.add("sessions", text(status, "session-owners") + " with a known owner");
-        JsonNode damaged = status.path("replication").path("set-aside");
-        if (!damaged.isEmpty()) {
-            summary.add(
-                    "damaged",
-                    String.join(", ", damaged.valueStream().map(JsonNode::asString).toList())
-                            + ": rebuilt; check the disk, then empty replication/damaged in the"
-                            + " data directory");
-        }
-        summary.print(out);
-        out.println();
-        peers(status.path("peers"), width, out);
-        if (status.has("replication")) {
-            replication(status.path("replication"), out);
         }
     }
 
