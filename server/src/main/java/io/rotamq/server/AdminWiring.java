@@ -83,9 +83,6 @@ final class AdminWiring {
     private final Node node;
     private final EventLoops loops;
 
-    @SuppressWarnings("unused")
-    private final Demotion demotion;
-
     private final NodeDrain drain;
     private final NodeCertificates certificates;
     private final NodeRebalance rebalance;
@@ -108,7 +105,6 @@ final class AdminWiring {
             @Nullable ClusterMembership membership,
             @Nullable Adoptions adoptions,
             Demotion demotion) {
-        this.demotion = demotion;
         this.adoptions = adoptions;
         this.configuration = configuration;
         this.node = node;

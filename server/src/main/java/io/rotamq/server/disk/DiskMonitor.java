@@ -66,7 +66,9 @@ public final class DiskMonitor implements HealthCheck, MetricsSource, AutoClosea
         this.remedies = remedies;
         remedies.setOwnDisk(history.isSlow(), history.isOutlier());
         long period = SyncHistory.PERIOD.toMillis();
-        var _ = sampler.scheduleWithFixedDelay(this::sample, 0, period, TimeUnit.MILLISECONDS);
+        var _ =
+                sampler.scheduleWithFixedDelay(
+                        this::sampleSafely, 0, period, TimeUnit.MILLISECONDS);
     }
 
     public void connect(Nodes nodes) {
@@ -79,6 +81,14 @@ public final class DiskMonitor implements HealthCheck, MetricsSource, AutoClosea
             slowPeers.put(question.node(), NOTICE_SAMPLES);
         }
         return TimeUnit.MICROSECONDS.convert(history.latest());
+    }
+
+    private void sampleSafely() {
+        try {
+            sample();
+        } catch (RuntimeException e) { // it would cancel all later samples
+            LOG.error("Cannot check the disk", e);
+        }
     }
 
     private void sample() {
