@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.eclipse.jetty.http.HttpException;
@@ -35,6 +36,7 @@ public final class HttpServer {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
     private static final Duration STOP_GRACE = Duration.ofMillis(500);
     private static final int BACKLOG = 1024;
+    private static final int MAX_THREADS = 200;
     private static final int POOLED_BUFFERS_PER_SIZE = 32;
 
     private final Server jetty;
@@ -73,9 +75,10 @@ public final class HttpServer {
     }
 
     private static QueuedThreadPool threads() {
-        QueuedThreadPool threads = new QueuedThreadPool();
+        // Jetty's own queue would start the JMX server, which takes a tenth of a second.
+        QueuedThreadPool threads =
+                new QueuedThreadPool(MAX_THREADS, 1, new LinkedBlockingQueue<>());
         threads.setName("rotamq-admin");
-        threads.setMinThreads(1);
         threads.setReservedThreads(0);
         threads.setVirtualThreadsExecutor(Executors.newVirtualThreadPerTaskExecutor());
         return threads;
