@@ -36,6 +36,7 @@ final class GroupLeader {
     private final Interval appendersComplete = new Interval(Duration.ofSeconds(3));
     private final Interval changeProgress = new Interval(Duration.ofSeconds(5));
     private final Interval wellConnected = new Interval(Duration.ofSeconds(5));
+    private final Interval preferredEligible = new Interval(Duration.ofSeconds(5));
     private final Interval formerDiskWait = new Interval(Duration.ofMinutes(1));
     private final Map<String, Interval> behind = new HashMap<>();
     private Set<String> requestedVoters = Set.of();
@@ -148,6 +149,9 @@ final class GroupLeader {
         List<String> wanted = local.records().placement().of(name);
         boolean eligible = wanted.contains(local.id()) && canLead(local.id(), name);
         boolean mayStay = eligible && !hasBetterConnectedVoter(name, working);
+        if (mayStay && name instanceof GroupName.Slot && !isSettled(wanted.getFirst(), name)) {
+            return Optional.empty();
+        }
         return wanted.stream()
                 .limit(mayStay ? 1 : wanted.size())
                 .filter(
@@ -163,6 +167,14 @@ final class GroupLeader {
                                         && replica.lag().getOrDefault(peer, Long.MAX_VALUE)
                                                 <= Replica.IN_SYNC_LAG)
                 .findFirst();
+    }
+
+    /** A node that has just started is busy, and would keep the slot's publishers waiting. */
+    private boolean isSettled(String preferred, GroupName slot) {
+        if (!canLead(preferred, slot)) {
+            preferredEligible.restart();
+        }
+        return preferredEligible.hasElapsed();
     }
 
     /** Only after a while: a node that has just started catches up with its leaders one by one. */
