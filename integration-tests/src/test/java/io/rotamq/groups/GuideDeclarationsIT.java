@@ -18,7 +18,11 @@ class GuideDeclarationsIT {
     void thePagesDeclareSideBySideAndMistakesGetAHint(@TempDir Path data) throws IOException {
         try (ApiBroker api = TestGroup.broker(data)) {
             for (String page :
-                    List.of("README.md", "docs/guides/work.md", "docs/guides/write-a-worker.md")) {
+                    List.of(
+                            "README.md",
+                            "docs/guides/work.md",
+                            "docs/guides/write-a-worker.md",
+                            "docs/guides/long-jobs.md")) {
                 List<String> commands =
                         Files.readAllLines(Path.of("..", page)).stream()
                                 .filter(
