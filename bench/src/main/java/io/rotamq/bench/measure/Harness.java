@@ -56,7 +56,7 @@ public final class Harness implements AutoCloseable {
         this.root = root.toAbsolutePath();
         this.out = out;
         workspace = new Workspace(Files.createTempDirectory(options.data, "rotamq-measure-"));
-        rivals = new Rivals(workspace, this.root);
+        rivals = new Rivals(workspace, this.root, options.mosquitto, options.nats);
     }
 
     /** The checkout. */

@@ -50,6 +50,18 @@ public final class MeasureOptions {
     boolean noRivals;
 
     @Option(
+            names = "--nats",
+            paramLabel = "PROGRAM",
+            description = "The NATS server to compare with (default: nats-server in PATH).")
+    String nats = "nats-server";
+
+    @Option(
+            names = "--mosquitto",
+            paramLabel = "PROGRAM",
+            description = "The Mosquitto to compare with (default: mosquitto in PATH).")
+    String mosquitto = "mosquitto";
+
+    @Option(
             names = "--baseline",
             paramLabel = "DIR",
             description = "Another checkout or distribution of RotaMQ to run in turn.")

@@ -2,7 +2,6 @@ package io.rotamq.bench.page;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -33,12 +32,11 @@ record Row(List<String> titles, List<String> cells) {
     boolean startsWith(List<String> labels) {
         return labels.size() <= cells.size()
                 && IntStream.range(0, labels.size())
-                        .allMatch(
-                                i ->
-                                        cells.get(i)
-                                                .matches(
-                                                        Pattern.quote(labels.get(i))
-                                                                + "( \\d+\\.[\\d.]+)?"));
+                        .allMatch(i -> isLabelled(cells.get(i), labels.get(i)));
+    }
+
+    private static boolean isLabelled(String cell, String label) {
+        return cell.equals(label) || cell.replaceFirst(" \\d+\\.[\\d.]+(?=,|$)", "").equals(label);
     }
 
     private static List<String> split(String line) {

@@ -12,11 +12,12 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Starts other brokers on loopback. Those written in Java are fetched through bench/rivals/pom.xml.
@@ -25,13 +26,56 @@ public final class Rivals {
     /** The time of a compiler thread that exits would be missing from the compiler's share. */
     public static final String FIXED_COMPILER_THREADS = "-XX:-UseDynamicNumberOfCompilerThreads";
 
+    /** Follows the name of a broker that syncs its writes, if it does not by default. */
+    static final String SYNCED = ", synced";
+
+    private static final String SQLITE_PLUGIN = "mosquitto_persist_sqlite.so";
+
     private final Workspace workspace;
     private final Path sources;
+    private final String mosquitto;
+    private final String nats;
     private final Map<String, String> classPaths = new HashMap<>();
 
-    public Rivals(Workspace workspace, Path root) {
+    /** Each of the two programs is a path, or a name in PATH. */
+    public Rivals(Workspace workspace, Path root, String mosquitto, String nats) {
         this.workspace = workspace;
         this.sources = root.resolve("bench/rivals");
+        this.mosquitto = absolute(mosquitto);
+        this.nats = absolute(nats);
+    }
+
+    /** The processes run in another directory. */
+    private static String absolute(String program) {
+        return program.contains("/") ? Path.of(program).toAbsolutePath().toString() : program;
+    }
+
+    /**
+     * Mosquitto with its periodic snapshots. If it was installed with the SQLite plugin of version
+     * 2.1, also one that syncs after each pass of its event loop, which is as often as it can.
+     */
+    public List<Rival> persistentMosquittos() throws IOException {
+        Rival snapshots = mosquitto("persistence true");
+        Path program = Path.of("/proc", snapshots.pids().getFirst().toString(), "exe").toRealPath();
+        Path libraries = program.resolve("../../lib").normalize();
+        Optional<Path> plugin = Optional.empty();
+        if (Files.isDirectory(libraries)) {
+            try (Stream<Path> found =
+                    Files.find(libraries, 2, (file, _) -> file.endsWith(SQLITE_PLUGIN))) {
+                plugin = found.findFirst();
+            }
+        }
+        if (plugin.isEmpty()) {
+            return List.of(snapshots);
+        }
+        Rival synced =
+                mosquitto(
+                        "global_plugin " + plugin.get(),
+                        "plugin_opt_sync full",
+                        "plugin_opt_flush_period 0");
+        return List.of(
+                snapshots,
+                new Rival(synced.name() + SYNCED, synced.address(), synced.processes(), false));
     }
 
     /** Mosquitto without queue limits, with further lines of configuration. */
@@ -50,7 +94,7 @@ public final class Rivals {
                                 "max_inflight_messages 100",
                                 "listener " + address.port() + " " + address.host(),
                                 List.of(lines)));
-        Child process = workspace.spawn("mosquitto", Commands.of("mosquitto", "-c", file));
+        Child process = workspace.spawn("mosquitto", Commands.of(mosquitto, "-c", file));
         return new Rival(
                 "Mosquitto " + process.awaitOutput("version (\\S+) running").group(1),
                 address,
@@ -77,68 +121,8 @@ public final class Rivals {
         return new Rival(launcher, address, List.of(process), true);
     }
 
-    /** NATS JetStream, clustered if there is more than one server. */
-    public Rival nats(int servers) throws IOException {
-        return nats(servers, List.of());
-    }
-
-    /** A NATS cluster that clients reach through its MQTT listeners on these ports. */
-    public Rival natsMqtt(List<Integer> ports) throws IOException {
-        return nats(ports.size(), ports);
-    }
-
-    private List<String> mqttOptions(List<Integer> ports, int server) throws IOException {
-        if (ports.isEmpty()) {
-            return List.of();
-        }
-        Path file =
-                Files.writeString(
-                        newDirectory().resolve("nats.conf"),
-                        "mqtt { listen: \"127.0.0.1:" + ports.get(server) + "\" }\n");
-        return List.of("--config", file.toString());
-    }
-
-    private Rival nats(int servers, List<Integer> mqttPorts) throws IOException {
-        List<String> routes = new ArrayList<>();
-        for (int i = 0; i < servers; i++) {
-            routes.add("nats://" + freeAddress());
-        }
-        List<Child> processes = new ArrayList<>();
-        for (String route : routes) {
-            String name = "nats" + processes.size();
-            List<String> cluster =
-                    servers == 1
-                            ? List.of()
-                            : List.of(
-                                    "--cluster_name",
-                                    "bench",
-                                    "--cluster",
-                                    route,
-                                    "--routes",
-                                    String.join(",", routes));
-            processes.add(
-                    workspace.spawn(
-                            name,
-                            Commands.of(
-                                    Commands.words(
-                                            "nats-server --addr 127.0.0.1 --port -1 --jetstream"
-                                                    + " --name"),
-                                    name,
-                                    "--store_dir",
-                                    newDirectory(),
-                                    mqttOptions(mqttPorts, processes.size()),
-                                    cluster)));
-        }
-        Child first = processes.getFirst();
-        String version = first.awaitOutput("Version: +(\\S+)\n").group(1);
-        String address = first.awaitOutput("client connections on (\\S+)\n").group(1);
-        first.awaitOutput(
-                servers == 1 ? "Server is ready" : "(new|new JetStream cluster) metadata leader");
-        BrokerAddress clients =
-                mqttPorts.isEmpty()
-                        ? BrokerAddress.parse(address, 0)
-                        : new BrokerAddress("127.0.0.1", mqttPorts.getFirst());
-        return new Rival("NATS JetStream " + version, clients, processes, false);
+    public Nats nats() {
+        return new Nats(workspace, nats, false);
     }
 
     /** One KRaft node that is both broker and controller. */

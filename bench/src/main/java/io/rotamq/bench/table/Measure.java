@@ -37,7 +37,9 @@ import picocli.CommandLine.Spec;
                         + " default warm-up, run length and rows.",
         footer = "%n--no-build, as the first argument, skips Maven.")
 public final class Measure implements Callable<Integer> {
-    private static final Set<String> UNPUBLISHED_OPTIONS = Set.of("--write", "--data", "--profile");
+    /** A table names the version of each other broker, so their paths add nothing. */
+    private static final Set<String> UNPUBLISHED_OPTIONS =
+            Set.of("--write", "--data", "--profile", "--nats", "--mosquitto");
 
     private final Path root;
 

@@ -73,7 +73,9 @@ final class PersistentSessionsTable implements Table {
             node.wipe();
         }
         if (harness.wantsRivals()) {
-            addRival(table, harness.rivals().mosquitto("persistence true"));
+            for (Rival mosquitto : harness.rivals().persistentMosquittos()) {
+                addRival(table, mosquitto);
+            }
             addRival(table, harness.rivals().embedded("Artemis"));
             addRival(table, harness.rivals().embedded("Hivemq"));
         }

@@ -70,14 +70,13 @@ final class Tables implements Iterable<String> {
         add("failover", new FailoverTable(), Plan.of(9, 2));
         add("reconnect", new ReconnectTable(), new Plan(0, 1, 240, USUAL.rows()));
         add("slow-leader", new SlowLeaderTable(), new Plan(10, 1, 30, USUAL.rows()));
-        add("slow-disks", new SlowDisksTable(), new Plan(0, 1, 1, USUAL.rows()));
         add("drain", new DrainTable(), new Plan(10, 1, 60, USUAL.rows()));
         manual = List.copyOf(tables.keySet());
         addOthers();
     }
 
     private void addOthers() {
-
+        add("slow-disks", new SlowDisksTable(), new Plan(0, 1, 1, USUAL.rows()));
         add("speed", new SpeedTable(), USUAL);
         add("warm-up", new WarmUpTable(), Plan.of(21, 4));
         add("idle-cluster", new IdleClusterTable(), Plan.of(90, 5));

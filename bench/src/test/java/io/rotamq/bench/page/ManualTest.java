@@ -147,6 +147,20 @@ class ManualTest {
     }
 
     @Test
+    void aQuoteTellsABrokerFromItsSyncedVariantWhateverTheVersion() throws IOException {
+        String plain = "Session, 300/s; A&B <MQ>; Cores";
+        String synced = "Session, 300/s; A&B <MQ>, synced; Cores";
+        Files.writeString(readme, quote("1", plain) + quote("2", synced));
+
+        manual.write(
+                "replicated-fleet",
+                FLEET + "\n| Session, 300/s | A&B <MQ> 2.9.10, synced | 1.50 | 2.00 | 600 |",
+                "one");
+
+        assertThat(readme).hasContent(quote("1.00", plain) + quote("1.50", synced));
+    }
+
+    @Test
     void drawsBarsInProportionToThePagesFiguresAndGroupsThemByLoad() throws Exception {
         manual.write("replicated-fleet", FLEET, "one");
 

@@ -50,7 +50,7 @@ final class Devices {
                         nodes.stream().map(Node::address).toList(),
                         Commands.of(
                                 "--devices=" + harness.scaled(count),
-                                "--recovery-timeout=240s",
+                                "--recovery-timeout=600s",
                                 IntStream.rangeClosed(1, SOURCE_ADDRESSES)
                                         .mapToObj(host -> "--source-address=127.0.1." + host)
                                         .toList(),

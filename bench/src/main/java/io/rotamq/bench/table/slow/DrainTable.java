@@ -19,7 +19,8 @@ import java.util.List;
  */
 @Internal
 public final class DrainTable implements Table {
-    private static final int CLIENTS_PER_SECOND = 200;
+    /** The default of --rate. */
+    private static final int CLIENTS_PER_SECOND = 100;
 
     /** The default of --job-timeout, by which it exceeds the time of a job. */
     private static final Duration JOB_MARGIN = Duration.ofSeconds(20);

@@ -5,6 +5,7 @@ import io.rotamq.bench.measure.Comparison;
 import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.process.Cluster;
+import io.rotamq.bench.process.Nats;
 import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Rival;
 import io.rotamq.bench.process.Target;
@@ -66,7 +67,7 @@ public final class DurableTable implements Table {
         List<Target> brokers = new ArrayList<>(nodes);
         List<Rival> rivals =
                 harness.wantsRivals() && harness.wants(GROUP)
-                        ? List.of(harness.rivals().mosquitto("persistence true"))
+                        ? harness.rivals().persistentMosquittos()
                         : List.of();
         brokers.addAll(rivals);
         table.add(GROUP, brokers, "share --persistent --topics 100000");
@@ -92,15 +93,7 @@ public final class DurableTable implements Table {
     }
 
     private static void rivals(Harness harness) throws IOException {
-        if (harness.wants("Periodic fsync")) {
-            StreamSetup.addRival(
-                    harness,
-                    "Periodic fsync",
-                    harness.rivals().nats(1),
-                    "Nats",
-                    StreamSetup.CLIENTS,
-                    "replicas=1");
-        }
+        nats(harness, "One server", 1, StreamSetup.CLIENTS);
         List<String> kafka = List.of("No fsync", "`flush.messages=1`");
         for (String label : kafka) {
             if (harness.wants(label)) {
@@ -114,10 +107,21 @@ public final class DurableTable implements Table {
             }
         }
         for (int clients : CLIENTS) {
-            String label = "Three replicas, periodic fsync, " + clients + " clients";
-            if (harness.wants(label)) {
+            nats(harness, "Three servers, " + clients + " clients", 3, clients);
+        }
+    }
+
+    private static void nats(Harness harness, String label, int servers, int clients)
+            throws IOException {
+        if (harness.wants(label)) {
+            for (Nats nats : harness.rivals().nats().variants()) {
                 StreamSetup.addRival(
-                        harness, label, harness.rivals().nats(3), "Nats", clients, "replicas=3");
+                        harness,
+                        label,
+                        nats.start(servers),
+                        "Nats",
+                        clients,
+                        "replicas=" + servers);
             }
         }
     }

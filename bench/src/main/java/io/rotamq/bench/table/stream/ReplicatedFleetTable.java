@@ -5,6 +5,7 @@ import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.measure.Usage;
 import io.rotamq.bench.process.Cluster;
+import io.rotamq.bench.process.Nats;
 import io.rotamq.bench.process.Rival;
 import io.rotamq.bench.process.Target;
 import io.rotamq.testkit.process.FreePort;
@@ -61,25 +62,31 @@ public final class ReplicatedFleetTable implements Table {
             }
         }
         if (harness.wantsRivals() && wants(harness, "Session")) {
-            List<Integer> ports = Stream.generate(FreePort::take).limit(3).toList();
-            try (Rival nats = harness.rivals().natsMqtt(ports)) {
-                // The first client makes it create its streams.
-                Wait.until(
-                        "NATS to serve MQTT",
-                        () ->
-                                harness.attempt(nats, SESSION + " --messages 1", Harness.SILENT)
-                                        .errors()
-                                        .isEmpty());
-                rows(
-                        harness,
-                        "Session",
-                        nats,
-                        SESSION
-                                + " --publish-to "
-                                + ports.stream()
-                                        .map(port -> "127.0.0.1:" + port)
-                                        .collect(Collectors.joining(",")));
+            for (Nats nats : harness.rivals().nats().variants()) {
+                natsRows(harness, nats);
             }
+        }
+    }
+
+    private static void natsRows(Harness harness, Nats variant) throws IOException {
+        List<Integer> ports = Stream.generate(FreePort::take).limit(3).toList();
+        try (Rival nats = variant.startMqtt(ports)) {
+            // The first client makes it create its streams.
+            Wait.until(
+                    "NATS to serve MQTT",
+                    () ->
+                            harness.attempt(nats, SESSION + " --messages 1", Harness.SILENT)
+                                    .errors()
+                                    .isEmpty());
+            rows(
+                    harness,
+                    "Session",
+                    nats,
+                    SESSION
+                            + " --publish-to "
+                            + ports.stream()
+                                    .map(port -> "127.0.0.1:" + port)
+                                    .collect(Collectors.joining(",")));
         }
     }
 
@@ -93,7 +100,8 @@ public final class ReplicatedFleetTable implements Table {
 
     private static void rows(Harness harness, String workload, Target broker, String scenario)
             throws IOException {
-        for (int rate : RATES) {
+        // A JVM is warm soonest under load. Another broker may fall behind at the highest rate.
+        for (int rate : broker.isJvm() ? RATES : RATES.stream().sorted().toList()) {
             String label = label(workload, rate);
             if (!harness.wants(label)) {
                 continue;
