@@ -352,6 +352,23 @@ class DrainIT {
         worker.leave();
     }
 
+    @Test
+    void aNodeGetsItsSlotsBackOnlyAfterItHasBeenEligibleForAWhile() {
+        String name = Fresh.id();
+        succeed("streams create %s --topic %s/# --partitions 3 --slots 3".formatted(name, topic));
+        eventually().until(() -> leadersOf(name).contains("n2"));
+        succeed("cluster drain n2 --delay 0 --wait");
+        eventually().until(() -> !leadersOf(name).contains("n2"));
+        long began = System.nanoTime();
+
+        succeed("cluster drain n2 --cancel");
+
+        eventually().until(() -> leadersOf(name).contains("n2"));
+        assertThat(Duration.ofNanos(System.nanoTime() - began))
+                .as("five seconds, counted from the leader's last look at the drain")
+                .isGreaterThan(Duration.ofSeconds(3));
+    }
+
     private static JsonNode stream(String name) {
         return JsonMapper.shared().readTree(succeed("streams show --json " + name));
     }
