@@ -232,6 +232,29 @@ class DrainIT {
     }
 
     @Test
+    void aPrefetchedJobGetsItsOwnTimeIfTheWorkerStatesItsConcurrency() {
+        String share = Fresh.id();
+        succeed("groups create %s %s --type shared".formatted(share, topic));
+        RawClient worker = n2.client(ConnectPacket.v5(Fresh.id()).user("rotamq-concurrency", "1"));
+        worker.subscribe("$share/" + share + "/" + topic, 1);
+        RawClient publisher = n1.v5();
+        Received running = giveJob(publisher, worker, "running");
+        giveJob(publisher, worker, "prefetched");
+        succeed("cluster drain n2 --delay 0 --job-timeout 1h --no-wait");
+        eventually().until(() -> succeed("cluster status").contains("(1 finishing jobs)"));
+        Await.silence(Duration.ofSeconds(2), worker);
+        long started = System.nanoTime();
+        worker.acknowledge(running);
+        worker.ping();
+
+        succeed("cluster drain n2 --job-timeout 2s");
+
+        assertThat(Duration.ofNanos(System.nanoTime() - started))
+                .isGreaterThan(Duration.ofMillis(1_900));
+        worker.expectDisconnect(USE_ANOTHER_SERVER);
+    }
+
+    @Test
     void afterACancelAFinishingWorkerGetsJobsAgainAndTheWaitingCommandFails() {
         RawClient worker = member(n2, Fresh.id());
         RawClient publisher = n1.v5();

@@ -127,7 +127,7 @@ public final class Node implements Target {
                         "drain",
                         Commands.of(
                                 drain, "--wait", "--job-timeout=" + jobTimeout.toSeconds() + "s"));
-        if (run.awaitStatus(DRAIN_LIMIT.plus(jobTimeout)) != 0
+        if (run.awaitStatus(DRAIN_LIMIT.plus(jobTimeout.multipliedBy(2))) != 0
                 && run.output().contains("Unknown option")) {
             run = workspace.spawn("drain", drain);
             run.awaitStatus(DRAIN_LIMIT);

@@ -7,6 +7,7 @@ import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.session.AckHandler;
 import io.rotamq.core.session.Session;
+import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.ArrayDeque;
@@ -44,7 +45,8 @@ public final class ShardDrain {
     private long nextScan = Long.MIN_VALUE;
     private long finishMillis = FINISH_MILLIS;
 
-    private record Finishing(SessionEntry entry, long since) {}
+    /** A worker that had so many unfinished jobs when its time began. */
+    private record Finishing(SessionEntry entry, int jobs, long since) {}
 
     /**
      * The result of one step.
@@ -108,6 +110,7 @@ public final class ShardDrain {
         while (withWorkers && used < limit && !workers.isEmpty()) {
             used += withholdJobs(workers.remove()) ? 1 : 0;
         }
+        finishing.replaceAll((_, worker) -> withProgress(worker));
         finishing.entrySet().removeIf(each -> hasLeft(each.getKey(), each.getValue()));
         return new Step(
                 used,
@@ -149,8 +152,25 @@ public final class ShardDrain {
             return false;
         }
         AckHandler.withholdJobs(entry.session(), true);
-        finishing.put(client, new Finishing(entry, loop.now()));
+        finishing.put(client, new Finishing(entry, unfinished(entry), loop.now()));
         return true;
+    }
+
+    /**
+     * A prefetched job starts only when another ends, so its time begins then. A worker that states
+     * no concurrency may hold far too many jobs for that.
+     */
+    private Finishing withProgress(Finishing worker) {
+        SessionEntry entry = worker.entry();
+        int jobs = unfinished(entry);
+        ConnectionDetails connection = entry.session().connectionDetails();
+        return jobs < worker.jobs() && connection != null && connection.capacity().concurrency() > 0
+                ? new Finishing(entry, jobs, loop.now())
+                : worker;
+    }
+
+    private static int unfinished(SessionEntry entry) {
+        return entry.session().sourceDeliveries().unfinished();
     }
 
     /** Disconnects a worker whose jobs are finished, or whose time is up. */
@@ -159,7 +179,7 @@ public final class ShardDrain {
         if (!client.equals(entry.client())) {
             return true;
         }
-        boolean idle = entry.session().sourceDeliveries().unfinished() == 0;
+        boolean idle = unfinished(entry) == 0;
         return (idle || loop.now() - worker.since() >= finishMillis) && disconnect(entry);
     }
 
