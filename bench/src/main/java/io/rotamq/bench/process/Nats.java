@@ -80,15 +80,13 @@ public final class Nats {
         if (!mqttPorts.isEmpty()) {
             settings.add("mqtt { listen: \"127.0.0.1:" + mqttPorts.get(server) + "\" }");
         }
-        Path file = file(settings);
         String name = "nats" + server;
         return workspace.spawn(
                 name,
                 Commands.of(
                         program,
                         Commands.words("--addr 127.0.0.1 --port -1 --name " + name),
-                        List.of("--store_dir", file.getParent().toString()),
-                        List.of("--config", file.toString()),
+                        Commands.of("--store_dir", newDirectory(), "--config", file(settings)),
                         routes.size() == 1
                                 ? List.of()
                                 : Commands.words(
@@ -99,8 +97,10 @@ public final class Nats {
     }
 
     private Path file(List<String> settings) throws IOException {
-        return Files.write(
-                Files.createTempDirectory(workspace.directory(), "rival-").resolve("nats.conf"),
-                settings);
+        return Files.write(newDirectory().resolve("nats.conf"), settings);
+    }
+
+    private Path newDirectory() throws IOException {
+        return Files.createTempDirectory(workspace.directory(), "rival-");
     }
 }
