@@ -3,7 +3,7 @@ import { bridgeBadge, bridgeLink } from "../components/bridge-state.js";
 import { DeadLetters } from "../components/dead-letters.js";
 import { actionButton, change } from "../components/dialogs.js";
 import { table } from "../components/table.js";
-import { card, empty, heading, link, name, notice, properties, stat } from "../components/widgets.js";
+import { breakable, card, empty, heading, link, name, notice, properties, stat } from "../components/widgets.js";
 import { h, patch } from "../lib/dom.js";
 import { NONE, bytes, dateTime, duration, number } from "../lib/format.js";
 import { Rates } from "../lib/rates.js";
@@ -98,7 +98,7 @@ function connectionDetails({ connection, addresses, node, counts, "last-error": 
     ["Client identifier", name(connection?.["client-id"] ?? NONE)],
     ["Node", node],
     ["Sessions lost", number(counts["sessions-lost"])],
-    ["Last error", error ? [error.text, h("small", dateTime(error.at))] : NONE],
+    ["Last error", error ? [breakable(error.text), h("small", dateTime(error.at))] : NONE],
   ]);
 }
 
