@@ -3,6 +3,7 @@ package io.rotamq.bench.page;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -16,11 +17,14 @@ final class FleetChart {
     private static final String TITLE = "Three replicas at a fleet's pace (shorter is better)";
     private static final List<String> PANELS = List.of("PUBACK p50, ms", "PUBACK p99, ms", "Cores");
     private static final int MARGIN = 16;
-    private static final int LABEL_WIDTH = 236;
+    private static final int LABEL_WIDTH = 280;
     private static final int PANEL_WIDTH = 190;
     private static final int LONGEST_BAR = 136;
     private static final int LINE = 22;
     private static final int WIDTH = MARGIN + LABEL_WIDTH + PANELS.size() * PANEL_WIDTH;
+
+    /** A figure above this multiple of its panel's median would flatten all other bars. */
+    private static final int OUTLIER_FACTOR = 20;
 
     /** The background is opaque, since a site's theme need not be the system's. */
     private static final String STYLE =
@@ -44,7 +48,7 @@ final class FleetChart {
 
     FleetChart(List<Row> rows) {
         this.rows = rows;
-        panels = PANELS.stream().filter(panel -> maximum(rows, panel) > 0).toList();
+        panels = PANELS.stream().filter(panel -> scale(rows, panel) > 0).toList();
     }
 
     /** The text alternative. */
@@ -86,14 +90,8 @@ final class FleetChart {
         StringBuilder bars = new StringBuilder(text("label", MARGIN, y, broker + ", " + kind));
         for (String panel : panels) {
             if (!row.cell(panel).isEmpty()) {
-                int width =
-                        (int)
-                                Math.max(
-                                        1,
-                                        Math.round(
-                                                LONGEST_BAR
-                                                        * value(row, panel)
-                                                        / maximum(rows, panel)));
+                double share = value(row, panel) / scale(rows, panel);
+                int width = Math.clamp(Math.round(LONGEST_BAR * share), 1, LONGEST_BAR);
                 bars.append(
                         "<rect class=\"%s\" x=\"%s\" y=\"%s\" width=\"%s\" height=\"14\"/>\n"
                                 .formatted(
@@ -101,6 +99,9 @@ final class FleetChart {
                                         left(panel),
                                         y - 12,
                                         width));
+                if (share > 1) {
+                    bars.append(gap(left(panel) + width - 20, y));
+                }
                 bars.append(text("value", left(panel) + width + 6, y, row.cell(panel)));
             }
         }
@@ -115,8 +116,23 @@ final class FleetChart {
         return row.cell("Workload").replaceFirst(".*, ", "");
     }
 
-    private static double maximum(List<Row> rows, String panel) {
-        return rows.stream().mapToDouble(row -> value(row, panel)).max().orElse(0);
+    /** Marks a bar as shorter than its figure. */
+    private static String gap(int x, int y) {
+        return "<path class=\"background\" d=\"M%s %s l6 -16 h6 l-6 16 z\"/>\n".formatted(x, y + 3);
+    }
+
+    /** The largest figure of the panel that is no outlier, or 0 if it has none. */
+    private static double scale(List<Row> rows, String panel) {
+        double[] values =
+                rows.stream()
+                        .mapToDouble(row -> value(row, panel))
+                        .filter(value -> value > 0)
+                        .sorted()
+                        .toArray();
+        return Arrays.stream(values)
+                .filter(value -> value <= OUTLIER_FACTOR * values[values.length / 2])
+                .max()
+                .orElse(0);
     }
 
     private static double value(Row row, String panel) {

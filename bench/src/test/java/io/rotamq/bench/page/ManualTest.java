@@ -174,6 +174,20 @@ class ManualTest {
         assertThat(inChart("//rect[@class='other']/@width")).containsExactly("34", "68", "136");
     }
 
+    @Test
+    void breaksTheBarOfAnOutlierAndKeepsTheScaleOfTheOthers() throws Exception {
+        manual.write(
+                "replicated-fleet",
+                FLEET + "\n| Session, 300/s | Slow | 1.00 | 21,000 | 500 |",
+                "one");
+
+        assertThat(inChart("//rect[@class='rotamq']/@width")).startsWith("136");
+        assertThat(inChart("//rect[@class='other']/@width"))
+                .containsExactly("34", "68", "136", "136", "68", "136");
+        assertThat(inChart("//path/@d")).hasSize(1);
+        assertThat(inChart("//text[@class='value']")).contains("21,000");
+    }
+
     private static String quote(String figure, String cell) {
         return "[" + figure + "](" + Manual.PAGE + "#section \"" + cell + "\")";
     }
