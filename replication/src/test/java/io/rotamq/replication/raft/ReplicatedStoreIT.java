@@ -260,6 +260,8 @@ class ReplicatedStoreIT {
     void aFailedTransferKeepsTheWriterAndEndsEvenWithoutAMajority() throws IOException {
         GroupWriter writer = group.writer(a);
         group.stop(c);
+        // With c behind, the transfer times out. Otherwise it can fail at once, and a steps down.
+        assertThat(put(writer, "before", new byte[1]).join()).isEqualTo("committed");
         var transfer = group.replica(a).transferLeadership(c);
         var during = put(writer, "during", new byte[1]);
         assertThat(transfer.join()).isFalse();
@@ -271,7 +273,7 @@ class ReplicatedStoreIT {
         assertThat(transfer.join()).isFalse();
 
         group.start(c, 0);
-        assertThat(content(c)).containsOnlyKeys("after", "during");
+        assertThat(content(c)).containsOnlyKeys("before", "during", "after");
     }
 
     @Test

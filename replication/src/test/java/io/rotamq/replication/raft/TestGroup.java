@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.core.ConditionFactory;
 
@@ -149,7 +150,8 @@ final class TestGroup implements AutoCloseable {
                         outcome.complete(failure.cause().name());
                     }
                 });
-        return outcome;
+        // JUnit's time limit cannot interrupt a join.
+        return outcome.orTimeout(5, TimeUnit.MINUTES);
     }
 
     @Override
