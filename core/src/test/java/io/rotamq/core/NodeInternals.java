@@ -3,6 +3,7 @@ package io.rotamq.core;
 import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.cluster.ClusterShard;
 import io.rotamq.core.cluster.ClusterSnapshot;
+import io.rotamq.core.durable.Journal;
 import io.rotamq.core.lifecycle.SessionDirectory;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;
@@ -33,6 +34,26 @@ public final class NodeInternals {
             open += moving == null ? 0 : moving.shard(i).forwardedInFlight();
         }
         return open;
+    }
+
+    /** From now on, holds the counts of drops that wait for the commit of their deletions. */
+    public static List<Runnable> watchPendingCounts(Node node) {
+        List<Runnable> pending = new ArrayList<>();
+        for (int i = 0; i < node.shards(); i++) {
+            Shard shard = node.shard(i);
+            shard.meter()
+                    .awaitCommitsWith(
+                            count -> {
+                                pending.add(count);
+                                Runnable committed =
+                                        () -> {
+                                            pending.remove(count);
+                                            count.run();
+                                        };
+                                shard.storage().afterCommit(Journal.Action.eitherWay(committed));
+                            });
+        }
+        return pending;
     }
 
     /** Clients that have a session on a node, or whose name is claimed for one. */

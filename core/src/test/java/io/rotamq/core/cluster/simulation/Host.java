@@ -1,6 +1,7 @@
 package io.rotamq.core.cluster.simulation;
 
 import io.rotamq.core.Node;
+import io.rotamq.core.NodeInternals;
 import io.rotamq.core.adoption.Fencing;
 import io.rotamq.core.cluster.ClusterPorts;
 import io.rotamq.core.cluster.ClusterSettings;
@@ -57,6 +58,7 @@ final class Host {
         final long born = world.now();
         final SimRegistry registry;
         final Node node;
+        final List<Runnable> pendingCounts;
         final BitSet awake = new BitSet();
 
         Run(long incarnation) {
@@ -108,6 +110,7 @@ final class Host {
                                     : others.replicated(
                                             fencing.registry(),
                                             adopter == null ? "" : adopter.name));
+            pendingCounts = plan.replicated() ? NodeInternals.watchPendingCounts(node) : List.of();
         }
 
         @Override
@@ -169,6 +172,8 @@ final class Host {
     /** The process ends without a word; some of what it wanted to store is stored. */
     void kill(int stored) {
         process().registry.kill();
+        // A deletion can outlast the process that was about to count it.
+        process().pendingCounts.forEach(Runnable::run);
         end();
         MemoryStore before = disk;
         disk = before == null ? null : before.crash(stored);

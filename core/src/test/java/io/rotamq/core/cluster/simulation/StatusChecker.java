@@ -7,6 +7,7 @@ import io.rotamq.core.cluster.simulation.SimConnection.Arrival;
 import io.rotamq.core.lifecycle.ReplacedStatus;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Frame.Version;
+import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.Disconnect;
@@ -16,6 +17,7 @@ import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -56,6 +58,11 @@ final class StatusChecker implements Checker, ClientObserver, NodeObserver {
          */
         final Set<Integer> stale = new HashSet<>();
 
+        /** The wills that a node without a lease has accepted, and that the registry never had. */
+        final Set<Integer> unrecorded = new HashSet<>();
+
+        final Map<SimConnection, Integer> wills = new HashMap<>();
+
         int connections;
 
         /** The connection on which the device last sent "online". */
@@ -80,6 +87,7 @@ final class StatusChecker implements Checker, ClientObserver, NodeObserver {
             statuses.put(device, new Status("status/" + device.id));
         }
         world.observers.add(this);
+        world.registries.observe(_ -> devices.forEach(this::forgetRecorded));
     }
 
     @Override
@@ -149,12 +157,38 @@ final class StatusChecker implements Checker, ClientObserver, NodeObserver {
         Status status = status(open.device);
         if (packet instanceof Publish publish && Messages.number(publish) == status.online()) {
             world.hosts().forEach(host -> remember(host, status));
-        } else if (packet instanceof Connect connect
-                && connect.will() != null
-                && hasLostSession(open)) {
+        } else if (packet instanceof Connect connect && connect.will() != null) {
             byte[] payload = connect.will().payload();
-            status.stale.add(Integer.valueOf(new String(payload, StandardCharsets.UTF_8)));
+            int will = Integer.parseInt(new String(payload, StandardCharsets.UTF_8));
+            status.wills.put(open, will);
+            if (hasLostSession(open)) {
+                status.stale.add(will);
+            }
         }
+    }
+
+    /** Until such a node is back, no other can learn of the will, by the registry or by a link. */
+    @Override
+    public void accepted(SimConnection open) {
+        Status status = status(open.device);
+        Integer will = status.wills.remove(open);
+        String registration = new RegistryKey.OfNode(open.host.name).text();
+        if (will != null && !world.registries.values().containsKey(registration)) {
+            status.unrecorded.add(will);
+            forgetRecorded(open.device);
+        }
+    }
+
+    private void forgetRecorded(Device device) {
+        status(device).unrecorded.removeIf(will -> isRecorded(device, will));
+    }
+
+    private boolean isRecorded(Device device, int will) {
+        String record = world.registries.values().get(new RegistryKey.OfOwner(device.id).text());
+        byte[] payload = String.valueOf(will).getBytes(StandardCharsets.UTF_8);
+        String field =
+                "will-payload=" + Base64.getEncoder().withoutPadding().encodeToString(payload);
+        return record != null && List.of(record.split(" ")).contains(field);
     }
 
     /** The reconnect repairs the status, and must not hide a will that should have come in time. */
@@ -169,7 +203,9 @@ final class StatusChecker implements Checker, ClientObserver, NodeObserver {
         }
         Frame.Retained will = Objects.requireNonNull(retained(open.host, status));
         int number = Messages.number(will.message().publish());
-        if (number < 2 * status.connections && !status.stale.contains(number)) {
+        if (number < 2 * status.connections
+                && !status.stale.contains(number)
+                && !status.unrecorded.contains(number)) {
             throw new AssertionError(
                     "%s has published the status %d before the will %d"
                             .formatted(open.device, status.online(), number));
