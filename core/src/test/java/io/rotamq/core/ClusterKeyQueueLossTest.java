@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Groups that keep order by key, when nodes are killed and frames get lost. */
 class ClusterKeyQueueLossTest {
@@ -95,6 +97,52 @@ class ClusterKeyQueueLossTest {
         publishEachKey();
         assertThat(pool.world.total(Counter.CLUSTER_LANES_UNHEARD)).isPositive();
         everyKeyGoesOn(2);
+    }
+
+    /** The owner registers before it has given up waiting for that, or afterwards. */
+    @ParameterizedTest
+    @ValueSource(longs = {1_500, 15_000})
+    void anOwnerThatRegistersLastAfterAllLeasesHaveEndedLearnsWhichKeysAreHeld(long later) {
+        everyKeyGoesOn(1);
+        NODES.forEach(this::loseLease);
+        pool.pass(200);
+        followers.forEach(this::allowRegistration);
+        pool.pass(1_500);
+        publishEachKey();
+        assertThat(followers.stream().flatMap(node -> held("at-" + node).stream())).hasSize(KEYS);
+
+        pool.pass(later);
+        allowRegistration(keeper);
+        pool.pass(1_500);
+        publishEachKey();
+
+        assertThat(pool.keeper()).isEqualTo(keeper);
+        assertThat(pool.received)
+                .allSatisfy((key, all) -> assertThat(all).containsExactly(0, 1, 2));
+        everyKeyGoesOn(3);
+        assertThat(pool.repeats).isZero();
+    }
+
+    @Test
+    void anOwnerThatCannotRegisterAgainGoesOnServingItsOwnMembers() {
+        pool.publish(keeper, "local", 1);
+        pool.settle();
+        pool.finish();
+        NODES.forEach(this::loseLease);
+        pool.pass(200);
+        pool.publish(keeper, "local", 1);
+        pool.pass(6_000);
+        assertThat(held("at-" + keeper)).containsExactly("local 2");
+    }
+
+    /** The node stays unregistered, because the registry refuses its writes. */
+    private void loseLease(String node) {
+        pool.world.box(node).registry.setFull(true);
+        pool.world.box(node).registry.expireLease();
+    }
+
+    private void allowRegistration(String node) {
+        pool.world.box(node).registry.setFull(false);
     }
 
     @Test

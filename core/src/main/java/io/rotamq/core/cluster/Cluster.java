@@ -350,7 +350,7 @@ public final class Cluster {
         if (membership.isLeaving()) {
             sendLeaving();
         }
-        watcher.checkCompleteness();
+        watcher.tick(now);
         announcer.tick(now);
         barrier.tick(now);
         index.tick(now, !membership.isComplete() || isOutdated() || knownNodes.awaitsRestoration());

@@ -95,6 +95,9 @@ final class RegistryWatcher implements Registry.Watcher {
         }
         hasSnapshot = true;
         applying = false;
+        if (own.stream().noneMatch(this::isRegistration)) {
+            noteLostRegistration();
+        }
         own.forEach(this::noteRegistration);
         checkCompleteness();
         cluster.reassignKeyQueues(false);
@@ -102,10 +105,29 @@ final class RegistryWatcher implements Registry.Watcher {
         membership.changed();
     }
 
+    private boolean isRegistration(Entry own) {
+        return RegistryKey.parse(own.key()) instanceof RegistryKey.OfNode
+                && NodeRecord.parse(own.value()).incarnation() == cluster.ports().incarnation();
+    }
+
+    /** Other nodes may have taken over the key queues meanwhile. */
+    private void noteLostRegistration() {
+        if (cluster.replicated().recovered().unregistered()) {
+            cluster.reassignKeyQueues(true);
+        }
+    }
+
     private void noteRegistration(Entry own) {
-        if (RegistryKey.parse(own.key()) instanceof RegistryKey.OfNode
-                && NodeRecord.parse(own.value()).incarnation() == cluster.ports().incarnation()
-                && cluster.replicated().recovered().registered()) {
+        if (isRegistration(own) && cluster.replicated().recovered().registered()) {
+            // An owner that has gone on without a registration has not queried every node.
+            cluster.reassignKeyQueues(true);
+        }
+    }
+
+    /** Periodic work, on the first shard. */
+    void tick(long now) {
+        checkCompleteness();
+        if (cluster.replicated().recovered().giveUpRegistration(now)) {
             cluster.reassignKeyQueues(false);
         }
     }
@@ -115,7 +137,7 @@ final class RegistryWatcher implements Registry.Watcher {
     }
 
     /** Any thread, since the disks' list of nodes changes too. */
-    void checkCompleteness() {
+    private void checkCompleteness() {
         if (!membership.isComplete()
                 && hasSnapshot
                 && completeness().below(Level.COMPLETE).isEmpty()
@@ -151,6 +173,9 @@ final class RegistryWatcher implements Registry.Watcher {
             } else if (isRuleKey(key)) {
                 rules.add(change);
             } else if (change instanceof Change.Removed && membership.self().equals(node)) {
+                if (key instanceof RegistryKey.OfNode) {
+                    noteLostRegistration();
+                }
                 announcer.removed(change.key(), revision);
             } else if (change instanceof Change.Written(Entry entry)
                     && membership.self().equals(node)) {
@@ -183,8 +208,7 @@ final class RegistryWatcher implements Registry.Watcher {
 
     @Override
     public void leaseLost() {
+        noteLostRegistration();
         announcer.leaseLost();
-        // Other nodes may have taken over the key queues meanwhile.
-        cluster.reassignKeyQueues(true);
     }
 }

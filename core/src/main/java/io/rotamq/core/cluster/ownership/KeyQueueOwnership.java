@@ -127,8 +127,8 @@ public final class KeyQueueOwnership {
     }
 
     /**
-     * Recomputes the owners after a membership change. With {@code reacquire}, this node had lost
-     * its lease and must acquire its queues again.
+     * Recomputes the owners after a membership change. With {@code reacquire}, this node has lost
+     * or regained its registration, and must acquire its queues again.
      */
     public void reassignAll(boolean reacquire) {
         nodes = membership.stayingNodes();
@@ -183,6 +183,7 @@ public final class KeyQueueOwnership {
 
     private void resign(OwnershipState state) {
         state.isOwner = false;
+        state.sender = null;
         state.awaited.clear();
         state.queued.close();
     }
@@ -223,7 +224,6 @@ public final class KeyQueueOwnership {
             state.requester = null;
             state.isOwner = true;
             state.group.setKeyOwner(null);
-            state.sender = null;
             state.merge = new BacklogMerge();
 
             locks().handOver(state.group, HandOverStage.MERGING);

@@ -9,14 +9,32 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** What a starting node must know before it decides on a group's owner. Thread-safe. */
+/**
+ * What a node must know before it decides on a group's owner, after a start or a lost lease.
+ * Thread-safe.
+ */
 @Internal
 public final class RecoveredGroups {
+    /** How long a node that has lost its lease waits for its new registration. */
+    private static final long REGISTRATION_TIMEOUT_MILLIS = 5_000;
+
+    /** What the watch has shown of this process's registration. */
+    private enum Registration {
+        NONE,
+        CURRENT,
+        /** It is gone, and a new one is awaited. */
+        AWAITED,
+        /** It has not come in time, so the node goes on with the view that it has. */
+        OVERDUE
+    }
+
     private final Membership membership;
     private final Map<String, Long> generations = new ConcurrentHashMap<>();
     private volatile Set<String> recovering = Set.of();
 
-    private volatile boolean registered;
+    // Changed under the monitor.
+    private volatile Registration registration = Registration.NONE;
+    private long registrationDeadline;
 
     public RecoveredGroups(Membership membership) {
         this.membership = membership;
@@ -41,10 +59,36 @@ public final class RecoveredGroups {
      * The watch has shown this process's registration, and so every node that could have become an
      * owner without knowing of it. True if that is news. Called on the registry's thread.
      */
-    public boolean registered() {
-        boolean first = !registered;
-        registered = true;
-        return first;
+    public synchronized boolean registered() {
+        boolean news = registration != Registration.CURRENT;
+        registration = Registration.CURRENT;
+        return news;
+    }
+
+    /**
+     * The registration is gone. Until the next one, nodes that this one does not know yet may
+     * become owners. True if that is news.
+     */
+    public synchronized boolean unregistered() {
+        boolean news = registration == Registration.CURRENT;
+        if (news) {
+            registration = Registration.AWAITED;
+            registrationDeadline = 0;
+        }
+        return news;
+    }
+
+    /** Ends the wait for a new registration that is overdue; true if this call has ended it. */
+    public synchronized boolean giveUpRegistration(long now) {
+        if (registration != Registration.AWAITED) {
+            return false;
+        }
+        if (registrationDeadline == 0) {
+            registrationDeadline = now + REGISTRATION_TIMEOUT_MILLIS;
+        } else if (now >= registrationDeadline) {
+            registration = Registration.OVERDUE;
+        }
+        return registration == Registration.OVERDUE;
     }
 
     /** Whether all recovered messages are in their backlogs. */
@@ -54,6 +98,10 @@ public final class RecoveredGroups {
 
     /** While it is, the group's ownership is not decided and no query is answered. */
     boolean isRecovering(String group) {
-        return !registered || !membership.isComplete() || recovering.contains(group);
+        Registration seen = registration;
+        return seen == Registration.NONE
+                || seen == Registration.AWAITED
+                || !membership.isComplete()
+                || recovering.contains(group);
     }
 }
