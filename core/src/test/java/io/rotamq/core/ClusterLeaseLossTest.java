@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.ClusterWorld.Box;
 import io.rotamq.core.cluster.Outcome;
+import io.rotamq.core.link.Frame;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
@@ -68,6 +69,46 @@ class ClusterLeaseLossTest {
         world.pass(PAST_LEASE);
         assertThat(worker.news()).containsExactly("1", "2", "3");
         assertThat(world.dropped()).isZero();
+    }
+
+    /** Without stores no receipt says whether it arrived, and n2 cannot announce the member. */
+    @Test
+    void anUnansweredMoveOfTheOnlyMemberDestroysNoBacklog() {
+        ClusterClient worker = moveTheOnlyMemberToANodeThatLosesItsLease();
+        publish("3");
+        world.pass(PAST_LEASE);
+        world.box("n2").registry.setFull(false);
+        world.links.lose(null);
+        world.pass(PAST_LEASE);
+        assertThat(worker.news()).containsExactly("1", "2", "3");
+        assertThat(world.dropped()).isZero();
+        assertThat(memberRecords()).hasSize(1);
+    }
+
+    @Test
+    void theMemberOfAnUnansweredMoveEndsIfItsNewNodeStaysAway() {
+        moveTheOnlyMemberToANodeThatLosesItsLease();
+        world.kill("n2");
+        world.pass(3 * GRACE);
+        assertThat(memberRecords()).isEmpty();
+        assertThat(world.box("n1").dropped(DropReason.GROUP_ENDED)).isEqualTo(2);
+    }
+
+    private ClusterClient moveTheOnlyMemberToANodeThatLosesItsLease() {
+        world = new ClusterWorld(1, 2, GroupSettings.DEFAULTS, false, "n1", "n2");
+        subscriber("n1", "worker", GROUP, 3_600).drop();
+        publish("1", "2");
+        world.links.hold("n1", "n2");
+        ClusterClient worker = world.box("n2").client(0, "worker");
+        world.settle();
+        world.box("n2").registry.setFull(true);
+        world.links.lose(Frame.Moved.class::isInstance);
+        world.links.release("n1", "n2");
+        world.settle();
+        world.box("n2").registry.expireLease();
+        world.pass(2 * PAST_LEASE);
+        assertThat(world.box("n1").cluster().isLive("n2")).isFalse();
+        return worker;
     }
 
     @Test

@@ -192,6 +192,17 @@ final class MessageForwarding {
         SessionSnapshot unstored = snapshots.drainQueued(entry);
         sessions.endEvicted(entry);
         finish(transfers(entry));
+        forward(entry, unstored);
+    }
+
+    /** Forwards the non-shared messages of an evicted session that stays in its groups. */
+    void unsubscribeAndForward(SessionEntry entry) {
+        SessionSnapshot unstored = snapshots.drainQueued(entry);
+        entry.session().transfer().unsubscribeNonShared();
+        forward(entry, unstored);
+    }
+
+    private void forward(SessionEntry entry, SessionSnapshot unstored) {
         if (!unstored.deliveries().isEmpty()) {
             onlyInMemory += unstored.deliveries().size();
             Runnable forward = () -> forwardUnstored(unstored, loop.now() + TIMEOUT_MILLIS);

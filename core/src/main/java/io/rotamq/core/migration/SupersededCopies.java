@@ -11,6 +11,7 @@ import io.rotamq.core.link.Frame;
 import io.rotamq.core.migration.request.Request;
 import io.rotamq.core.paging.PageForwarding;
 import io.rotamq.core.port.Counter;
+import io.rotamq.core.session.SessionTransfer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -285,8 +286,37 @@ final class SupersededCopies {
     /** No node can say whether the copy has arrived. */
     private void giveUp(SessionEntry entry) {
         withdraw(entry);
-        entry.session().transfer().snapshotInDoubt();
-        forwarding.endAndForward(entry);
+        SessionTransfer transfer = entry.session().transfer();
+        transfer.snapshotInDoubt();
+        if (entry.session().isDurable() || !transfer.hasSharedSubscriptions()) {
+            forwarding.endAndForward(entry);
+            return;
+        }
+        transfer.returnStranded(false);
+        forwarding.unsubscribeAndForward(entry);
+        endOnceOwnerIsKnown(entry, loop.now() + router.cluster.settings().peerWait());
+    }
+
+    /**
+     * An owner without a lease may not have announced the session's members. Until it has, the copy
+     * keeps their groups from ending, and so their backlogs.
+     */
+    private void endOnceOwnerIsKnown(SessionEntry entry, long deadline) {
+        boolean wasKnown = isOwnerKnown(entry);
+        loop.schedule(
+                RETRY_MILLIS,
+                () -> {
+                    if ((wasKnown && isOwnerKnown(entry)) || loop.now() >= deadline) {
+                        forwarding.endAndForward(entry);
+                    } else {
+                        endOnceOwnerIsKnown(entry, deadline);
+                    }
+                });
+    }
+
+    private boolean isOwnerKnown(SessionEntry entry) {
+        SessionOwners.Known owner = router.owners.owner(entry.clientId());
+        return !router.cluster.isOutdated() && (owner == null || router.peers.isLive(owner.node()));
     }
 
     /** An answer to {@link Signal#TRANSFER_QUERY}, which may be for another shard. */

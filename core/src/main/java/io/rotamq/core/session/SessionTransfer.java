@@ -116,6 +116,10 @@ public final class SessionTransfer {
                 .anyMatch(each -> each.record(SessionSnapshot.SESSION).queuesNonShared());
     }
 
+    public boolean hasSharedSubscriptions() {
+        return subscriptions.values().stream().anyMatch(each -> each.member() != null);
+    }
+
     /** False for a QoS 2 message that another node has sent before; else records its receipt. */
     static boolean isFirstCopy(Session session, SessionPort port, Message message, long arrival) {
         Receipts receipts = port.sessionReceipts();
