@@ -5,6 +5,7 @@ import io.rotamq.core.durable.Receipts;
 import io.rotamq.core.durable.SegmentRecord;
 import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.durable.WaitRecord;
+import io.rotamq.core.durable.Waiting;
 import io.rotamq.core.migration.snapshot.HeldMessages;
 import io.rotamq.core.migration.snapshot.SnapshotBuilder;
 import io.rotamq.core.port.Batch;
@@ -154,18 +155,26 @@ final class MigratingDeliveries {
         return byPublisher.computeIfAbsent(message.publisher().clientId(), _ -> new TreeSet<>());
     }
 
+    /** The wait for earlier owners, as the next owner or a restart continues it. */
+    Waiting waiting() {
+        HeldMessages held = session.outbox.held;
+        if (held == null) {
+            return Waiting.NONE;
+        }
+        List<QueuedDelivery> plain = queue.select(each -> each.member() == null);
+        return held.handOn(plain.stream().map(QueuedDelivery::message).toList(), port.now());
+    }
+
     /** Records how far the wait for earlier owners has come, or that it is over. */
     void storeWait() {
         if (!session.isDurable()) {
             return;
         }
         Batch batch = Objects.requireNonNull(port.messageStore()).journal().record();
-        HeldMessages held = session.outbox.held;
-        if (held == null) {
+        if (session.outbox.held == null) {
             WaitRecord.delete(batch, session.storeId());
         } else {
-            new WaitRecord(session.storeId(), state.writer.lastSequence(), held.handOn(port.now()))
-                    .put(batch);
+            new WaitRecord(session.storeId(), state.writer.lastSequence(), waiting()).put(batch);
         }
     }
 

@@ -9,7 +9,6 @@ import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.durable.SessionSnapshot.Forwarding;
 import io.rotamq.core.durable.StoredMessage;
-import io.rotamq.core.durable.Waiting;
 import io.rotamq.core.migration.snapshot.Deduplicator;
 import io.rotamq.core.migration.snapshot.HeldMessages;
 import io.rotamq.core.migration.snapshot.SnapshotBuilder;
@@ -96,7 +95,7 @@ public final class SessionTransfer {
                         List.copyOf(seen),
                         history.highWaterMarks(),
                         history.gap(),
-                        outbox.held == null ? Waiting.NONE : outbox.held.handOn(port.now()),
+                        deliveries.waiting(),
                         port.hasAllReceipts(session.clientId()),
                         outbox.hasReplays() ? outbox.replays().snapshot() : List.of(),
                         session.storeId());

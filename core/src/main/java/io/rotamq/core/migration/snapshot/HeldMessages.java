@@ -85,8 +85,13 @@ public final class HeldMessages {
         }
     }
 
-    /** What the next owner needs to continue the wait. */
-    public Waiting handOn(long now) {
+    /**
+     * What the next owner needs to continue the wait. Ranks are handed on by identity, so a repeat
+     * gets the lowest rank among its copies, and cannot hold back its original.
+     *
+     * @param queued the session's non-shared messages, held or not
+     */
+    public Waiting handOn(Collection<Message> queued, long now) {
         List<Waiting.Source> open = new ArrayList<>();
         int[] openBefore = new int[sources.size() + 1];
         for (int i = 0; i < sources.size(); i++) {
@@ -102,6 +107,9 @@ public final class HeldMessages {
         ranks.forEach(
                 (message, rank) ->
                         byIdentity.merge(message.identity(), openBefore[rank], Math::min));
+        queued.stream()
+                .filter(message -> !contains(message))
+                .forEach(message -> byIdentity.remove(message.identity()));
         return new Waiting(open, byIdentity);
     }
 
