@@ -239,4 +239,12 @@ final class SessionSubscriptions {
         }
         return new MatchedSubscription(null, null, generation, null);
     }
+
+    boolean matchesNonShared(Message message) {
+        return values().stream()
+                .anyMatch(
+                        each ->
+                                each.member() == null
+                                        && each.filter().filter().matches(message.topic()));
+    }
 }

@@ -423,7 +423,7 @@ public final class SessionTransfer {
     /** False if the message is skipped. */
     private boolean importForwarded(Message message, boolean following, boolean remembered) {
         Deduplicator deduplicator = session.deduplicator;
-        if (!matches(message)) {
+        if (!subscriptions.matchesNonShared(message)) {
             port.meter()
                     .dropMessage(DropReason.SESSION_ENDED, session, message, session.clientId());
         } else if ((deduplicator == null
@@ -467,14 +467,6 @@ public final class SessionTransfer {
         return receipts == null
                 || (!receipts.contains(session.storeId(), forwarded.identity())
                         && (forwarded.qos() < 2 || isFirstCopy(session, port, forwarded, 0)));
-    }
-
-    private boolean matches(Message message) {
-        return subscriptions.values().stream()
-                .anyMatch(
-                        each ->
-                                each.member() == null
-                                        && each.filter().filter().matches(message.topic()));
     }
 
     /** Starts deduplication, since messages may arrive both directly and forwarded. */
