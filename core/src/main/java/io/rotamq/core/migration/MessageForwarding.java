@@ -21,6 +21,7 @@ import io.rotamq.core.share.MessageStore;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,7 +140,23 @@ final class MessageForwarding {
         Forwarder forwarder = begin(entry, request, NEVER);
         // It may have unsubscribed while it was in doubt, or before a restart.
         forwarder.endAwaited |= request != null;
-        router.owners.afterSnapshot(() -> loop.execute(forwarder::awaitCurrentRoutes));
+        withCurrentRevision(entry, forwarder::awaitRoutes);
+    }
+
+    /** Runs an action once no message that older routes have sent here is still on its way. */
+    void afterCurrentRoutes(SessionEntry entry, Runnable action) {
+        withCurrentRevision(entry, revision -> clusterShard.flush(revision, action));
+    }
+
+    /** The new owner registered the subscriptions before the registry or its receipt told of it. */
+    private void withCurrentRevision(SessionEntry entry, LongConsumer action) {
+        Runnable run =
+                () -> {
+                    SessionOwners.Known owner = router.owners.owner(entry.clientId());
+                    long epoch = owner == null ? 0 : owner.epoch();
+                    action.accept(Math.max(router.cluster.membership().revision(), epoch));
+                };
+        router.owners.afterSnapshot(() -> loop.execute(run));
     }
 
     private Forwarder begin(SessionEntry entry, @Nullable Request request, int ownerSeen) {
@@ -344,17 +361,6 @@ final class MessageForwarding {
             this.entry = entry;
             this.ownerSeen = ownerSeen;
             this.endAwaited = entry.session().transfer().forwardsNonShared();
-        }
-
-        /**
-         * The new owner registered the subscriptions before the registry or its receipt told of it.
-         */
-        void awaitCurrentRoutes() {
-            SessionOwners.Known owner = router.owners.owner(entry.clientId());
-            awaitRoutes(
-                    Math.max(
-                            router.cluster.membership().revision(),
-                            owner == null ? 0 : owner.epoch()));
         }
 
         void awaitRoutes(long revision) {

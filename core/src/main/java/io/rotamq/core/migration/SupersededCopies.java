@@ -338,6 +338,8 @@ final class SupersededCopies {
         /** Whether it is complete, and no other session of the client is known to have followed. */
         private boolean resumable;
 
+        private boolean unsubscribing;
+
         Doubt(SessionEntry entry, List<TransferRecord> transfers, boolean recovered) {
             this.entry = entry;
             this.recovered = recovered;
@@ -418,8 +420,17 @@ final class SupersededCopies {
                     && !(owner.node().equals(router.peers.self()) && isCurrent(entry))
                     && !owned.isAcquiring(entry.clientId())
                     && open.stream().noneMatch(each -> each.node().equals(owner.node()))
+                    && !unsubscribing
                     && (resumable || entry.session().transfer().forwardsNonShared())) {
                 replaced();
+                unsubscribing = true;
+                // If the session has moved on, this copy is the only way for its older messages.
+                forwarding.afterCurrentRoutes(entry, this::unsubscribe);
+            }
+        }
+
+        private void unsubscribe() {
+            if (equals(doubts.get(entry))) {
                 entry.session().transfer().unsubscribeNonShared();
             }
         }

@@ -289,6 +289,57 @@ class ForwardingGapTest {
         assertAllArriveInOrder();
     }
 
+    /** The first message goes only to n1, and arrives there when the transfer is in doubt. */
+    @ParameterizedTest
+    @CsvSource({"1", "2"})
+    void aCopyInDoubtStaysSubscribedForAMessageOnItsWay(int qos) {
+        move(
+                false,
+                () -> {
+                    world.links.jam("n2", "n1");
+                    publish(qos, "1");
+                    world.links.lose(frame -> frame instanceof Frame.Moved);
+                });
+        world.links.cut("n1", "n3");
+        world.links.lose(null);
+        world.links.release("n4", "n1");
+        device = connect("n4", "device");
+        publish(qos, "2");
+        world.pass(35_000);
+        world.links.release("n2", "n1");
+        publish(qos, "3");
+        world.links.heal("n1", "n3");
+        world.pass(5_000);
+
+        assertAllArriveInOrder();
+        assertThat(device.received).doesNotHaveDuplicates();
+    }
+
+    /** n1 waits for the dead n3, and so queues what the new session gets directly too. */
+    @ParameterizedTest
+    @CsvSource({"1, 10000", "2, 10000", "1, 90000", "2, 90000"})
+    void aCopyInDoubtRepeatsNothingToAnEmptySession(int qos, long absence) {
+        move(false, () -> world.links.lose(frame -> frame instanceof Frame.Moved));
+        ClusterWorld.Box dead = world.box("n3");
+        world.kill("n3");
+        world.links.lose(null);
+        world.links.release("n4", "n1");
+        device = connect("n4", "device");
+        world.pass(5_000);
+        assertThat(device.connack.sessionPresent()).isFalse();
+        device.subscribe("t", 2);
+        world.pass(3_000);
+        publish(qos, "1");
+        publish(qos, "2");
+        world.pass(absence);
+        publish(qos, "3");
+        world.restart("n3", dead);
+        world.pass(10_000);
+
+        assertAllArriveInOrder();
+        assertThat(device.received).doesNotHaveDuplicates();
+    }
+
     /** n5 stores a frozen copy with the held message, and dies before it commits the move. */
     @Test
     void theCopyOfAFailedMoveReleasesNoHeldMessage() {
