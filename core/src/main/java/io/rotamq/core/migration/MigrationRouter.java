@@ -315,7 +315,8 @@ public final class MigrationRouter {
         @Override
         public void peerLost(String peer) {
             peers.lost(peer);
-            onEveryShard(shard -> shard.dead(peer));
+            long revision = cluster.membership().revision();
+            onEveryShard(shard -> shard.dead(peer, revision));
             orphans.review();
         }
 

@@ -185,23 +185,30 @@ final class OutboundTransfers {
 
         @Override
         public void begin(Runnable done) {
-            begin(done, loop.now() + TIMEOUT_MILLIS);
+            begin(done, loop.now());
         }
 
         /** Sending to a silent node would only put the session in doubt. */
-        private void begin(Runnable done, long deadline) {
+        private void begin(Runnable done, long since) {
             if (!router.peers.isSilent(request.node())) {
                 SessionSnapshot snapshot = snapshots.snapshot(entry);
                 entry.migrationState(MigrationState.TRANSFERRED);
                 forwarding.recordTransfer(entry, request);
                 loop.afterCommit(() -> send(snapshot, done));
-            } else if (loop.now() < deadline && router.peers.isLive(request.node())) {
-                loop.schedule(RETRY_MILLIS, () -> begin(done, deadline));
+            } else if (loop.now() - since < patience()) {
+                loop.schedule(RETRY_MILLIS, () -> begin(done, since));
             } else {
                 queue.peerLost(request.node());
                 done.run();
                 abandon();
             }
+        }
+
+        /** A node that asks without a registration may be about to renew it, as after a pause. */
+        private long patience() {
+            return router.peers.isLive(request.node())
+                    ? TIMEOUT_MILLIS
+                    : router.cluster.settings().takeoverWait();
         }
 
         @Override

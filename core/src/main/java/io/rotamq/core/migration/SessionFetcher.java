@@ -158,10 +158,16 @@ final class SessionFetcher {
         }
     }
 
-    /** Gives up the requests to a node that has lost its registration. */
-    void peerLost(String node) {
+    /**
+     * Gives up the requests to a node that has lost its registration. A watch that lags may report
+     * a loss from before the claim, and the node may be back since.
+     *
+     * @param revision the latest that is known to precede the loss
+     */
+    void peerLost(String node, long revision) {
         open.values().stream()
                 .filter(each -> each.request.node().equals(node))
+                .filter(each -> each.takeFrame.epoch() <= revision)
                 .toList()
                 .forEach(Fetch::giveUp);
     }

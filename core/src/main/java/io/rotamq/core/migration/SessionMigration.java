@@ -207,8 +207,8 @@ public final class SessionMigration {
         reconciler.review(clientId);
     }
 
-    void dead(String peer) {
-        fetcher.peerLost(peer);
+    void dead(String peer, long revision) {
+        fetcher.peerLost(peer, revision);
         inbound.dead(peer);
         outbound.dead(peer);
         sender.peerLost(peer);
