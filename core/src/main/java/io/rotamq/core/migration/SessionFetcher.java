@@ -160,14 +160,15 @@ final class SessionFetcher {
 
     /**
      * Gives up the requests to a node that has lost its registration. A watch that lags may report
-     * a loss from before the claim, and the node may be back since.
+     * a loss from before the claim, and the node may be back since. Such a request goes on, unless
+     * it is for a replicated session, whose client only has to connect again.
      *
      * @param revision the latest that is known to precede the loss
      */
     void peerLost(String node, long revision) {
         open.values().stream()
                 .filter(each -> each.request.node().equals(node))
-                .filter(each -> each.takeFrame.epoch() <= revision)
+                .filter(each -> each.failed != null || each.takeFrame.epoch() <= revision)
                 .toList()
                 .forEach(Fetch::giveUp);
     }
