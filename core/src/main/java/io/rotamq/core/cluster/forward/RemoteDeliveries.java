@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -50,9 +49,11 @@ public final class RemoteDeliveries {
     private final long timeout;
     private final boolean replicated;
     private final InDoubtDeliveries inDoubt;
+
+    /** In doubt, and awaited by the later messages of their keys. */
     private final Set<ToMember> resolving = new LinkedHashSet<>();
 
-    /** In doubt without replicas. Their node may never return, so nothing waits for them. */
+    /** Overdue ones, without replicas. Their node may never return, so nothing waits for them. */
     private final Set<ToMember> parked = new LinkedHashSet<>();
 
     private final OrderedForwards ordering;
@@ -193,44 +194,52 @@ public final class RemoteDeliveries {
             outcomes.lost(delivery);
             return;
         }
-        if (!replicated) {
-            park(delivery, forward);
-            return;
-        }
         resolving.add(delivery);
-        inDoubt.resolve(
-                forward,
-                accepted ->
-                        shard.later(
-                                () -> {
-                                    resolving.remove(delivery);
-                                    outcomes.resolved(delivery, accepted);
-                                }));
-    }
-
-    private void park(ToMember delivery, ForwardKey forward) {
-        parked.add(delivery);
-        outcomes.release(delivery);
-        Consumer<Runnable> settle =
-                outcome ->
-                        shard.later(
-                                () -> {
-                                    parked.remove(delivery);
-                                    outcome.run();
-                                });
         inDoubt.resolve(
                 forward,
                 new InDoubtDeliveries.Outcome() {
                     @Override
                     public void resolved(boolean accepted) {
-                        settle.accept(() -> outcomes.resolvedLate(delivery, accepted));
+                        shard.later(() -> resolve(delivery, accepted));
                     }
 
                     @Override
                     public void unknown() {
-                        settle.accept(() -> outcomes.neverResolved(delivery));
+                        shard.later(() -> giveUp(delivery));
                     }
                 });
+    }
+
+    private void resolve(ToMember delivery, boolean accepted) {
+        if (resolving.remove(delivery)) {
+            outcomes.resolved(delivery, accepted);
+        } else {
+            parked.remove(delivery);
+            outcomes.resolvedLate(delivery, accepted);
+        }
+    }
+
+    private void giveUp(ToMember delivery) {
+        if (replicated) {
+            resolve(delivery, true);
+            return;
+        }
+        if (resolving.remove(delivery)) {
+            outcomes.release(delivery);
+        }
+        parked.remove(delivery);
+        outcomes.neverResolved(delivery);
+    }
+
+    /** Not at once, since a node that has only lost its lease answers in a moment. */
+    private void parkOverdue(long now) {
+        for (ToMember delivery : List.copyOf(resolving)) {
+            if (now - delivery.sentAt >= timeout) {
+                resolving.remove(delivery);
+                parked.add(delivery);
+                outcomes.release(delivery);
+            }
+        }
     }
 
     private void transmit(PeerQueue queue, ToMember delivery) {
@@ -359,6 +368,9 @@ public final class RemoteDeliveries {
     }
 
     public void tick(long now) {
+        if (!replicated && !resolving.isEmpty()) {
+            parkOverdue(now);
+        }
         for (PeerQueue queue : queues.values()) {
             Iterator<ToMember> all = queue.recent.values().iterator();
             List<ToMember> late = new ArrayList<>(0);
