@@ -71,10 +71,5 @@
       <property name="format" value="\b(TODO|FIXME|XXX)\b"/>
       <property name="message" value="Finish it, or file an issue."/>
     </module>
-    <module name="RegexpSinglelineJava">
-      <property name="id" value="NoInternalComment"/>
-      <property name="format" value="^\s*(/\*)?\*.*\sInternal[.:](\s|$)"/>
-      <property name="message" value="Mark it @Internal: the compatibility tests cannot read comments."/>
-    </module>
   </module>
 </module>

@@ -3,7 +3,6 @@ package io.rotamq.api;
 import io.netty.util.NetUtil;
 import io.rotamq.api.http.Exchange;
 import io.rotamq.formats.text.Tokens;
-import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,7 +29,6 @@ public final class ApiRequest {
     private @Nullable String auditDetail;
 
     /** Decides who the caller is, and whether the route is open to them. */
-    @Internal
     public interface Authorization {
         Caller authorize() throws ApiException;
     }

@@ -2,7 +2,6 @@ package io.rotamq.api;
 
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.mqtt.Internal;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -10,7 +9,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Lets a thread outside the core wait for an operation on streams. */
-@Internal
 public final class BlockingCall<T> implements Callback<T> {
     /** Shorter than the command line's patience, so that the reason reaches the operator. */
     private static final long PATIENCE_SECONDS = 25;
@@ -18,7 +16,6 @@ public final class BlockingCall<T> implements Callback<T> {
     private final CompletableFuture<T> future = new CompletableFuture<>();
 
     /** Starts an operation. */
-    @Internal
     public interface Request<T> {
         void start(Callback<T> then) throws StreamException;
     }

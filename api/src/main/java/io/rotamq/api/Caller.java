@@ -1,6 +1,5 @@
 package io.rotamq.api;
 
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.List;
@@ -24,7 +23,6 @@ public record Caller(String name, Role role, List<TopicFilter> topics) {
         return !name.isEmpty();
     }
 
-    @Internal
     public boolean mayPublishTo(TopicName topic) {
         return role == Role.ADMIN || topics.stream().anyMatch(filter -> filter.matches(topic));
     }

@@ -2,7 +2,6 @@ package io.rotamq.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.UserProperties;
 import java.nio.ByteBuffer;
@@ -13,7 +12,6 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Shows a message with its properties and its payload, as text if that is UTF-8. */
-@Internal
 public final class MessageViews {
     private MessageViews() {}
 

@@ -1,6 +1,5 @@
 package io.rotamq.api;
 
-import io.rotamq.mqtt.Internal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +70,6 @@ public final class NodeQuery<Q, A> {
     }
 
     /** Asks one peer; null if it fails or is late. */
-    @Internal
     public @Nullable A ask(String peer, Q question, Duration timeout) {
         Nodes.Envelope reply =
                 nodes.ask(peer, name, ApiJson.MAPPER.valueToTree(question), timeout).join();

@@ -2,14 +2,12 @@ package io.rotamq.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.mqtt.Internal;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Shows a message's MQTT 5 properties under the names that a publish request gives them. */
-@Internal
 public final class PropertyViews {
     private static final byte PAYLOAD_FORMAT = 0x01;
     private static final byte CONTENT_TYPE = 0x03;

@@ -1,13 +1,11 @@
 package io.rotamq.api;
 
-import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Reads the body of a request that names some jobs or dead letters, or means all of them. */
-@Internal
 public final class Selections {
     private static final int LARGEST_BODY = 256 << 10;
     private static final int MAX_IDS = 1_000;

@@ -3,7 +3,6 @@ package io.rotamq.cluster;
 import io.netty.channel.SingleThreadEventLoop;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.netty.util.internal.ThreadExecutorMap;
-import io.rotamq.mqtt.Internal;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -13,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * Defers actions to the end of the calling event loop's turn, once each. Shards and link threads
  * wake each other in this way, so the one that is woken finds all frames of the turn.
  */
-@Internal
 public final class EndOfTurn {
     private static final FastThreadLocal<EndOfTurn> CURRENT =
             new FastThreadLocal<>() {

@@ -7,7 +7,6 @@ import io.rotamq.cluster.etcd.EtcdOptions;
 import io.rotamq.cluster.etcd.EtcdOptions.Endpoint;
 import io.rotamq.cluster.tls.ReloadingSslContext;
 import io.rotamq.core.registry.Registry;
-import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +54,6 @@ public final class EtcdRegistry implements Registry, AutoCloseable {
     }
 
     /** As {@link EtcdListing#read}. It may be called before {@link #watch}. */
-    @Internal
     public Optional<List<Entry>> list(String beginning) {
         return EtcdListing.read(options, tls, beginning);
     }

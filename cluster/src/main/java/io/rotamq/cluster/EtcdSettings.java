@@ -2,7 +2,6 @@ package io.rotamq.cluster;
 
 import io.rotamq.cluster.etcd.EtcdOptions;
 import io.rotamq.cluster.etcd.EtcdOptions.Endpoint;
-import io.rotamq.mqtt.Internal;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -95,7 +94,6 @@ public record EtcdSettings(
         this(endpoints, tls, login, prefix, leaseSeconds, callTimeout, null);
     }
 
-    @Internal
     public EtcdSettings withPrefix(String other) {
         return new EtcdSettings(endpoints, tls, login, other, leaseSeconds, callTimeout, demoted);
     }

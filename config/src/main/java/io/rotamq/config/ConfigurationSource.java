@@ -15,7 +15,6 @@ import io.rotamq.config.settings.SecuritySettings;
 import io.rotamq.config.settings.Settings;
 import io.rotamq.config.sharing.OptionSettings;
 import io.rotamq.config.sharing.SharingSettings;
-import io.rotamq.mqtt.Internal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -56,7 +55,6 @@ public final class ConfigurationSource {
     }
 
     /** The file that a reload reads; null if there is none. */
-    @Internal
     public @Nullable Path file() {
         return file;
     }

@@ -6,7 +6,6 @@ import io.rotamq.config.parser.YamlFile;
 import io.rotamq.config.peers.PeerSettings;
 import io.rotamq.config.settings.Settings;
 import io.rotamq.formats.address.Peer;
-import io.rotamq.mqtt.Internal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,7 +16,6 @@ import org.slf4j.LoggerFactory;
  * {@code cluster.peers} as the file has it now. Peers come, go and move without a restart of the
  * others, whose list from their start is then outdated.
  */
-@Internal
 public final class CurrentPeers {
     private static final Logger LOG = LoggerFactory.getLogger(CurrentPeers.class);
 

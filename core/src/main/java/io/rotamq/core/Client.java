@@ -3,7 +3,6 @@ package io.rotamq.core;
 import io.rotamq.core.connection.ClientConnection;
 import io.rotamq.core.port.EventType;
 import io.rotamq.mqtt.Connect;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.MqttException;
 import io.rotamq.mqtt.Packet;
 import org.jspecify.annotations.Nullable;
@@ -37,43 +36,36 @@ public final class Client {
     }
 
     /** The transport keeps the client waiting, so the time for its CONNECT does not run. */
-    @Internal
     public void awaitAdmission() {
         connection.awaitAdmission();
     }
 
     /** The time for its CONNECT begins again. */
-    @Internal
     public void admitted() {
         connection.awaitConnect();
     }
 
     /** The transport checks this CONNECT's login, so a timeout can be answered with a CONNACK. */
-    @Internal
     public void awaitLogin(Connect connect) {
         connection.awaitLogin(connect);
     }
 
     /** Logs and lists why the transport is about to close the connection. */
-    @Internal
     public void rejected(EventType event, @Nullable String reason) {
         connection.rejected(event, reason);
     }
 
     /** Runs an action once nothing is being done to acquire the client's session. */
-    @Internal
     public void afterAcquisition(Runnable action) {
         connection.afterAcquisition(action);
     }
 
     /** Refuses a CONNECT that it has not received, because too many clients are connecting. */
-    @Internal
     public void refuseAsBusy(Connect connect, String reason) {
         connection.refuseAsBusy(connect, reason);
     }
 
     /** Refuses such a CONNECT as unavailable; only operators see the cause. */
-    @Internal
     public void refuseForNow(Connect connect, String cause) {
         connection.refuseForNow(connect, cause);
     }

@@ -32,7 +32,6 @@ import io.rotamq.core.rule.Rulebook;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.trace.Tracer;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.ArrayList;
@@ -162,7 +161,6 @@ public final class Node {
      *
      * @param ports the port of a listener, by its name
      */
-    @Internal
     public PresenceSweeper enablePresence(ToIntFunction<String> ports) {
         PresenceDirectory directory =
                 cluster == null
@@ -210,13 +208,11 @@ public final class Node {
     /**
      * Whether a client of this identifier is a member of a group, or was one lately. Any thread.
      */
-    @Internal
     public boolean isRecentWorker(String clientId) {
         return shared.routes().isRecentWorker(clientId);
     }
 
     /** Why a CONNECT of this client would have to wait for another node; null if it would not. */
-    @Internal
     public @Nullable String connectBlocker(String clientId) {
         return migration == null ? null : migration.connectBlocker(clientId);
     }
@@ -252,7 +248,6 @@ public final class Node {
         return streams;
     }
 
-    @Internal
     public DeadLetterStore deadLetterStore() {
         return deadLetterStore;
     }
@@ -287,7 +282,6 @@ public final class Node {
     }
 
     /** The same; {@code then} runs on a shard once every session is checked. */
-    @Internal
     public void reauthorize(Runnable then) {
         AtomicInteger left = new AtomicInteger(shards());
         Runnable countDown =
@@ -317,7 +311,6 @@ public final class Node {
     }
 
     /** The recent losses of each shard. */
-    @Internal
     public List<RecentLosses> losses() {
         return losses;
     }

@@ -48,7 +48,6 @@ import io.rotamq.core.share.GroupOwner;
 import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.stream.StreamMatcher;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.Objects;
@@ -272,7 +271,6 @@ public final class Shard {
     }
 
     /** As {@link #disconnectAll}, but for this broker's own bridges. */
-    @Internal
     public void disconnectClients() {
         shared.routes().failures().stop();
         connections.disconnectClients(ReasonCode.SERVER_SHUTTING_DOWN, SHUTTING_DOWN);

@@ -1,5 +1,4 @@
 /** Counts, sizes, durations and rates as people write them, for the broker and the tools alike. */
-@Internal
 @NullMarked
 package io.rotamq.formats;
 

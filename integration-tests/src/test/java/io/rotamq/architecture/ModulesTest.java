@@ -13,7 +13,6 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.rotamq.core.durable.Luggage;
-import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -173,17 +172,16 @@ class ModulesTest {
                 .that()
                 .resideInAPackage("io.rotamq.storage..")
                 .should()
-                .onlyDependOnClassesThat(
-                        resideInAnyPackage(
-                                        "io.rotamq.storage..",
-                                        "io.rotamq.core.port",
-                                        "java..",
-                                        "org.jspecify..",
-                                        "com.sun.management",
-                                        "org.rocksdb..",
-                                        "software.amazon.awssdk..",
-                                        "org.slf4j..")
-                                .or(type(Internal.class)))
+                .onlyDependOnClassesThat()
+                .resideInAnyPackage(
+                        "io.rotamq.storage..",
+                        "io.rotamq.core.port",
+                        "java..",
+                        "org.jspecify..",
+                        "com.sun.management",
+                        "org.rocksdb..",
+                        "software.amazon.awssdk..",
+                        "org.slf4j..")
                 .check(Production.CLASSES);
     }
 
@@ -382,19 +380,18 @@ class ModulesTest {
                 .that()
                 .resideInAPackage("io.rotamq.replication..")
                 .should()
-                .onlyDependOnClassesThat(
-                        resideInAnyPackage(
-                                        "io.rotamq.replication..",
-                                        "io.rotamq.storage..",
-                                        "io.rotamq.core.port",
-                                        "io.rotamq.core.registry",
-                                        "io.rotamq.core.replica",
-                                        "java..",
-                                        "javax.net.ssl..",
-                                        "org.apache.ratis..",
-                                        "org.jspecify..",
-                                        "org.slf4j..")
-                                .or(type(Internal.class)))
+                .onlyDependOnClassesThat()
+                .resideInAnyPackage(
+                        "io.rotamq.replication..",
+                        "io.rotamq.storage..",
+                        "io.rotamq.core.port",
+                        "io.rotamq.core.registry",
+                        "io.rotamq.core.replica",
+                        "java..",
+                        "javax.net.ssl..",
+                        "org.apache.ratis..",
+                        "org.jspecify..",
+                        "org.slf4j..")
                 .check(Production.CLASSES);
         noClasses()
                 .that()

@@ -103,19 +103,6 @@ class ReleasedInterfaceIT {
         release.assertNothingLost("chart.txt", ChartSurface.of(Path.of("../deploy/helm")));
     }
 
-    @Test
-    void internalPackagesTypesAndMethodsAreNotRecorded() {
-        assertThat(
-                        List.of(
-                                "io.rotamq.core.access.LoginGrant",
-                                "io.rotamq.core.paging.PageBudget",
-                                "io.rotamq.core.Node uses:(Lio/rotamq/core/paging/PageBudget;)V",
-                                "io.rotamq.tools.client.Connection flush:()V"))
-                .allMatch(JavaApi::isInternal);
-        assertThat(List.of("io.rotamq.core.Node", "io.rotamq.core.port.Clock millis:()J"))
-                .noneMatch(JavaApi::isInternal);
-    }
-
     @ParameterizedTest
     @EnumSource
     void modulesStillOfferWhatOtherModulesUsed(Release release) throws Exception {

@@ -8,7 +8,6 @@ import java.util.Arrays;
 import java.util.List;
 
 /** Reads and writes user properties in the encoding of {@code Publish.properties()}. */
-@Internal
 public final class UserProperties {
     private static final byte PAYLOAD_FORMAT = 0x01;
     private static final byte USER_PROPERTY = 0x26;

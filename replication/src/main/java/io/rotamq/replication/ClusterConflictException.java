@@ -1,11 +1,9 @@
 package io.rotamq.replication;
 
-import io.rotamq.mqtt.Internal;
 import io.rotamq.replication.placement.ClusterConflict;
 import java.io.IOException;
 
 /** A node's data belongs to another cluster than the one in etcd. */
-@Internal
 public final class ClusterConflictException extends IOException {
 
     private final ClusterConflict conflict;

@@ -1,7 +1,6 @@
 package io.rotamq.replication;
 
 import io.rotamq.core.port.StoreException;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.replication.placement.GroupName;
 import io.rotamq.replication.placement.GroupRecord;
 import io.rotamq.replication.placement.Inventory;
@@ -22,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 
 /** Treats a stopped node's store and replicas as a backup, and restores that. */
-@Internal
 public final class DirectoryRestore {
     /** Beside the copies: their {@link Inventory}. */
     static final String INVENTORY = "inventory";

@@ -1,7 +1,6 @@
 package io.rotamq.replication;
 
 import io.rotamq.core.registry.RecordFields;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.replication.placement.ClusterIdentity;
 import io.rotamq.replication.placement.GroupName;
 import io.rotamq.replication.placement.RecordSet;
@@ -26,7 +25,6 @@ import org.slf4j.LoggerFactory;
  * The node moves its data aside, restores from it and takes the old cluster out of etcd. The other
  * nodes notice that, and do the same with theirs.
  */
-@Internal
 public final class MajorityRecovery {
     static final String ADVICE =
             "the disks of a majority were replaced: put them back, or run rotamq cluster recover on"

@@ -1,7 +1,6 @@
 package io.rotamq.replication;
 
 import io.rotamq.core.registry.RecordFields;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.replication.placement.GroupName;
 import io.rotamq.replication.placement.GroupRecord;
 import io.rotamq.replication.placement.PeerRecord;
@@ -32,7 +31,6 @@ import java.util.stream.Stream;
  * @param slots how many the cluster had
  * @param time in milliseconds since the epoch; 1 if it is unknown
  */
-@Internal
 public record ReplicaBackup(
         Map<GroupName, Path> copies, int slots, RecordSet records, String node, long time) {
 

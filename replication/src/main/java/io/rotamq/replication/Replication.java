@@ -4,7 +4,6 @@ import io.rotamq.core.port.StoreException;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.core.replica.NodeStores;
 import io.rotamq.core.replica.Slots;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.replication.placement.ClusterConflict;
 import io.rotamq.replication.placement.ClusterRecords;
 import io.rotamq.replication.placement.GroupName;
@@ -68,7 +67,6 @@ public final class Replication implements AutoCloseable {
     }
 
     /** The same; no cluster is created without all of the nodes in {@code founders}. */
-    @Internal
     public static Replication start(
             ReplicationSettings settings, Registry registry, Set<String> founders)
             throws IOException {
@@ -138,7 +136,6 @@ public final class Replication implements AutoCloseable {
      *
      * @param progress such as "10 of 40 records of its streams"
      */
-    @Internal
     public void reportCopy(String progress) {
         awaited = "Bringing this node's data into the cluster: copied " + progress;
         coordinator.reportImport(progress);
@@ -151,7 +148,6 @@ public final class Replication implements AutoCloseable {
      * The formerly standalone store, if this node's own was seeded from it without the logs of its
      * streams. It is open until {@link #awaitImports}.
      */
-    @Internal
     public Optional<RocksDbStore> importSource() {
         return stores.importSource();
     }
@@ -163,7 +159,6 @@ public final class Replication implements AutoCloseable {
      *
      * @return whether there was anything to wait for
      */
-    @Internal
     public boolean awaitImports() throws IOException {
         stores.finishImport();
         coordinator.finishImport();
@@ -189,7 +184,6 @@ public final class Replication implements AutoCloseable {
     }
 
     /** What the start has been waiting for, for the operator; empty if nothing. */
-    @Internal
     public String awaited() {
         return awaited;
     }
@@ -234,7 +228,6 @@ public final class Replication implements AutoCloseable {
      * Fences this node and stops its replicas, if every group has a majority without it. The other
      * nodes then treat it as dead. Does not wait for the disk.
      */
-    @Internal
     public void stopIfDispensable(String reason) {
         if (stores.isServing() && local.host().stopIfDispensable(reason)) {
             LOG.error(
@@ -316,7 +309,6 @@ public final class Replication implements AutoCloseable {
     }
 
     /** The groups that may have content. */
-    @Internal
     public List<GroupRecord> groups() {
         return local.topology().groups().values().stream()
                 .filter(group -> group.isEstablished() && !group.isDropped())
@@ -324,7 +316,6 @@ public final class Replication implements AutoCloseable {
     }
 
     /** Null unless this node has a running replica of the group, with a vote. */
-    @Internal
     public @Nullable Replica votingReplica(GroupRecord group) {
         Replica replica = local.host().replica(group.id());
         return replica != null
@@ -335,7 +326,6 @@ public final class Replication implements AutoCloseable {
     }
 
     /** This node's copy of the cluster's records; empty until it has joined one. */
-    @Internal
     public Optional<Path> recordsFile() {
         return clusterId().isEmpty() ? Optional.empty() : Optional.of(local.files().records());
     }
@@ -374,19 +364,16 @@ public final class Replication implements AutoCloseable {
     }
 
     /** While it is demoted, this node hands over its slots, and takes none back. */
-    @Internal
     public void setDemoted(boolean demoted) {
         slots.setDemoted(demoted);
     }
 
     /** While the disk is slow, snapshots wait unless the log or the disk is nearly full. */
-    @Internal
     public void setDiskSlow(boolean slow) {
         local.host().setDiskSlow(slow);
     }
 
     /** The slots that this node leads although another node could. */
-    @Internal
     public List<String> movableSlots() {
         return slots.movable();
     }

@@ -1,6 +1,5 @@
 package io.rotamq.replication;
 
-import io.rotamq.mqtt.Internal;
 import io.rotamq.replication.placement.GroupName;
 import io.rotamq.replication.placement.GroupRecord;
 import io.rotamq.storage.Backup;
@@ -18,7 +17,6 @@ import java.util.Optional;
  * store at its top belongs to the {@linkplain #owner owner}; the others are in {@link
  * Backup#SLOTS}.
  */
-@Internal
 public final class RestoredDirectory {
     private final Path store;
     private final Path parts;

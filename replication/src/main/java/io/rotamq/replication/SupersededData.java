@@ -2,7 +2,6 @@ package io.rotamq.replication;
 
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.replication.placement.RecordSet;
 import io.rotamq.storage.Backup;
 import io.rotamq.storage.RocksDbStore;
@@ -15,7 +14,6 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /** The files of a stopped node whose cluster has given way to an older one. */
-@Internal
 public final class SupersededData {
 
     private SupersededData() {}

@@ -16,7 +16,6 @@ import io.rotamq.core.port.Ports;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.presence.PresenceSweeper;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.server.admin.AdminServer;
 import io.rotamq.server.admission.Admission;
 import io.rotamq.server.adoption.Adoptions;
@@ -333,7 +332,6 @@ public final class Broker implements RunningBroker {
     }
 
     /** Decides which new connections are served next. */
-    @Internal
     public Admission admission() {
         return loops.admission();
     }

@@ -2,7 +2,6 @@ package io.rotamq.storage;
 
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.storage.cold.Blocking;
 import io.rotamq.storage.integrity.DurableFiles;
 import io.rotamq.storage.layout.RestoreMark;
@@ -81,7 +80,6 @@ public final class Backup {
     }
 
     /** As {@link #restore}, from a broker's own store, which is refused while that broker runs. */
-    @Internal
     public static void restoreStopped(Path store, Path target) throws IOException {
         try (FileChannel _ = StoreDirectory.lockForReading(store)) {
             restore(store, target);
@@ -92,7 +90,6 @@ public final class Backup {
      * Moves a store that was never opened, without the stores in its {@link #SLOTS}. It is valid in
      * its new place only when all of it is there. Repeatable after a crash.
      */
-    @Internal
     public static void move(Path from, Path to) throws IOException {
         for (Path part :
                 List.of(StoreDirectory.database(from), from.resolve(StoreDirectory.FORMAT))) {
@@ -112,7 +109,6 @@ public final class Backup {
         }
     }
 
-    @Internal
     public static boolean isStore(Path directory) {
         return Files.exists(directory.resolve(StoreDirectory.FORMAT));
     }

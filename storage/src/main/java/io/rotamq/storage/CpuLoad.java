@@ -1,7 +1,6 @@
 package io.rotamq.storage;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.rotamq.mqtt.Internal;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 
@@ -9,7 +8,6 @@ import java.time.Duration;
  * The busy share of the machine's processors, or of a container's quota. The JDK measures it from
  * one call to the next, so all stores of a process share this one reading. Thread-safe.
  */
-@Internal
 public final class CpuLoad {
     private static final long PERIOD = Duration.ofMillis(250).toNanos();
 

@@ -1,7 +1,6 @@
 package io.rotamq.storage;
 
 import io.rotamq.core.port.Store.Kind;
-import io.rotamq.mqtt.Internal;
 
 /**
  * The estimated size of one kind of entry, which is one RocksDB column family.
@@ -12,6 +11,5 @@ import io.rotamq.mqtt.Internal;
  * @param writtenBytes bytes written by flushes and compactions since the store was opened, without
  *     the write-ahead log
  */
-@Internal
 public record KindSize(
         Kind kind, long entries, long fileBytes, long memoryBytes, long writtenBytes) {}

@@ -1,7 +1,6 @@
 package io.rotamq.storage;
 
 import io.rotamq.core.port.StoreException;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.storage.integrity.CommitWatermark;
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
@@ -169,7 +168,6 @@ public final class ReplicaDatabase implements AutoCloseable {
     }
 
     /** As {@link RocksDbStore#flush}. */
-    @Internal
     public void flush() {
         guarded(
                 () -> {
@@ -188,7 +186,6 @@ public final class ReplicaDatabase implements AutoCloseable {
      *
      * @throws StoreException if an error in the background has stopped the database
      */
-    @Internal
     public void checkWritable() {
         guarded(
                 () -> {
@@ -203,7 +200,6 @@ public final class ReplicaDatabase implements AutoCloseable {
     }
 
     /** The size of the SST files that only a {@link #checkpoint} still keeps on disk. */
-    @Internal
     public long obsoleteBytes(List<Path> checkpoint) {
         return checkpoint.stream()
                 .filter(file -> file.toString().endsWith(".sst"))

@@ -1,7 +1,6 @@
 package io.rotamq.storage;
 
 import io.rotamq.core.port.Store;
-import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -24,14 +23,12 @@ public interface Replicator {
     void closing();
 
     /** RocksDB failed a read, so the replica's files should be checked. */
-    @Internal
     default void readFailed() {}
 
     /**
      * The other nodes whose full disks make {@link #freeBytes} 0; empty if there are none, or if
      * the local disk is nearly full too.
      */
-    @Internal
     default String nodesNearlyFull() {
         return "";
     }

@@ -3,7 +3,6 @@ package io.rotamq.storage;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.storage.integrity.WriteGate;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -177,7 +176,6 @@ public final class RocksDbStore implements Store, AutoCloseable {
     }
 
     /** As {@link #state}, but also unavailable while one commit takes longer than the limit. */
-    @Internal
     public State state(Duration commitLimit) {
         State state = state();
         Duration busy = health.busyFor();
@@ -190,18 +188,15 @@ public final class RocksDbStore implements Store, AutoCloseable {
     }
 
     /** Why reads have failed in the last seconds; empty if none has. */
-    @Internal
     public String readProblem() {
         return storeReader.problem();
     }
 
-    @Internal
     public long failedReads() {
         return storeReader.failures();
     }
 
     /** How often commits had to wait for disk space, inodes or file descriptors. */
-    @Internal
     public long outages() {
         return health.outages();
     }
@@ -210,7 +205,6 @@ public final class RocksDbStore implements Store, AutoCloseable {
      * Runs an action once the store has failed and a new one on its directory would work. The
      * action may run on the storage thread, and must not block.
      */
-    @Internal
     public void onRestartable(Runnable action) {
         health.onRestartable(action);
     }
@@ -221,7 +215,6 @@ public final class RocksDbStore implements Store, AutoCloseable {
     }
 
     /** See {@link Replicator#nodesNearlyFull}; empty for an unreplicated store. */
-    @Internal
     public String nodesNearlyFull() {
         return replicator == null ? "" : replicator.nodesNearlyFull();
     }
@@ -303,7 +296,6 @@ public final class RocksDbStore implements Store, AutoCloseable {
     }
 
     /** Writes the buffers to table files, so that a backup that follows has little to write. */
-    @Internal
     public void flush() {
         try {
             guard.run(
@@ -317,7 +309,6 @@ public final class RocksDbStore implements Store, AutoCloseable {
     }
 
     /** Pauses the commits of an unreplicated store, which have no positions. */
-    @Internal
     public WriteGate gate() {
         return gate;
     }

@@ -8,7 +8,6 @@ import io.rotamq.api.paging.MergedList;
 import io.rotamq.core.stream.deadletter.DeadLetterCause;
 import io.rotamq.core.stream.deadletter.DeadLetterFilter;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Answers the HTTP requests about a group's dead letters, under whichever route. */
-@Internal
 public final class DeadLetterRequests {
     private static final int DEFAULT_PAGE = 100;
     private static final int MAX_ERRORS = 100;

@@ -13,7 +13,6 @@ import io.rotamq.core.stream.deadletter.DeadLetterRequest.Action;
 import io.rotamq.core.stream.deadletter.Findings.Decision;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +24,6 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** One search of a group's dead letters, over all partitions that may have some. Blocks. */
-@Internal
 public final class DeadLetterSearch {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final int MAX_CAUSES = 2_000;
@@ -36,7 +34,6 @@ public final class DeadLetterSearch {
     private final long deadline = System.nanoTime() + PATIENCE.toNanos();
 
     /** A job's letter, and what has become of it. */
-    @Internal
     public record Found(Letter letter, Decision decision) {}
 
     /**

@@ -13,7 +13,6 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
@@ -37,7 +36,6 @@ import org.slf4j.LoggerFactory;
  * thread. A group's letters are in the stream that captures its dead-letter topic, in one that was
  * created for an earlier topic, or in the default stream.
  */
-@Internal
 public final class DeadLetterService {
     public static final int MAX_LISTED = 1_000;
     public static final int MAX_DECIDED = 10_000;

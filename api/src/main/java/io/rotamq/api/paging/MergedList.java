@@ -3,7 +3,6 @@ package io.rotamq.api.paging;
 import io.rotamq.api.BlockingCall;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.mqtt.Internal;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * Reads one page of a list that is spread over partitions, each of which has its part in order. The
  * cursor holds an offset per partition. A search that finds little ends its page early. Blocks.
  */
-@Internal
 public final class MergedList<T> {
     private static final Duration PATIENCE = Duration.ofMillis(400);
     private static final long MAX_PAGE_BYTES = 4 << 20;
@@ -33,7 +31,6 @@ public final class MergedList<T> {
     private final List<Lane> lanes = new ArrayList<>();
 
     /** The partitions of a list. */
-    @Internal
     public interface Source<T> {
         /** Their names, in an order that stays the same. */
         List<String> partitions();
@@ -58,7 +55,6 @@ public final class MergedList<T> {
      *
      * @param next negative at its end
      */
-    @Internal
     public record Part<T>(List<T> items, long next) {}
 
     /**
@@ -68,7 +64,6 @@ public final class MergedList<T> {
      * @param failed the partitions that this page or an earlier one leaves out
      * @param problem why this page left out the first of them
      */
-    @Internal
     public record Page<T>(
             List<T> items,
             @Nullable String next,

@@ -1,6 +1,5 @@
 package io.rotamq.bench.process;
 
-import io.rotamq.mqtt.Internal;
 import io.rotamq.testkit.process.Child;
 import io.rotamq.testkit.process.Commands;
 import io.rotamq.testkit.process.Wait;
@@ -15,7 +14,6 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The etcd that a node runs, as etcdctl sees it with the certificate of that process. */
-@Internal
 public record EtcdMember(Workspace workspace, Node node) {
     private static final Duration POLL = Duration.ofMillis(500);
 

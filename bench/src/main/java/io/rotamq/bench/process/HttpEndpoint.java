@@ -2,14 +2,12 @@ package io.rotamq.bench.process;
 
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpServer;
-import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.function.Consumer;
 
 /** An HTTP service on loopback that does a job for each request, and answers 204. */
-@Internal
 public record HttpEndpoint(HttpServer server) implements AutoCloseable {
     private static final int BACKLOG = 1_024;
 

@@ -1,6 +1,5 @@
 package io.rotamq.bench.process;
 
-import io.rotamq.mqtt.Internal;
 import io.rotamq.testkit.process.Child;
 import io.rotamq.testkit.process.Commands;
 import io.rotamq.testkit.process.FreePort;
@@ -15,7 +14,6 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Starts NATS JetStream on loopback, clustered if there is more than one server. */
-@Internal
 public final class Nats {
     private static final String SYNC = "jetstream { sync_interval: always }";
 

@@ -1,6 +1,5 @@
 package io.rotamq.bench.process;
 
-import io.rotamq.mqtt.Internal;
 import io.rotamq.testkit.process.Child;
 import io.rotamq.testkit.process.Wait;
 import io.rotamq.testkit.process.Workspace;
@@ -19,7 +18,6 @@ import java.util.stream.Stream;
  * run for 5 ms in every 100 ms, and miss their turn while they are over that share. It uses SIGSTOP
  * and SIGCONT, because a control group would need privileges.
  */
-@Internal
 public final class Throttle {
     private static final int SHARE = 20;
     private static final Duration PERIOD = Duration.ofMillis(100);

@@ -3,7 +3,6 @@ package io.rotamq.bridge.relay;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.strategy.Rendezvous;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.ByteBuffer;
@@ -25,7 +24,6 @@ public record Hops(String marks) {
     }
 
     /** The properties of a message that may cross the same bridges again. */
-    @Internal
     public static byte[] removeFrom(byte[] properties) {
         return UserProperties.without(properties, PROPERTY);
     }

@@ -10,7 +10,6 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.rotamq.cluster.etcd.EtcdOptions.Endpoint;
 import io.rotamq.core.registry.Registry.Entry;
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +18,6 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a few keys once, with no lease and no write, for a node that has not joined yet. */
-@Internal
 public final class EtcdListing {
     private EtcdListing() {}
 

@@ -1,7 +1,6 @@
 package io.rotamq.cluster.tls;
 
 import io.rotamq.formats.tls.PemReader;
-import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -44,7 +43,6 @@ public final class ReloadingKeyMaterial {
     }
 
     /** The same, for a key that may be encrypted. */
-    @Internal
     public ReloadingKeyMaterial(Path ca, Path certificate, Path key, @Nullable String password)
             throws IOException {
         this.password = password;

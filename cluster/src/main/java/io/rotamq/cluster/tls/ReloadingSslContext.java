@@ -7,7 +7,6 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.rotamq.formats.tls.PemReader;
-import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -23,7 +22,6 @@ import org.slf4j.LoggerFactory;
  * nodes connect rarely. Unusable files, as in the middle of a rotation, are logged and leave the
  * previous certificates in use. Thread-safe.
  */
-@Internal
 public final class ReloadingSslContext extends SslContext {
     private static final Logger LOG = LoggerFactory.getLogger(ReloadingSslContext.class);
 

@@ -10,7 +10,6 @@ import io.rotamq.commands.terminal.JsonTables;
 import io.rotamq.commands.terminal.Table;
 import io.rotamq.commands.terminal.WidthOption;
 import io.rotamq.formats.text.Tokens;
-import io.rotamq.mqtt.Internal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +31,6 @@ import tools.jackson.databind.node.ObjectNode;
         description =
                 "Lists the dead letters of a group that await a decision, and redrives or discards"
                         + " them.")
-@Internal
 public final class DeadLettersCommand extends JsonApiCommand {
     private static final String PATH = "/dead-letters";
     private static final int BATCH = 10_000;

@@ -3,11 +3,9 @@ package io.rotamq.commands.group;
 import io.rotamq.commands.remote.AdminClient;
 import io.rotamq.commands.terminal.Confirmation;
 import io.rotamq.commands.terminal.ExitStatus;
-import io.rotamq.mqtt.Internal;
 import picocli.CommandLine.Option;
 
 /** How {@code groups purge} and {@code streams purge} say beforehand what they would drop. */
-@Internal
 public final class PurgeOptions {
     @Option(names = "--dry-run", description = "Only count what would be purged.")
     private boolean dryRun;
@@ -18,7 +16,6 @@ public final class PurgeOptions {
     private boolean yes;
 
     /** Counts by a dry run. */
-    @Internal
     @FunctionalInterface
     public interface Forecast {
         /** The sentences that say which unfinished jobs would be dropped; empty if none would. */

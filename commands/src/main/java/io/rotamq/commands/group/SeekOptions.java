@@ -4,7 +4,6 @@ import io.rotamq.commands.remote.AdminClient;
 import io.rotamq.commands.terminal.Confirmation;
 import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.commands.terminal.JobCounts;
-import io.rotamq.mqtt.Internal;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +11,6 @@ import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
 /** The options and the request of {@code groups seek} and {@code streams seek}. */
-@Internal
 public final class SeekOptions {
     @Option(names = "--partition", paramLabel = "N", description = "Default: all.")
     private @Nullable String partition;

@@ -3,7 +3,6 @@ package io.rotamq.commands.inspect;
 import io.rotamq.commands.remote.RemoteCommand;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.Table;
-import io.rotamq.mqtt.Internal;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -15,7 +14,6 @@ import tools.jackson.databind.JsonNode;
 @Command(
         name = "openapi",
         description = "Lists a broker's API routes; --json prints the OpenAPI document.")
-@Internal
 public final class OpenApiCommand extends RemoteCommand implements Callable<Integer> {
     @Mixin private JsonOptions options = new JsonOptions();
 

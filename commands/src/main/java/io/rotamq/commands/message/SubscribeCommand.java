@@ -4,7 +4,6 @@ import io.rotamq.commands.remote.AdminClient;
 import io.rotamq.commands.remote.RemoteCommand;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
-import io.rotamq.mqtt.Internal;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -14,7 +13,6 @@ import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
 /** {@code rotamq subscribe}. */
-@Internal
 @Command(
         name = "subscribe",
         description = {

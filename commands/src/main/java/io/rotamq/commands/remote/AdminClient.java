@@ -2,7 +2,6 @@ package io.rotamq.commands.remote;
 
 import io.rotamq.commands.connection.AdminConnection;
 import io.rotamq.commands.terminal.ExitStatus;
-import io.rotamq.mqtt.Internal;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,7 +22,6 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The HTTP client for a running broker's admin port. */
-@Internal
 public final class AdminClient implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final JsonMapper JSON = JsonMapper.shared();

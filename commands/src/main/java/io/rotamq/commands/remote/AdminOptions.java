@@ -11,7 +11,6 @@ import io.rotamq.formats.text.FileErrors;
 import io.rotamq.formats.text.TextFile;
 import io.rotamq.formats.text.Tokens;
 import io.rotamq.formats.tls.PemReader;
-import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that say where the admin port of a running broker is. */
-@Internal
 public final class AdminOptions {
     @Option(names = "--context", paramLabel = "CONTEXT", description = Contexts.HELP)
     private @Nullable String contextName;

@@ -1,7 +1,6 @@
 package io.rotamq.commands.remote;
 
 import io.rotamq.commands.terminal.ExitStatus;
-import io.rotamq.mqtt.Internal;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -13,7 +12,6 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Search and limit of a command that reads a paged list. */
-@Internal
 public final class ListOptions {
     private static final int PAGE = 1_000;
 

@@ -5,7 +5,6 @@ import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.commands.terminal.JsonTables;
 import io.rotamq.commands.terminal.Listing;
 import io.rotamq.commands.terminal.Table;
-import io.rotamq.mqtt.Internal;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -22,7 +21,6 @@ import tools.jackson.databind.JsonNode;
  * A command that calls the admin API of a running broker, or whose subcommands do. A subcommand
  * that prints one answer is a method.
  */
-@Internal
 public abstract class RemoteCommand {
     protected final CommandContext context;
 

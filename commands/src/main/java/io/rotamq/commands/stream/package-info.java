@@ -1,7 +1,5 @@
 /** {@code rotamq streams}. */
-@Internal
 @NullMarked
 package io.rotamq.commands.stream;
 
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.NullMarked;

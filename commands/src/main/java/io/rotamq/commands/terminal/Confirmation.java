@@ -1,12 +1,10 @@
 package io.rotamq.commands.terminal;
 
-import io.rotamq.mqtt.Internal;
 import java.io.Console;
 import java.util.Locale;
 import java.util.Optional;
 
 /** Asks the person at a terminal before something that cannot be undone. */
-@Internal
 public final class Confirmation {
     private final Console console;
 

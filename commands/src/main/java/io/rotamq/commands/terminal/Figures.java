@@ -1,6 +1,5 @@
 package io.rotamq.commands.terminal;
 
-import io.rotamq.mqtt.Internal;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.Duration;
@@ -10,7 +9,6 @@ import java.util.Set;
 import tools.jackson.databind.JsonNode;
 
 /** Sizes and times for people. The exact values are in the output of {@code --json}. */
-@Internal
 public final class Figures {
     private static final List<String> SIZE_UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB");
 

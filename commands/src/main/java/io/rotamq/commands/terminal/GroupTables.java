@@ -1,7 +1,6 @@
 package io.rotamq.commands.terminal;
 
 import io.rotamq.formats.text.Durations;
-import io.rotamq.mqtt.Internal;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -15,7 +14,6 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Prints the API's groups as tables. */
-@Internal
 public final class GroupTables {
     private static final Set<String> NAMES = Set.of("share", "filter", "origin", "name", "rule");
 

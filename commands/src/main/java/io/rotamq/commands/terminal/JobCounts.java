@@ -1,12 +1,10 @@
 package io.rotamq.commands.terminal;
 
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
 /** Says how many jobs a command has given up or brought back. */
-@Internal
 public final class JobCounts {
     private JobCounts() {}
 

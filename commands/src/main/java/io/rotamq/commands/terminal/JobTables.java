@@ -1,14 +1,12 @@
 package io.rotamq.commands.terminal;
 
 import io.rotamq.formats.text.Durations;
-import io.rotamq.mqtt.Internal;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import tools.jackson.databind.JsonNode;
 
 /** Prints the API's jobs and dead letters. */
-@Internal
 public final class JobTables {
     private JobTables() {}
 

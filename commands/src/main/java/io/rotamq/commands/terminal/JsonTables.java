@@ -1,6 +1,5 @@
 package io.rotamq.commands.terminal;
 
-import io.rotamq.mqtt.Internal;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -16,7 +15,6 @@ public final class JsonTables {
         table(objects, keys).print(out);
     }
 
-    @Internal
     public static Table table(JsonNode objects, String... keys) {
         Table table =
                 new Table(
@@ -38,7 +36,6 @@ public final class JsonTables {
     }
 
     /** How far a queue may grow, and why, from the API's {@code limit}. */
-    @Internal
     public static String limit(JsonNode limit) {
         return "%s%s, %s: %s"
                 .formatted(
@@ -51,7 +48,6 @@ public final class JsonTables {
     }
 
     /** A connection's limits and their effect, from the API's {@code rate-limit}. */
-    @Internal
     public static String rateLimit(JsonNode limit) {
         return "%s per second; delayed for %s in all"
                 .formatted(

@@ -1,6 +1,5 @@
 package io.rotamq.commands.terminal;
 
-import io.rotamq.mqtt.Internal;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,7 +12,6 @@ import java.util.stream.IntStream;
  * out. If it is still wider, the columns of free text go below their row, and then the longest
  * cells are cut.
  */
-@Internal
 public final class Listing {
     static final int WIDTH = 100;
     private static final int SHORTEST_CUT = 12;

@@ -1,6 +1,5 @@
 package io.rotamq.commands.terminal;
 
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,7 +11,6 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /** Lists a command's options under headings, the usual ones first and all others last. */
-@Internal
 public final class OptionSections {
     private final Map<String, List<String>> sections = new LinkedHashMap<>();
     private String lastHeading = "";

@@ -5,7 +5,6 @@ import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.OptionType;
 import io.rotamq.core.port.OrAuto;
-import io.rotamq.mqtt.Internal;
 import java.io.PrintWriter;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -14,7 +13,6 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
 /** The options of a group, one to a row. */
-@Internal
 public final class OptionTable {
     private final Map<String, String> values = new LinkedHashMap<>();
 

@@ -1,12 +1,10 @@
 package io.rotamq.commands.terminal;
 
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
 /** Describes a new durable group and its stream in sentences. */
-@Internal
 public final class PoolText {
     private PoolText() {}
 

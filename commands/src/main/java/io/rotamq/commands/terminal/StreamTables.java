@@ -1,14 +1,12 @@
 package io.rotamq.commands.terminal;
 
 import io.rotamq.core.port.GroupOption;
-import io.rotamq.mqtt.Internal;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /** Prints the admin API's answers about streams for people. */
-@Internal
 public final class StreamTables {
     private StreamTables() {}
 

@@ -1,10 +1,8 @@
 package io.rotamq.commands.terminal;
 
-import io.rotamq.mqtt.Internal;
 import picocli.CommandLine.Option;
 
 /** The flag of a command whose table may be too wide for a terminal. */
-@Internal
 public final class WidthOption {
     @Option(
             names = "--wide",

@@ -4,7 +4,6 @@ import io.rotamq.config.parser.Glob;
 import io.rotamq.config.settings.SecuritySettings.AclRule;
 import io.rotamq.config.settings.SecuritySettings.Action;
 import io.rotamq.config.settings.SecuritySettings.Permission;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SharePattern;
 import io.rotamq.mqtt.topic.TopicPattern;
 import java.util.List;
@@ -13,7 +12,6 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Finds ACL rules that are valid but cannot do what their author meant. */
-@Internal
 public final class AclWarnings {
     private static final Pattern PLACEHOLDER = Pattern.compile("%[uc]|\\$\\{");
     private static final TopicPattern BRIDGE_STATES = TopicPattern.of("$SYS/broker/connection/#");

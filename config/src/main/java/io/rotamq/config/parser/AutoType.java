@@ -2,11 +2,9 @@ package io.rotamq.config.parser;
 
 import io.rotamq.core.port.OrAuto;
 import io.rotamq.formats.text.Tokens;
-import io.rotamq.mqtt.Internal;
 import java.nio.file.Path;
 
 /** A value of another type, or {@code auto}, which starts from {@code standard}. */
-@Internal
 public record AutoType<T>(ValueType<T> otherwise, T standard) implements ValueType<OrAuto<T>> {
     @Override
     public OrAuto<T> parse(String text, Path base) throws InvalidValue {

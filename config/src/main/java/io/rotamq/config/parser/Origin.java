@@ -1,6 +1,5 @@
 package io.rotamq.config.parser;
 
-import io.rotamq.mqtt.Internal;
 import java.nio.file.Path;
 
 /** Where a value comes from. */
@@ -38,7 +37,6 @@ public sealed interface Origin {
     record Named(String describe) implements Origin {}
 
     /** Nobody wrote the value: it follows from the setting with that key. */
-    @Internal
     record Implied(String key) implements Origin {
         @Override
         public String describe() {

@@ -1,7 +1,6 @@
 package io.rotamq.config.parser;
 
 import io.rotamq.formats.text.Tokens;
-import io.rotamq.mqtt.Internal;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -55,7 +54,6 @@ public final class Schema {
     }
 
     /** A copy that also takes these keys. */
-    @Internal
     public Schema with(Map<String, Setting<?>> otherKeys) {
         Schema schema = new Schema();
         schema.byKey.putAll(byKey);

@@ -1,6 +1,5 @@
 package io.rotamq.config.parser;
 
-import io.rotamq.mqtt.Internal;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -70,13 +69,11 @@ public final class Values {
     }
 
     /** Whether its value is the default one, written or not. Writing that must change nothing. */
-    @Internal
     public boolean isDefault(Setting<?> setting) {
         return get(setting).equals(defaultOf(setting));
     }
 
     /** Whether its value follows from another setting. */
-    @Internal
     public boolean isImplied(Setting<?> setting) {
         return origin(setting) instanceof Origin.Implied;
     }

@@ -8,7 +8,6 @@ import io.rotamq.config.parser.ValueTypes;
 import io.rotamq.config.parser.Values;
 import io.rotamq.formats.address.Peer;
 import io.rotamq.formats.tls.CertificateAuthority;
-import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,7 +50,6 @@ public record Authorities(
          * once. Cross-signing would not work, since the roots of {@code init} allow no
          * intermediate.
          */
-        @Internal
         public CertificateAuthority readNewest() throws IOException {
             return CertificateAuthority.readAll(certificate, privateKey).getLast();
         }

@@ -12,7 +12,6 @@ import io.rotamq.config.parser.Setting;
 import io.rotamq.config.parser.TopicFilterType;
 import io.rotamq.config.parser.ValueTypes;
 import io.rotamq.config.parser.Values;
-import io.rotamq.mqtt.Internal;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -49,7 +48,6 @@ public record SecuritySettings(
         acl = List.copyOf(acl);
     }
 
-    @Internal
     public SecuritySettings withRuntimeUsers() {
         return new SecuritySettings(
                 allowAnonymous,
@@ -114,13 +112,11 @@ public record SecuritySettings(
             this(user, client, action, topic, permission, false);
         }
 
-        @Internal
         public boolean usesUserName() {
             return !user.equals(Glob.ANY) || topic.contains("%u");
         }
 
         /** By key, as {@link SecuritySettings#runtimeRule} reads them. */
-        @Internal
         public Map<String, String> texts() {
             return Map.of(
                     ACL_USER.key(), user.pattern(),
@@ -328,7 +324,6 @@ public record SecuritySettings(
     }
 
     /** Reads a rule of the admin API as one of the file is read. */
-    @Internal
     public static AclRule runtimeRule(Map<String, String> texts) throws ConfigurationException {
         Origin origin = Origin.request();
         Map<Setting<?>, RawValue> assigned = new LinkedHashMap<>();
@@ -344,7 +339,6 @@ public record SecuritySettings(
     }
 
     /** The same for an entry of the file of {@code rotamq apply}. */
-    @Internal
     public static AclRule runtimeRule(RawValue.Entry entry) throws ConfigurationException {
         return rule(entry.origin(), entry.name(), Values.of(entry.assigned()), true);
     }

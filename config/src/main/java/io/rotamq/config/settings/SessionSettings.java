@@ -11,7 +11,6 @@ import io.rotamq.config.parser.Setting;
 import io.rotamq.config.parser.ValueTypes;
 import io.rotamq.config.parser.Values;
 import io.rotamq.core.port.OrAuto;
-import io.rotamq.mqtt.Internal;
 import java.time.Duration;
 import java.util.List;
 
@@ -137,7 +136,6 @@ public record SessionSettings(
                             MEMORY));
 
     /** Whether a limit holds for queues on disk. The largest values stand for none. */
-    @Internal
     public boolean limitsQueues() {
         return (fixedLength && maxQueuedMessages < MOST_QUEUED)
                 || (fixedBytes && maxQueuedBytes < MOST_QUEUED_BYTES);

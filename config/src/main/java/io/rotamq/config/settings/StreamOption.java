@@ -12,7 +12,6 @@ import io.rotamq.core.stream.model.GateOptions.Deduplicate;
 import io.rotamq.core.stream.model.GateOptions.OnGap;
 import io.rotamq.core.stream.model.GateOptions.Sequence;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * @param flags of {@code streams create} and {@code update}, without dashes
  * @param getter its value in a stream; null leaves it out of the stream's description
  */
-@Internal
 public record StreamOption<T>(
         Setting<T> setting,
         Kind kind,
@@ -287,7 +285,6 @@ public record StreamOption<T>(
             ALL.stream().filter(each -> each.gateSwitch() != null).toList();
 
     /** How a value is asked for and shown. */
-    @Internal
     public enum Kind {
         TEXT,
         TOPIC,

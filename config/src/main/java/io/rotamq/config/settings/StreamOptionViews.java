@@ -1,6 +1,5 @@
 package io.rotamq.config.settings;
 
-import io.rotamq.mqtt.Internal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -10,7 +9,6 @@ import java.util.TreeMap;
 /**
  * Describes the {@linkplain StreamOption options of streams} for the API's schema and for forms.
  */
-@Internal
 public final class StreamOptionViews {
     private static final String TOP = "StreamOptions";
 

@@ -26,7 +26,6 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -89,18 +88,15 @@ public final class StreamOptions {
 
     private StreamOptions() {}
 
-    @Internal
     public static Setting<SubscriptionType> typeSetting() {
         return TYPE;
     }
 
-    @Internal
     public static Setting<Position> startSetting() {
         return START;
     }
 
     /** The entries of a stream's groups. */
-    @Internal
     public static List<RawValue.Entry> subscriptions(RawValue.Entry stream)
             throws ConfigurationException {
         return Values.of(stream.assigned()).get(SUBSCRIPTIONS);
@@ -119,7 +115,6 @@ public final class StreamOptions {
         }
     }
 
-    @Internal
     public static StreamDefinition stream(RawValue.Entry entry) throws ConfigurationException {
         Values values = require(entry, StreamOption.NAME.setting(), StreamOption.TOPICS.setting());
         List<SubscriptionDefinition> subscriptions = new ArrayList<>();

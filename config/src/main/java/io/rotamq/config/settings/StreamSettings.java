@@ -9,7 +9,6 @@ import io.rotamq.config.parser.Values;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.mqtt.Internal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +32,6 @@ public record StreamSettings(List<StreamDefinition> declared) {
         declared = List.copyOf(declared);
     }
 
-    @Internal
     public static StreamSettings of(Values values) throws ConfigurationException {
         Map<String, StreamDefinition> streams = new LinkedHashMap<>();
         for (RawValue.Entry entry : values.get(STREAMS)) {

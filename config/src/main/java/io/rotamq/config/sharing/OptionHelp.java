@@ -4,7 +4,6 @@ import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.OptionType;
 import io.rotamq.core.port.OrAuto;
-import io.rotamq.mqtt.Internal;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,7 +13,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Describes a {@link GroupOption} for its flag, and for the API's schema, which forms read. */
-@Internal
 public final class OptionHelp {
     private OptionHelp() {}
 

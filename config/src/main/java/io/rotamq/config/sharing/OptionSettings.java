@@ -19,7 +19,6 @@ import io.rotamq.core.port.OptionType;
 import io.rotamq.core.port.OrAuto;
 import io.rotamq.core.ratelimit.Rate;
 import io.rotamq.formats.text.Tokens;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicName;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -30,7 +29,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Makes a setting of each {@link GroupOption}, and converts between their values. */
-@Internal
 public final class OptionSettings {
     private static final String FOREVER = "forever";
     private static final Caveat BY_KEY = Caveat.needs("strategy: key_shared");

@@ -1,10 +1,8 @@
 package io.rotamq.core.access;
 
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 
 /** The names that are reserved for the sessions of this broker's own bridges. */
-@Internal
 public final class BridgeSessions {
 
     /** Followed by the bridge's name, it is the session's client identifier. */

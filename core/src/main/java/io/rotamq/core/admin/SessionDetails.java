@@ -11,7 +11,6 @@ import io.rotamq.core.port.Identity;
 import io.rotamq.core.ratelimit.RateStatus;
 import io.rotamq.core.session.Subscription;
 import io.rotamq.core.strategy.Grant;
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +32,6 @@ public record SessionDetails(
      * @param jobs the longest-running ones; null in the answer of a node that runs an earlier
      *     release
      */
-    @Internal
     public record Activity(
             @Nullable String listener,
             @Nullable String certificate,

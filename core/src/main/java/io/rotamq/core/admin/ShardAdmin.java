@@ -16,7 +16,6 @@ import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.strategy.Roster;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -123,13 +122,11 @@ public final class ShardAdmin {
     }
 
     /** This shard's part of one drain. */
-    @Internal
     public ShardDrain newDrain() {
         return new ShardDrain(loop, sessions);
     }
 
     /** This shard's part of a rebalance. */
-    @Internal
     public ShardRebalance rebalance() {
         return new ShardRebalance(loop, sessions);
     }
@@ -152,7 +149,6 @@ public final class ShardAdmin {
     /**
      * Ends one subscription of a session, unless its client is connected and would not learn of it.
      */
-    @Internal
     public void unsubscribe(String clientId, SubscriptionFilter filter, Consumer<Outcome> then) {
         loop.execute(
                 () -> {
@@ -210,7 +206,6 @@ public final class ShardAdmin {
     }
 
     /** Answers once the shard has handled what is in its mailbox. */
-    @Internal
     public void catchUp(Consumer<Boolean> then) {
         loop.execute(() -> then.accept(true));
     }

@@ -8,7 +8,6 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.session.AckHandler;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.strategy.ConnectionDetails;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -24,7 +23,6 @@ import java.util.function.Consumer;
  *
  * <p>Jobs are withheld as credit, so no strategy needs to know of drains.
  */
-@Internal
 public final class ShardDrain {
     /** As long as {@code rotamq work} gives its jobs when it is stopped. */
     public static final long FINISH_MILLIS = 20_000;

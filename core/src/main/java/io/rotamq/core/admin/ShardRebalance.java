@@ -6,7 +6,6 @@ import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.session.AckHandler;
 import io.rotamq.core.session.Session;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +16,6 @@ import java.util.function.Consumer;
  * chooses, as a {@link ShardDrain} does. Workers and the broker's own clients may not move.
  * Callable from any thread; the callbacks run on the shard.
  */
-@Internal
 public final class ShardRebalance {
     private static final String REASON = "this node has more than its share: connect to another";
 

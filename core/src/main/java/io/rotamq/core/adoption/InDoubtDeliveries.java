@@ -2,7 +2,6 @@ package io.rotamq.core.adoption;
 
 import io.rotamq.core.durable.ForwardKey;
 import io.rotamq.core.link.Channels;
-import io.rotamq.mqtt.Internal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +11,6 @@ import java.util.function.Predicate;
  * QoS 2 messages of groups whose sender or receiver crashed before the answer. The receiver's
  * stored receipts decide whether another member may get them [MQTT-4.8.2-5]. Any thread.
  */
-@Internal
 public final class InDoubtDeliveries {
     private final Channels channels;
     private final Map<Query, Outcome> open = new LinkedHashMap<>();

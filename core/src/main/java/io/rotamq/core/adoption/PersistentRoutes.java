@@ -2,14 +2,12 @@ package io.rotamq.core.adoption;
 
 import io.rotamq.core.index.TopicCache;
 import io.rotamq.core.index.TopicTrie;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 
 /**
  * The filters for which other nodes have non-shared subscribers with stored sessions. Any thread.
  */
-@Internal
 public final class PersistentRoutes {
     private final TopicTrie<Long> slots;
 

@@ -2,7 +2,6 @@ package io.rotamq.core.adoption;
 
 import io.rotamq.core.link.Channels;
 import io.rotamq.core.registry.RegistryAnnouncer;
-import io.rotamq.mqtt.Internal;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
@@ -13,7 +12,6 @@ import java.util.Set;
  * nothing more of it, it removes its store's record from the registry. A node that stops short of
  * that is adopted. Any shard.
  */
-@Internal
 public final class Retirement {
     private static final long DIGEST_INTERVAL_MILLIS = 2_000;
 

@@ -1,13 +1,11 @@
 package io.rotamq.core.adoption;
 
 import io.rotamq.core.link.Channels;
-import io.rotamq.mqtt.Internal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** A message on the link's adoption channel. Requests are repeated until they have their effect. */
-@Internal
 public record Signal(int type, long number, String text) {
     /** Asks the receiver to fetch the session of the client {@code text}. */
     public static final int FETCH_SESSION = 1;

@@ -1,6 +1,5 @@
 package io.rotamq.core.budget;
 
-import io.rotamq.mqtt.Internal;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -122,7 +121,6 @@ public final class MemoryBudget {
     }
 
     /** The same rule for any limit. */
-    @Internal
     public static long quota(long limit, long held, long total, boolean online) {
         long others = Math.max(0, total - held);
         long available = Math.max(0, (online ? limit : limit - limit / 8) - others);

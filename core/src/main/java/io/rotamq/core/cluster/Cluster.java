@@ -22,7 +22,6 @@ import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.core.retained.RetainedReplication;
 import io.rotamq.core.route.Routes.Announcer;
 import io.rotamq.core.share.Group;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -124,7 +123,6 @@ public final class Cluster {
     }
 
     /** Gives the access records every entry and change of the registry; before {@link #start}. */
-    @Internal
     public void accessListener(RecordListener listener) {
         watcher.accessListener = listener;
     }
@@ -180,12 +178,10 @@ public final class Cluster {
         return replicated;
     }
 
-    @Internal
     public TransferLedger transfers() {
         return transfers;
     }
 
-    @Internal
     public KnownNodes knownNodes() {
         return knownNodes;
     }
@@ -209,12 +205,10 @@ public final class Cluster {
     }
 
     /** The revision from which a node knows the confirmed state of these subscriptions. */
-    @Internal
     public long revisionOf(String clientId, Collection<SubscriptionFilter> subscriptions) {
         return announcer.revision(clientId, subscriptions);
     }
 
-    @Internal
     public RevisionBarrier barrier() {
         return barrier;
     }

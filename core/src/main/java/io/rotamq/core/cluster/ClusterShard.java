@@ -28,14 +28,12 @@ import io.rotamq.core.share.KeyLock;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One shard's entry point to the cluster. Composes the shard's forwarders, receivers and key queue
  * ownership, and passes link events to them. Owned by the shard.
  */
-@Internal
 public final class ClusterShard {
     private static final long REFRESH_MILLIS = 250;
     private static final EventType NODE_LEFT = EventType.info("node_left");

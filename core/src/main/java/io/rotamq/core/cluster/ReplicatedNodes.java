@@ -19,7 +19,6 @@ import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.registry.RegistryAnnouncer;
 import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -74,13 +73,11 @@ public final class ReplicatedNodes {
     }
 
     /** The receipts of QoS 2 messages, which every node with a store keeps. */
-    @Internal
     public Receipts storedReceipts() {
         return receipts;
     }
 
     /** Reads an entry of the kind META, before the shards run. */
-    @Internal
     public void restoreReceipt(byte[] key, byte[] value, Set<Long> uncommitted, Batch repairs) {
         receipts.restore(key, value, uncommitted, repairs);
     }
@@ -124,7 +121,6 @@ public final class ReplicatedNodes {
      *
      * @param scope tests the {@linkplain Receipts#scope hash} of its name
      */
-    @Internal
     public boolean isAway(LongPredicate scope, long now) {
         if (!membership.isComplete()) {
             return true;
@@ -179,7 +175,6 @@ public final class ReplicatedNodes {
     }
 
     /** Sets the listener for questions and answers about transfers; before the node joins. */
-    @Internal
     public void onTransferSignal(BiConsumer<String, Signal> listener) {
         transferSignals = listener;
     }

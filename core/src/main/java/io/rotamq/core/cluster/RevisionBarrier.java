@@ -6,7 +6,6 @@ import io.rotamq.core.cluster.membership.Peer;
 import io.rotamq.core.link.Channels;
 import io.rotamq.core.link.Link;
 import io.rotamq.core.registry.NodeRecord;
-import io.rotamq.mqtt.Internal;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Comparator;
@@ -27,7 +26,6 @@ import java.util.Queue;
  *
  * <p>Any thread may call it; the state is confined to the first shard.
  */
-@Internal
 public final class RevisionBarrier {
     /** The feature level from which nodes send and read reports. */
     private static final int SINCE = 5;

@@ -8,7 +8,6 @@ import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.publish.PublishPipeline;
 import io.rotamq.core.publish.ThrottledPublishers;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -96,7 +95,6 @@ public final class Connections {
     }
 
     /** Spares the connections of this broker's own bridges. */
-    @Internal
     public void disconnectClients(ReasonCode reasonCode, String reason) {
         List.copyOf(open).stream()
                 .filter(client -> !client.isBridge())

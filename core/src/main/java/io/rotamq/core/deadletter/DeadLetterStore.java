@@ -9,7 +9,6 @@ import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.UserProperty;
 import java.util.ArrayList;
@@ -22,7 +21,6 @@ import java.util.function.Consumer;
  * Appends dead letters to the {@linkplain DefaultDeadLetters default stream}. They are not routed,
  * so a subscriber of {@code $SYS/#} sees no group's jobs. Any thread.
  */
-@Internal
 public final class DeadLetterStore {
     private static final UserProperty FROM_THIS_STORE =
             new UserProperty("original-topic", DefaultDeadLetters.TOPIC.toString());

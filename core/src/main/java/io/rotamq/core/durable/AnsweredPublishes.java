@@ -1,6 +1,5 @@
 package io.rotamq.core.durable;
 
-import io.rotamq.mqtt.Internal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +13,6 @@ import java.util.List;
  * @param last all numbers up to this one are answered, but for the gaps
  * @param gaps left by failed appends and restarts, in ascending order
  */
-@Internal
 public record AnsweredPublishes(long session, long last, List<Gap> gaps, List<Refusal> refusals) {
     /** An older node can read neither this record nor a stream's receipts. */
     public static final int FEATURE_LEVEL = 4;
@@ -22,11 +20,9 @@ public record AnsweredPublishes(long session, long last, List<Gap> gaps, List<Re
     private static final int MAX_ENTRIES = 256;
 
     /** The numbers strictly between two answered ones. */
-    @Internal
     public record Gap(long after, long before) {}
 
     /** Answers the publishes with this packet identifier, up to a number. */
-    @Internal
     public record Refusal(int packetId, long upTo) {}
 
     public static AnsweredPublishes upTo(long session, long last) {

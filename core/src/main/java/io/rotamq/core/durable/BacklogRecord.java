@@ -2,7 +2,6 @@ package io.rotamq.core.durable;
 
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
-import io.rotamq.mqtt.Internal;
 
 /**
  * A stored reference to a message that a durable group must deliver and no durable session holds.
@@ -14,7 +13,6 @@ import io.rotamq.mqtt.Internal;
  * @param due when its delay ends, by the wall clock; 0 if it has none
  * @param failures its failed attempts; stored only with a delay
  */
-@Internal
 public record BacklogRecord(String group, long message, boolean maybeSent, long due, int failures) {
     private static final int VERSION = 1;
 

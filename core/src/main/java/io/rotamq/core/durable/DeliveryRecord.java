@@ -2,7 +2,6 @@ package io.rotamq.core.durable;
 
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
-import io.rotamq.mqtt.Internal;
 
 /**
  * A queued or in-flight delivery of a durable session.
@@ -13,7 +12,6 @@ import io.rotamq.mqtt.Internal;
  *     subscription
  * @param packetId 0 unless it may have been sent
  */
-@Internal
 public record DeliveryRecord(
         long session,
         long sequence,

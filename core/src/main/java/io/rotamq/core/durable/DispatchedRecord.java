@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
-import io.rotamq.mqtt.Internal;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param id differs with each start, since the record of an earlier process may still apply
  * @param messages their ids in the store
  */
-@Internal
 public record DispatchedRecord(long id, String group, Set<Long> messages) {
     private static final int VERSION = 1;
     private static final String PREFIX = "core/dispatched/";

@@ -1,6 +1,5 @@
 package io.rotamq.core.durable;
 
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +9,6 @@ import org.jspecify.annotations.Nullable;
  * @param receipt the id under which that node remembers a group's QoS 2 message
  * @param group empty if the message is for that node's non-shared subscribers
  */
-@Internal
 public record ForwardKey(String node, long receipt, String group) {
     private static final String PREFIX = "$node/";
 

@@ -1,13 +1,11 @@
 package io.rotamq.core.durable;
 
-import io.rotamq.mqtt.Internal;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Generates ids that are never reused in one store, for sessions, messages and subscription
  * generations alike. The upper bits count the broker's starts. Shared by all shards.
  */
-@Internal
 public final class IdGenerator {
     private static final int BITS = 40;
 

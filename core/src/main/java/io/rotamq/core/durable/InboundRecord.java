@@ -2,7 +2,6 @@ package io.rotamq.core.durable;
 
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
-import io.rotamq.mqtt.Internal;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param answered only in the record with identifier 0, which no packet has
  */
-@Internal
 public record InboundRecord(long session, int packetId, @Nullable AnsweredPublishes answered) {
     private static final int VERSION = 1;
     private static final int WITH_ANSWERED = 2;

@@ -5,7 +5,6 @@ import io.rotamq.core.latency.LatencyRecorder;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.Store.Failure;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * accepted, not when its consequences are written. So a commit fails only if the whole store fails,
  * and then every waiting action fails.
  */
-@Internal
 public final class Journal {
     /**
      * With this many uncommitted batches, the end of a turn submits no more, unless the store

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param generation that of the group's whole backlog, if this node has it or its rest; otherwise 0
  */
-@Internal
 public record KeyQueueRecord(String group, long generation) {
     private static final int VERSION = 1;
     private static final String PREFIX = "core/key-queues/";

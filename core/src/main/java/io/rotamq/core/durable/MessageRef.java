@@ -1,7 +1,5 @@
 package io.rotamq.core.durable;
 
-import io.rotamq.mqtt.Internal;
-
 /**
  * One counted reference to a stored message, and the key of the record that holds it: a session's
  * {@link DeliveryRecord} or a group's {@link BacklogRecord}. It has exactly one owner at a time,
@@ -11,7 +9,6 @@ import io.rotamq.mqtt.Internal;
  * @param sequence the delivery's sequence number in that session
  * @param group as {@code $share/...}; empty for a non-shared subscription
  */
-@Internal
 public record MessageRef(StoredMessage stored, long session, long sequence, String group) {
     /** A reference from a group's backlog. */
     public static MessageRef backlog(StoredMessage stored, String group) {

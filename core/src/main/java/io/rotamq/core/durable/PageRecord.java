@@ -2,7 +2,6 @@ package io.rotamq.core.durable;
 
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
-import io.rotamq.mqtt.Internal;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param identity its cluster-wide identity; 0 on a standalone node
  * @param options those of a session's delivery; null in a group's backlog
  */
-@Internal
 public record PageRecord(
         Position position,
         Content content,

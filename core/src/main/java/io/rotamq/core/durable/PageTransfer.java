@@ -1,7 +1,6 @@
 package io.rotamq.core.durable;
 
 import io.rotamq.core.port.StoreException;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @param ahead in a manifest, how many of the snapshot's deliveries precede the segments
  * @param segments in a manifest, those to await, in order; in a batch, the one that it continues
  */
-@Internal
 public record PageTransfer(Type type, int ahead, List<Cursor> segments) {
     /** The ordinals are sent, so the order must never change. */
     public enum Type {

@@ -2,7 +2,6 @@ package io.rotamq.core.durable;
 
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store;
-import io.rotamq.mqtt.Internal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * Remembers which QoS 2 messages a session or this node has accepted, across crashes, so that other
  * nodes can resend freely. Receipts expire a generation at a time. Any shard.
  */
-@Internal
 public final class Receipts {
     /** Bounds memory: a full generation ends early. */
     private static final int GENERATION_SIZE = 500_000;

@@ -2,7 +2,6 @@ package io.rotamq.core.durable;
 
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.ByteBuffer;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param id the replay's id, which is never reused
  * @param sentTopic a topic that was sent; null in the record of the replay itself
  */
-@Internal
 public record ReplayRecord(
         long session, long id, @Nullable TopicName sentTopic, @Nullable SubscriptionFilter filter) {
     private static final int VERSION = 1;

@@ -2,7 +2,6 @@ package io.rotamq.core.durable;
 
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param content has no payload in a tombstone, which only a cluster stores
  * @param version its replication version; null on a standalone node
  */
-@Internal
 public record RetainedRecord(Content content, @Nullable TopicVersion version) {
     /** The format version in which a replication version follows the content. */
     private static final int VERSIONED = 3;

@@ -2,7 +2,6 @@ package io.rotamq.core.durable;
 
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
-import io.rotamq.mqtt.Internal;
 
 /**
  * The summary of a segment: a sequence of one queue's messages on disk. It is all that recovery
@@ -16,7 +15,6 @@ import io.rotamq.mqtt.Internal;
  * @param expected the next ordinal of that other node's segment
  * @param token names the segment to other nodes
  */
-@Internal
 public record SegmentRecord(
         long id,
         Owner owner,

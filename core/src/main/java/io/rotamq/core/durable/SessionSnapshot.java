@@ -4,7 +4,6 @@ import io.rotamq.core.durable.Luggage.Item;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
 import io.rotamq.core.port.StoreException;
-import io.rotamq.mqtt.Internal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -25,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * @param pages null unless the session has paged messages, or this is a batch of them
  * @param forwarding what the sender says about messages that it has yet to forward
  */
-@Internal
 public record SessionSnapshot(
         SessionRecord session,
         List<SubscriptionRecord> subscriptions,

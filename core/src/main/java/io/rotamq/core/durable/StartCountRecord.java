@@ -2,14 +2,12 @@ package io.rotamq.core.durable;
 
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
-import io.rotamq.mqtt.Internal;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
  * The number of times that the broker has started on this store, which keeps ids from being reused.
  */
-@Internal
 public record StartCountRecord(long starts) {
     private static final int VERSION = 1;
     private static final byte[] KEY = "core/starts".getBytes(StandardCharsets.UTF_8);

@@ -1,6 +1,5 @@
 package io.rotamq.core.durable;
 
-import io.rotamq.mqtt.Internal;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * or dangling references that recovery deletes. A QoS 2 PUBLISH is not sent before the message is
  * confirmed.
  */
-@Internal
 public final class StoredMessage {
     private static final AtomicIntegerFieldUpdater<StoredMessage> REFERENCES =
             AtomicIntegerFieldUpdater.newUpdater(StoredMessage.class, "references");

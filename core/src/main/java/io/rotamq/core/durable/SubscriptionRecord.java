@@ -4,7 +4,6 @@ import io.rotamq.core.choice.ClientChoice;
 import io.rotamq.core.choice.Enrollment;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +16,6 @@ import java.util.List;
  * @param since the generation of the first SUBSCRIBE, which orders the members of a group
  * @param keys globs of the routing keys that it accepts; empty for all keys
  */
-@Internal
 public record SubscriptionRecord(
         long session,
         SubscriptionFilter filter,

@@ -2,7 +2,6 @@ package io.rotamq.core.durable;
 
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
-import io.rotamq.mqtt.Internal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lastSequence deliveries after this one have arrived directly, and wait for all of them
  */
-@Internal
 public record WaitRecord(long session, long lastSequence, Waiting waiting) {
     private static final int VERSION = 1;
     private static final byte[] PREFIX = "core/wait/".getBytes(StandardCharsets.UTF_8);

@@ -1,7 +1,6 @@
 package io.rotamq.core.durable;
 
 import io.rotamq.core.port.StoreException;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,7 +14,6 @@ import java.util.Map;
  * @param ranks for each message that waits, by its identity, the number of sources that it waits
  *     for
  */
-@Internal
 public record Waiting(List<Source> sources, Map<Long, Integer> ranks) {
     public static final Waiting NONE = new Waiting(List.of(), Map.of());
 

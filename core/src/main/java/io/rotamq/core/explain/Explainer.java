@@ -19,7 +19,6 @@ import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.trace.MatchedSubscription;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
@@ -72,7 +71,6 @@ public final class Explainer {
     }
 
     /** The clients of this shard that a non-shared subscription gives the message to. */
-    @Internal
     public List<String> subscribers(Message message) {
         return plain.subscribers(message.topic()).stream()
                 .filter(

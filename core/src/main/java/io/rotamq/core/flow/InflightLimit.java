@@ -1,6 +1,5 @@
 package io.rotamq.core.flow;
 
-import io.rotamq.mqtt.Internal;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -9,7 +8,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * the session's window. Any shard reserves a place; the session's shard does the rest. Without a
  * limit nothing is reserved and no locked instruction runs.
  */
-@Internal
 public final class InflightLimit {
     private static final long VERSION = 1L << Integer.SIZE;
 

@@ -3,9 +3,7 @@
  * messages, and lists that stay cheap to change however long they are. Apart from the decisions so
  * that it can be measured and replaced alone.
  */
-@Internal
 @NullMarked
 package io.rotamq.core.index;
 
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -2,7 +2,6 @@ package io.rotamq.core.job;
 
 import io.rotamq.core.retry.ErrorText;
 import io.rotamq.mqtt.Details;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.UserProperty;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +32,6 @@ public record JobResult(Kind kind, long delay, String detail) {
     }
 
     /** The offset from which the worker has asked for a replay; negative if it has not. */
-    @Internal
     public long replayFrom() {
         return kind == Kind.UNSENT && detail.startsWith(REPLAY)
                 ? Long.parseLong(detail.substring(REPLAY.length()))

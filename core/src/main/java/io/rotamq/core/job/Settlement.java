@@ -6,7 +6,6 @@ import io.rotamq.core.job.JobResult.Kind;
 import io.rotamq.core.retry.ErrorText;
 import io.rotamq.formats.Numbers;
 import io.rotamq.mqtt.Details;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.UserProperty;
@@ -15,7 +14,6 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** What a worker publishes to the settle topic of a job, or says in a negative PUBACK. */
-@Internal
 public sealed interface Settlement {
 
     long MAX_MILLIS = 24 * 3_600_000L;

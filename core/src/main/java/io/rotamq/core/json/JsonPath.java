@@ -2,7 +2,6 @@ package io.rotamq.core.json;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.mqtt.Internal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -12,7 +11,6 @@ import java.util.stream.Stream;
  * The steps that lead to a value in nested objects and arrays, such as {@code values[0].id} or
  * {@code values.0.id}. Immutable.
  */
-@Internal
 public final class JsonPath {
     /** Of objects and arrays in a payload, and so of a path. */
     public static final int MAX_DEPTH = 32;

@@ -2,7 +2,6 @@ package io.rotamq.core.json;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.mqtt.Internal;
 import java.util.Arrays;
 import java.util.HexFormat;
 
@@ -10,7 +9,6 @@ import java.util.HexFormat;
  * Finds one value in a JSON text, without recursion. It reads no further than that value, and does
  * not validate the values that it skips. Of equal names, the first counts.
  */
-@Internal
 public final class JsonScanner {
     /** The member must end within so many bytes of the payload's start. */
     public static final int MAX_BYTES = 256 << 10;

@@ -1,6 +1,5 @@
 package io.rotamq.core.latency;
 
-import io.rotamq.mqtt.Internal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -10,7 +9,6 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * costs no reading per message. Written by the shard, read by any thread.
  */
 @SuppressWarnings("EnumOrdinal") // indexes an array that is never stored
-@Internal
 public final class LatencyRecorder {
     /** The buckets of one latency, then its sum. */
     private static final int STRIDE = Histogram.BUCKETS + 1;

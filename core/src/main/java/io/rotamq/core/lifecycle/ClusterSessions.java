@@ -1,11 +1,9 @@
 package io.rotamq.core.lifecycle;
 
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Will;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster's part in the lifecycle of one shard's sessions. Called on that shard. */
-@Internal
 public interface ClusterSessions {
     /** The limit on a will's payload and properties, since the registry holds only small values. */
     int MAXIMUM_WILL_BYTES = 128 * 1_024;

@@ -1,7 +1,6 @@
 package io.rotamq.core.lifecycle;
 
 import io.rotamq.core.index.BoundedMap;
-import io.rotamq.mqtt.Internal;
 import java.util.Map;
 
 /**
@@ -9,7 +8,6 @@ import java.util.Map;
  * from the registry asks whether it is due: only this node knows how the connection ended. Any
  * thread.
  */
-@Internal
 public final class DueWills {
     /** Bounds the entries that no node asks for. */
     private static final int REMEMBERED = 100_000;

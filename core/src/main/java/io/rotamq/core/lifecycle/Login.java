@@ -4,11 +4,9 @@ import io.rotamq.core.access.LoginMethod;
 import io.rotamq.core.port.AccessToken;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Identity;
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** An authenticated client, with the version of the credential that it presented. */
-@Internal
 public record Login(Identity identity, long credentialVersion) {
     /** Why the login is no longer valid; null if it is. */
     public @Nullable String revocation(Authenticator authenticator) {

@@ -5,7 +5,6 @@ import io.rotamq.core.client.Traffic;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.Will;
@@ -18,7 +17,6 @@ import java.util.List;
  * cannot ask for. One that subscribes at every connect is disconnected; one that relies on Session
  * Present gets a new session. Runs on the session's shard.
  */
-@Internal
 public final class LostSubscriptions {
     /** In CONNECT, says that the client reconnects by itself, and subscribes at every connect. */
     public static final UserProperty RESUBSCRIBES =

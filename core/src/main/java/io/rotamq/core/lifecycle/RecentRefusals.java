@@ -4,7 +4,6 @@ import io.rotamq.core.client.Refusal;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.port.Operation;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -18,7 +17,6 @@ import java.util.stream.Stream;
  * The latest refusals of the clients that were refused last. They are kept apart from sessions, so
  * they outlast a clean one and cost the others nothing. Owned by one shard.
  */
-@Internal
 public final class RecentRefusals {
     private static final int MAX_CLIENTS = 256;
     private static final int MAX_PER_CLIENT = 10;

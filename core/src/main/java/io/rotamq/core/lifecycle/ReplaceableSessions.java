@@ -8,7 +8,6 @@ import io.rotamq.core.share.GroupMembers;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.mqtt.Connect;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.UserProperty;
 import java.util.Objects;
 
@@ -17,7 +16,6 @@ import java.util.Objects;
  * keeps a plain group, and so its backlog, while no worker runs. It ends as soon as another does
  * that, so that restarts leave no sessions behind. See {@link Member#isReplaceable}.
  */
-@Internal
 public final class ReplaceableSessions {
     /** The user property of CONNECT that asks for one. Its value is the group to be joined. */
     public static final String PROPERTY = "rotamq-keep-group";

@@ -1,7 +1,6 @@
 package io.rotamq.core.lifecycle;
 
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Will;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The client then has to reconnect, so that it announces itself again. Restoring the status
  * would be wrong whenever the connection here is the outdated one. Runs on the session's shard.
  */
-@Internal
 public final class ReplacedStatus {
     public static final String REASON =
             "the client's connection at another node has replaced its retained status: connect"

@@ -15,7 +15,6 @@ import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Roster;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -32,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * user or node changes, or the rules do. In between, every subscription and queued message is known
  * to be allowed, or the authorizer filters each delivery. Owned by one shard.
  */
-@Internal
 public final class SessionAuthorization {
     private static final EventType REVOKED = EventType.warning("subscription_revoked");
 

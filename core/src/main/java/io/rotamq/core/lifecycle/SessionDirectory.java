@@ -2,14 +2,12 @@ package io.rotamq.core.lifecycle;
 
 import io.rotamq.core.access.BridgeSessions;
 import io.rotamq.core.ratelimit.SpentRates;
-import io.rotamq.mqtt.Internal;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
 
 /** Maps each client identifier to the shard that owns its session. Any thread. */
-@Internal
 public final class SessionDirectory {
     private final ConcurrentMap<String, Integer> shards = new ConcurrentHashMap<>();
     private final Set<String> bridges = ConcurrentHashMap.newKeySet();

@@ -7,12 +7,10 @@ import io.rotamq.core.route.Routes;
 import io.rotamq.core.session.NonSharedSubscriptionIndex;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.SessionPort;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Will;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the sessions of one shard and charges them to the session memory budget. */
-@Internal
 public final class SessionFactory {
     private final SessionPort port;
     private final Routes routes;

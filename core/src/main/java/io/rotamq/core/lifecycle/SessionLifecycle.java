@@ -12,7 +12,6 @@ import io.rotamq.core.session.AckHandler;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.share.Member;
 import io.rotamq.mqtt.Connect;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Will;
 import java.util.HashMap;
@@ -22,7 +21,6 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Opens, takes over, expires and ends the sessions of one shard. Owned by the shard. */
-@Internal
 public final class SessionLifecycle {
     /** Sessions and queued messages checked per task, so that a reload does not stall the loop. */
     private static final int REAUTHORIZE_BATCH = 1_000;

@@ -1,7 +1,6 @@
 package io.rotamq.core.lifecycle;
 
 import io.rotamq.core.session.Session;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
@@ -9,7 +8,6 @@ import java.util.List;
 import java.util.Set;
 
 /** The sessions of one shard that wait for a commit or a deadline. Owned by the shard. */
-@Internal
 public final class WaitingSessions {
     private static final int PURGE_STEPS = 20_000;
 

@@ -16,7 +16,6 @@ import io.rotamq.core.publish.PublishResult.Refused;
 import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.stream.delay.DelayedTopic;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.Will;
 import java.util.Objects;
@@ -24,7 +23,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** Delays and publishes the wills of one shard [MQTT-3.1.2-8]. Owned by the shard. */
-@Internal
 public final class WillScheduler {
     /**
      * Its client cannot connect until a will is settled, so a hanging disk is not awaited for ever.

@@ -1,7 +1,6 @@
 package io.rotamq.core.link;
 
 import io.rotamq.core.link.Frame.Verdict;
-import io.rotamq.mqtt.Internal;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +9,6 @@ import org.jspecify.annotations.Nullable;
  * processed twice. Each of the peer's shards has its own counter, and so its own ring buffer.
  * Shared by the link thread and the shards; guarded by the monitor.
  */
-@Internal
 public final class DuplicateFilter {
     /**
      * Larger than the limit on a shard's unanswered messages ({@link

@@ -1,6 +1,5 @@
 package io.rotamq.core.link;
 
-import io.rotamq.mqtt.Internal;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongConsumer;
 
@@ -14,7 +13,6 @@ import java.util.function.LongConsumer;
  * <p>A history for each session would burden those that never move, and equal payloads can be
  * distinct messages.
  */
-@Internal
 public final class MessageIds {
     private static final int SERIES_SHIFT = 57;
 

@@ -1,12 +1,9 @@
 package io.rotamq.core.link;
 
-import io.rotamq.mqtt.Internal;
-
 /**
  * Generates the ids of one shard's requests to peers. From the high bits down, an id holds the
  * process's incarnation, a counter, and the shard that waits for the answer. Owned by the shard.
  */
-@Internal
 public final class RequestIds {
     public static final int SHARDS = 64;
 

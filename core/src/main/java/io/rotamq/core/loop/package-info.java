@@ -2,9 +2,7 @@
  * The services of a shard's event loop that every feature uses: time, timers, counters and the
  * journal. No feature can be reached through them.
  */
-@Internal
 @NullMarked
 package io.rotamq.core.loop;
 
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.NullMarked;

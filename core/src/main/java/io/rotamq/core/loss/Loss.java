@@ -1,7 +1,6 @@
 package io.rotamq.core.loss;
 
 import io.rotamq.core.port.DropReason;
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +9,6 @@ import org.jspecify.annotations.Nullable;
  * @param name null for the node, and for the sum of the subjects that are too many to name
  * @param firstAt milliseconds since 1970, like {@code lastAt}
  */
-@Internal
 public record Loss(
         DropReason reason,
         Kind kind,
@@ -20,7 +18,6 @@ public record Loss(
         long lastAt) {
 
     /** What a loss concerns. */
-    @Internal
     public enum Kind {
         GROUP,
         CLIENT,

@@ -1,11 +1,9 @@
 package io.rotamq.core.loss;
 
 import io.rotamq.core.port.DropReason;
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Why acknowledged messages were lost and how to prevent it, for every place that shows a loss. */
-@Internal
 public enum LossCause {
     QUEUE_FULL(
             "The session's queue was full.",

@@ -4,7 +4,6 @@ import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.Meter;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * One shard's losses, each kept until an hour after its last message or until it is dismissed. Any
  * thread; only a loss takes the lock on the shard.
  */
-@Internal
 public final class RecentLosses implements Meter.LossObserver {
     static final long KEPT_MILLIS = 3_600_000;
 

@@ -5,7 +5,6 @@ import io.rotamq.core.paging.ExpiryIndex.Block;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Rewriting the survivors instead would cost as much as the queue is long.
  */
-@Internal
 public final class ExpirySweep implements Pager.Read {
     /** How long expired messages may stay in a queue that has room. */
     private static final long IDLE_MILLIS = 60_000;

@@ -1,13 +1,11 @@
 package io.rotamq.core.paging;
 
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 
 /**
  * Tells a full queue when it is worth searching its memory for expired messages, so that it need
  * not search for each new one. Owned by the queue's shard.
  */
-@Internal
 public final class ExpiryWatch {
     /** Bounds the time spent searching a long queue in which messages expire all the time. */
     private static final int ENTRIES_PER_MILLISECOND = 256;

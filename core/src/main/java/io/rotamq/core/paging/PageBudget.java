@@ -2,14 +2,12 @@ package io.rotamq.core.paging;
 
 import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.port.CoreSettings;
-import io.rotamq.mqtt.Internal;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The bytes that a node's queues have on disk, and the sizes by which they page. {@link
  * SpillPolicy} decides with them. Shared by all shards.
  */
-@Internal
 public final class PageBudget {
     /** A queue may hold one part in this many of the memory budget before it pages. */
     private static final int MEMORY_SHARE = 16;

@@ -11,7 +11,6 @@ import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.LogSubject;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  * A page stays on disk until the owner has committed it, and the owner recognises a repeated one by
  * its ordinals. Also remembers what the receiving side needs across sessions. Owned by a shard.
  */
-@Internal
 public final class PageForwarding {
     private static final int MAXIMUM_IN_FLIGHT = 16;
 

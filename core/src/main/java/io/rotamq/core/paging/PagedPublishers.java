@@ -3,7 +3,6 @@ package io.rotamq.core.paging;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -14,7 +13,6 @@ import java.util.SequencedMap;
  * {@code sticky} and {@code round_robin} keep their position with the {@link Publisher} of a
  * connection. Beyond its capacity, it forgets the clients that it saw least recently.
  */
-@Internal
 public final class PagedPublishers {
     /** An estimate for one connection that nothing else refers to. */
     private static final int ENTRY_BYTES = 400;

@@ -8,7 +8,6 @@ import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the queue's entries
  */
-@Internal
 public final class PagedQueue<T> {
     public final ExpirySweep sweep;
 

@@ -12,7 +12,6 @@ import io.rotamq.core.port.Meter;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
@@ -27,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * Schedules the writes and reads of one shard's paged queues, so that neither holds much memory
  * however many queues there are. Owned by the shard.
  */
-@Internal
 public final class Pager {
     private static final int MAXIMUM_READS = 16;
 

@@ -1,6 +1,5 @@
 package io.rotamq.core.paging;
 
-import io.rotamq.mqtt.Internal;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  * @param messages null if only its bytes are limited
  * @param spills whether a long queue continues on disk
  */
-@Internal
 public record QueueLimit(
         @Nullable Long messages, long bytes, boolean spills, String reason, String explanation) {
     public static final long NONE = Long.MAX_VALUE;

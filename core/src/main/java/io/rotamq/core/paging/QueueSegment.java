@@ -2,14 +2,12 @@ package io.rotamq.core.paging;
 
 import io.rotamq.core.durable.PageTransfer;
 import io.rotamq.core.durable.SegmentRecord;
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A sequence of one queue's messages on disk: appended at its end, and removed from its start. Its
  * {@link SegmentRecord} describes the fields. Owned by the queue's shard.
  */
-@Internal
 public final class QueueSegment {
     final long id;
     long rank;

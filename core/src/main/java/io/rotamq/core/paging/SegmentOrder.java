@@ -4,7 +4,6 @@ import io.rotamq.core.durable.SegmentRecord;
 import io.rotamq.core.strategy.Candidate;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Rendezvous;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -24,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Segments go by owner because a hash bucket would mix the keys of slow and fast members.
  */
-@Internal
 public final class SegmentOrder {
 
     /** Before all other ranks, including those of segments that are created later. */

@@ -4,7 +4,6 @@ import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.paging.QueueLimit.Reason;
 import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The offline grace ends for all at half of the disk budget, since each quota has a floor and
  * many small queues could otherwise take everything.
  */
-@Internal
 public final class SpillPolicy {
     /** What a session's client is doing. */
     public enum Client {

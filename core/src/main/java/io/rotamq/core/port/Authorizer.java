@@ -2,7 +2,6 @@ package io.rotamq.core.port;
 
 import io.rotamq.core.access.AccessRequest;
 import io.rotamq.core.ratelimit.RateLimit;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -92,7 +91,6 @@ public interface Authorizer {
      * @param validMillis how long it may be reused
      * @param failed the service gave none, and this denial stands in for it
      */
-    @Internal
     record Answer(Decision decision, long validMillis, boolean failed) {}
 
     /**

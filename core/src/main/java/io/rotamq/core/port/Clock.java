@@ -1,7 +1,5 @@
 package io.rotamq.core.port;
 
-import io.rotamq.mqtt.Internal;
-
 /** The time as the core sees it. */
 @FunctionalInterface
 public interface Clock {
@@ -17,13 +15,11 @@ public interface Clock {
     }
 
     /** By how much the wall clock was set forward since it showed that time; no age includes it. */
-    @Internal
     default long skippedSince(long wallMillis) {
         return 0;
     }
 
     /** The time of the wall clock before which everything is older than that. */
-    @Internal
     default long wallMillisAgo(long age) {
         long unskipped = wallMillis() - age;
         long time = unskipped;

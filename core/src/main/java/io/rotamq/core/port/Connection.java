@@ -3,7 +3,6 @@ package io.rotamq.core.port;
 import io.rotamq.core.client.Traffic;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.Details;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Packet;
 import io.rotamq.mqtt.ProtocolVersion;
 import io.rotamq.mqtt.Puback;
@@ -90,7 +89,6 @@ public interface Connection {
      * The time since a part of an unfinished packet arrived, or since the peer took output that had
      * been waiting for it; {@code Long.MAX_VALUE} if neither has happened.
      */
-    @Internal
     default long millisSinceProgress() {
         return Long.MAX_VALUE;
     }
@@ -141,7 +139,6 @@ public interface Connection {
      *
      * @param then called once, on any thread, with what {@link #login} would return
      */
-    @Internal
     default void checkLogin(Connect connect, Consumer<Authenticator.@Nullable Result> then) {
         then.accept(null);
     }

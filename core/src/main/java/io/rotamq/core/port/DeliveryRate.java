@@ -1,13 +1,10 @@
 package io.rotamq.core.port;
 
-import io.rotamq.mqtt.Internal;
-
 /**
  * So many deliveries per period.
  *
  * @param count 0 for no limit
  */
-@Internal
 public record DeliveryRate(int count, long periodMillis) {
     public static final DeliveryRate UNLIMITED = new DeliveryRate(0, 1_000);
 

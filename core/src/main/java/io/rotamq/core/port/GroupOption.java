@@ -16,7 +16,6 @@ import io.rotamq.core.port.GroupSettings.UnmatchedKeys;
 import io.rotamq.core.port.OptionType.Count;
 import io.rotamq.core.port.OptionType.Millis;
 import io.rotamq.core.port.OptionType.OneOf;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +31,6 @@ import java.util.Optional;
  * @param help Markdown. Flags and forms show the first sentence, and the last if it begins with
  *     "0:"
  */
-@Internal
 public record GroupOption<T>(
         int index,
         String key,

@@ -1,13 +1,11 @@
 package io.rotamq.core.port;
 
-import io.rotamq.mqtt.Internal;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A value for every {@link GroupOption}, for a plain or a durable group. Immutable. */
-@Internal
 public final class GroupOptions {
     public static final GroupOptions DEFAULTS =
             new GroupOptions(

@@ -1,6 +1,5 @@
 package io.rotamq.core.port;
 
-import io.rotamq.mqtt.Internal;
 import java.util.Set;
 
 /**
@@ -118,14 +117,12 @@ public record GroupSettings(
     }
 
     /** What happens to a key that no connected consumer's filter matches. */
-    @Internal
     public enum UnmatchedKeys {
         SKIP,
         HOLD
     }
 
     /** What ends the jobs of consumers that do not ask for explicit settlement themselves. */
-    @Internal
     public enum Settle {
         PUBACK,
         EXPLICIT

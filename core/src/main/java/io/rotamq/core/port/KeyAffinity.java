@@ -1,9 +1,6 @@
 package io.rotamq.core.port;
 
-import io.rotamq.mqtt.Internal;
-
 /** Which worker of a durable {@code key_shared} group gets a key's next job. Stored by name. */
-@Internal
 public enum KeyAffinity {
     /** The one that a hash of the key picks. */
     HASH,

@@ -1,6 +1,5 @@
 package io.rotamq.core.port;
 
-import io.rotamq.mqtt.Internal;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -71,7 +70,6 @@ public interface Log {
     }
 
     /** A value under a key. Keys sort as unsigned bytes. The arrays must not be modified. */
-    @Internal
     record Row(byte[] key, byte[] value) implements RowChange {
         /** The lowest key above this row's, where a scan continues. */
         public byte[] nextKey() {
@@ -80,13 +78,10 @@ public interface Log {
     }
 
     /** A {@link Row} to store, replacing one with the same key, or a deletion. */
-    @Internal
     sealed interface RowChange {
-        @Internal
         record Delete(byte[] key) implements RowChange {}
 
         /** Cheap for any number of rows, but many such deletions slow later reads. */
-        @Internal
         record DeleteRange(RowRange range) implements RowChange {}
     }
 
@@ -94,7 +89,6 @@ public interface Log {
      * The row that the first takeover after a restore adds. The records from this offset on may
      * take the places of lost ones, and are told from those by the identifier.
      */
-    @Internal
     record Restore(long offset, long id) {
         /** The first byte of its key. */
         public static final char TABLE = 'i';
@@ -112,7 +106,6 @@ public interface Log {
     }
 
     /** The keys from {@code from} up to, but excluding, {@code to}; an empty one is no bound. */
-    @Internal
     record RowRange(byte[] from, byte[] to) {
         public static final RowRange ALL = new RowRange(new byte[0], new byte[0]);
 
@@ -142,7 +135,6 @@ public interface Log {
      * @param follows earlier appends are unanswered, and it must be refused if one of them is
      * @param freesSpace it lets other records go, so it may use a part of the disk's reserve
      */
-    @Internal
     record Append(
             List<byte[]> records,
             Map<String, Cursor> cursors,
@@ -172,7 +164,6 @@ public interface Log {
     }
 
     /** How much room is left on the log's disk. */
-    @Internal
     enum Space {
         AMPLE,
         /** Appends will soon be refused. */
@@ -181,7 +172,6 @@ public interface Log {
     }
 
     /** Receives rows. Called once. */
-    @Internal
     interface RowReading {
         void read(List<Row> rows);
 
@@ -240,13 +230,11 @@ public interface Log {
     }
 
     /** Commits all parts or none; the answer is the offset of the first record, or the end. */
-    @Internal
     default void append(long epoch, Append append, Answer answer) {
         answer.refused(new Refusal.Failed(unsupported("append with cursors or rows")));
     }
 
     /** Reads those of the rows that exist, in the order of the keys given. */
-    @Internal
     default void getRows(List<byte[]> keys, RowReading reading) {
         reading.failed(unsupported("read rows"));
     }
@@ -255,7 +243,6 @@ public interface Log {
      * Reads the first rows of a range: at most {@code max}, ending with the one whose key and value
      * reach {@code maxBytes}. The result is empty only if the range is.
      */
-    @Internal
     default void scanRows(RowRange range, int max, int maxBytes, RowReading reading) {
         reading.failed(unsupported("read rows"));
     }
@@ -269,7 +256,6 @@ public interface Log {
     }
 
     /** The records before this offset are in a cold tier, which may be slow or unreachable. */
-    @Internal
     default long offloadedBefore() {
         return 0;
     }
@@ -278,7 +264,6 @@ public interface Log {
      * This log for a move between stores: it has only the local records, and from a takeover on
      * nothing is offloaded.
      */
-    @Internal
     default Log untiered() {
         return this;
     }
@@ -287,13 +272,11 @@ public interface Log {
      * Reads what a log has besides records and rows, in a form that only {@link #writeState}
      * understands: its cursors, and where its offloaded records are. Pages as {@link #scanRows}.
      */
-    @Internal
     default void readState(byte[] from, int maxBytes, RowReading reading) {
         reading.failed(unsupported("read its state"));
     }
 
     /** Stores a page of another log's state. A nearly full disk takes it. */
-    @Internal
     default void writeState(long epoch, List<Row> state, Answer answer) {
         answer.refused(new Refusal.Failed(unsupported("write its state")));
     }
@@ -303,13 +286,11 @@ public interface Log {
      *
      * @param records whether the records go too, so that the log begins again at offset 0
      */
-    @Internal
     default void clear(long epoch, boolean records, Row kept, Answer answer) {
         answer.refused(new Refusal.Failed(unsupported("be cleared")));
     }
 
     /** As of the latest check; never waits. */
-    @Internal
     default Space space() {
         return Space.AMPLE;
     }

@@ -6,7 +6,6 @@ import io.rotamq.core.trace.EventBuilder;
 import io.rotamq.core.trace.TraceEvent;
 import io.rotamq.core.trace.TracedMessage;
 import io.rotamq.core.trace.Tracer;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.Arrays;
@@ -44,14 +43,12 @@ public final class Meter {
     private Consumer<Runnable> afterCommit = Runnable::run;
 
     /** Told of dropped messages that were acknowledged to their publishers, on the shard. */
-    @Internal
     @FunctionalInterface
     public interface LossObserver {
         void dropped(DropReason reason, long messages, LogSubject subject);
     }
 
     /** Told of what concerns single clients, on the shard. */
-    @Internal
     public interface ClientObserver {
         void dropped(String clientId, DropReason reason);
 
@@ -121,7 +118,6 @@ public final class Meter {
     }
 
     /** The same for messages that no publisher was promised, such as wills and QoS 0. */
-    @Internal
     public void dropWithoutLoss(
             DropReason reason, long n, LogSubject subject, @Nullable Object detail) {
         if (n > 0) {
@@ -198,7 +194,6 @@ public final class Meter {
      * stored} on replicas, that waits until their deletion, which the caller has written, is
      * committed: a fenced node commits nothing, and its adopter still has them.
      */
-    @Internal
     public void afterDeletion(boolean stored, Runnable count) {
         if (stored) {
             afterCommit.accept(count);
@@ -245,7 +240,6 @@ public final class Meter {
     }
 
     /** Logs and lists a refusal that has no reason code, such as a failed TLS handshake. */
-    @Internal
     public void reject(
             Operation operation, EventType event, Identity client, @Nullable Object detail) {
         events.report(event, client, 1, detail);
@@ -318,13 +312,11 @@ public final class Meter {
     }
 
     /** Before the shard runs. */
-    @Internal
     public void reportLossesTo(LossObserver observer) {
         losses = observer;
     }
 
     /** Before the shard runs, if its store is replicated; see {@link #afterDeletion}. */
-    @Internal
     public void awaitCommitsWith(Consumer<Runnable> journal) {
         afterCommit = journal;
     }

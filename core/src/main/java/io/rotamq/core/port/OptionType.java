@@ -1,11 +1,9 @@
 package io.rotamq.core.port;
 
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.Optional;
 
 /** The type and range of a {@link GroupOption}. The server gives each its syntax. */
-@Internal
 public sealed interface OptionType<T> {
     /** The value of a {@link MillisOrForever} that never ends. */
     long FOREVER = Long.MAX_VALUE;

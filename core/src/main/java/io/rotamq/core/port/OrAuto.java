@@ -1,12 +1,9 @@
 package io.rotamq.core.port;
 
-import io.rotamq.mqtt.Internal;
-
 /**
  * A queue's limit or overflow policy, which is either a value or {@code auto}. A value always
  * holds, also if it equals the one that {@code auto} starts from.
  */
-@Internal
 public record OrAuto<T>(T value, boolean isAuto) {
     public static final String AUTO = "auto";
 

@@ -1,7 +1,5 @@
 package io.rotamq.core.port;
 
-import io.rotamq.mqtt.Internal;
-
 /**
  * What {@code key_shared} keeps order and affinity by. A message that has none is routed by its
  * publisher's client identifier.
@@ -36,7 +34,6 @@ public sealed interface RoutingKey {
      *
      * @param field with dots for nesting, and indexes into arrays
      */
-    @Internal
     record Json(String field) implements RoutingKey {
         /** The feature level from which a node can read this rule. */
         public static final int FEATURE_LEVEL = 3;

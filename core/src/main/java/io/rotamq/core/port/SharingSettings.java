@@ -1,6 +1,5 @@
 package io.rotamq.core.port;
 
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +21,6 @@ public record SharingSettings(boolean enabled, GroupRules groups) {
         GroupSettings settingsOf(String shareName, String filter);
 
         /** The rule for this group, not a default, that sets the option; null if none does. */
-        @Internal
         default @Nullable String ruleNaming(
                 String shareName, String filter, GroupOption<?> option) {
             return null;

@@ -1,6 +1,5 @@
 package io.rotamq.core.port;
 
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -176,7 +175,6 @@ public interface Store {
      * The disk space that was free beyond the reserve at the latest check; negative while the store
      * is nearly full.
      */
-    @Internal
     default long spareBytes() {
         return Long.MAX_VALUE;
     }

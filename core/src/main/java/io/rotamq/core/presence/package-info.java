@@ -3,9 +3,7 @@
  * deleted after its {@code disconnected} event. So the next connection waits for that event, and
  * whoever finds a dead process's record can publish it.
  */
-@Internal
 @NullMarked
 package io.rotamq.core.presence;
 
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -2,7 +2,6 @@ package io.rotamq.core.publish;
 
 import io.rotamq.core.publish.PublishResult.Accepted;
 import io.rotamq.core.publish.PublishResult.Refused;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Packet;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -12,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * Sends a publisher's acknowledgements in publish order [MQTT-4.6.0-2], each once its publish is
  * complete. Owned by the publisher's shard.
  */
-@Internal
 public final class AckQueue {
     /** Shared by all queues that have withheld nothing, and never added to. */
     private static final Deque<Withheld> NONE = new ArrayDeque<>(0);

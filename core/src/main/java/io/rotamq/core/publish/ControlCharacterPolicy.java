@@ -2,14 +2,12 @@ package io.rotamq.core.publish;
 
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.EventType;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.ControlCharacters;
 import io.rotamq.mqtt.topic.TopicName;
 import org.jspecify.annotations.Nullable;
 
 /** Applies {@code mqtt.control-characters: refuse} (MQTT 5 §5.4.9). */
-@Internal
 public final class ControlCharacterPolicy {
     public static final String REASON = "control characters are refused (mqtt.control-characters)";
 

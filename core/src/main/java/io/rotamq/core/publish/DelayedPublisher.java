@@ -7,7 +7,6 @@ import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.stream.delay.DelayedId;
 import io.rotamq.core.stream.delay.DelayedMessage;
 import io.rotamq.core.stream.delay.DelayedSink;
-import io.rotamq.mqtt.Internal;
 import java.util.LinkedHashMap;
 import java.util.Objects;
 import java.util.SequencedMap;
@@ -15,7 +14,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Sends due messages through the publish pipeline as their publishers'. Used by one shard. */
-@Internal
 public final class DelayedPublisher implements DelayedSink {
     private static final int MAX_PUBLISHERS = 1_024;
     private static final int MAX_PARTLY_STORED = 16_384;

@@ -11,13 +11,11 @@ import io.rotamq.core.share.Dispatcher;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Passes a message to the shards, nodes and groups that it matches. Owned by one shard. */
-@Internal
 public final class FanOut {
     private final EventLoop loop;
     private final PublishPort shards;

@@ -4,12 +4,10 @@ import io.rotamq.core.index.TopicCache;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.source.GroupSources;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.Arrays;
 
 /** Caches the routes of each topic until the node's subscriptions change. Owned by one shard. */
-@Internal
 public final class MatchCache {
     private static final long BYTES_PER_GROUP = 8;
 

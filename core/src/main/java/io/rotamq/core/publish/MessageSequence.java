@@ -3,13 +3,11 @@ package io.rotamq.core.publish;
 import io.rotamq.core.link.MessageIds;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Gives messages their arrival order and cluster-wide identity. Owned by one shard. */
-@Internal
 public final class MessageSequence {
     /** An arrival number is a millisecond, followed by this many bits of counter. */
     private static final int COUNTER_BITS = 20;

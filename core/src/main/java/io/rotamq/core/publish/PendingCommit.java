@@ -7,7 +7,6 @@ import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.stream.log.AppendListener;
 import io.rotamq.core.stream.log.PublishAttempt;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * records; then the publisher's shard writes the message and, for QoS 2, the packet identifier. The
  * store commits in order, so that last commit covers all. Owned by the publisher's shard.
  */
-@Internal
 public final class PendingCommit {
     private final PublishPort shards;
     private final MessageStore messageStore;

@@ -5,11 +5,9 @@ import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Begins the writes of an admitted message. Owned by one shard. */
-@Internal
 public final class Persistence {
     private final @Nullable MessageStore messageStore;
     private final PublishPort shards;

@@ -9,12 +9,10 @@ import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Dispatcher;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicName;
 import org.jspecify.annotations.Nullable;
 
 /** Refuses a publish that backlogs, memory or disk have no room for. Owned by one shard. */
-@Internal
 public final class PublishAdmission {
     private final Dispatcher dispatcher;
     private final MemoryBudget memory;

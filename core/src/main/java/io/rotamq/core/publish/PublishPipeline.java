@@ -16,7 +16,6 @@ import io.rotamq.core.stream.StreamMatcher;
 import io.rotamq.core.stream.delay.DelayedTopic;
 import io.rotamq.core.stream.log.AppendListener;
 import io.rotamq.core.stream.log.PublishAttempt;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -26,7 +25,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The steps that every published message takes, whoever publishes it. Owned by one shard. */
-@Internal
 public final class PublishPipeline {
     private static final Routes.Match NO_ROUTES = new Routes.Match(0, 0, new Group[0]);
     private static final Stream[] NO_STREAMS = {};

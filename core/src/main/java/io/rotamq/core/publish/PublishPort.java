@@ -2,11 +2,9 @@ package io.rotamq.core.publish;
 
 import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicName;
 
 /** How one shard's publish path reaches the other shards. */
-@Internal
 public interface PublishPort {
     /** Bit set of the shards that have persistent sessions. */
     long durableShards();

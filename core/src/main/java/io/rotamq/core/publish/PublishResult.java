@@ -4,13 +4,11 @@ import io.rotamq.core.cluster.forward.PendingRemoteAck;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.share.Backpressure;
 import io.rotamq.core.stream.delay.DelayedTopic;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The outcome of a publish. */
-@Internal
 public sealed interface PublishResult {
     /**
      * The message was routed, and may be acknowledged once it {@link #isComplete}.

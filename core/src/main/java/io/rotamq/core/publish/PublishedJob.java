@@ -1,7 +1,6 @@
 package io.rotamq.core.publish;
 
 import io.rotamq.core.stream.failure.JobId;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import org.jspecify.annotations.Nullable;
 
@@ -11,5 +10,4 @@ import org.jspecify.annotations.Nullable;
  * @param id null for a duplicate, and if the offset is not known when the publish is answered
  * @param duplicate the stream's gate has dropped the message, because it has had its id
  */
-@Internal
 public record PublishedJob(SubscriptionFilter group, @Nullable JobId id, boolean duplicate) {}

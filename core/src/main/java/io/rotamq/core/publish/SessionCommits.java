@@ -2,7 +2,6 @@ package io.rotamq.core.publish;
 
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.session.Session;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -10,7 +9,6 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A session's uncommitted publishes, which outlast its connections. Owned by its shard. */
-@Internal
 public final class SessionCommits {
     final Session session;
 

@@ -9,7 +9,6 @@ import io.rotamq.core.publish.PublishResult.Refused;
 import io.rotamq.core.share.Backpressure;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.Details;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Puback;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
@@ -18,7 +17,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One publish without an MQTT session, until it is answered. Owned by its shard. */
-@Internal
 public final class SessionlessPublish implements ThrottledPublishers.Throttled {
     private static final Puback ACK = new Puback(1, ReasonCode.SUCCESS, Details.NONE);
 
@@ -49,7 +47,6 @@ public final class SessionlessPublish implements ThrottledPublishers.Throttled {
         void accepted(boolean matched);
 
         /** The same, for a caller that wants to know the message's jobs. */
-        @Internal
         default void accepted(boolean matched, List<PublishedJob> jobs) {
             accepted(matched);
         }

@@ -1,14 +1,12 @@
 package io.rotamq.core.publish;
 
 import io.rotamq.core.strategy.Publisher;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.charset.StandardCharsets;
 import java.util.function.ObjLongConsumer;
 
 /** Publishes the broker's statistics below {@code $SYS/broker}. Owned by the first shard. */
-@Internal
 public final class SysTopics {
     private static final byte[] NO_PROPERTIES = {};
 

@@ -1,13 +1,11 @@
 package io.rotamq.core.publish;
 
 import io.rotamq.core.share.Backpressure;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
 /** The publishers of one shard that are under back-pressure. Owned by the shard. */
-@Internal
 public final class ThrottledPublishers {
     private final Set<Throttled> publishers = new LinkedHashSet<>();
 

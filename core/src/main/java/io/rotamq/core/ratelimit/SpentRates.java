@@ -1,6 +1,5 @@
 package io.rotamq.core.ratelimit;
 
-import io.rotamq.mqtt.Internal;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  * The token buckets of clients that have disconnected, until they are full again, so that a
  * reconnect does not refill them. Any thread; whoever takes the buckets owns them.
  */
-@Internal
 public final class SpentRates {
     /** Clients that never return under their identifier must not fill the heap. */
     private static final int MAX_CLIENTS = 20_000;

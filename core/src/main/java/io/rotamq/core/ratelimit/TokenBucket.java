@@ -1,7 +1,5 @@
 package io.rotamq.core.ratelimit;
 
-import io.rotamq.mqtt.Internal;
-
 /**
  * Holds one period's amount of a rate, and may go into debt: what has been read is never refused,
  * and the reader then waits until the debt is paid. Not thread-safe.
@@ -37,7 +35,6 @@ public final class TokenBucket {
     }
 
     /** Forgives the debt that would take longer to pay; returns the time until it is full. */
-    @Internal
     public long limitDebt(long maxMillis, long now) {
         take(0, now);
         available = Math.max(available, -maxMillis * tokensPerMilli);

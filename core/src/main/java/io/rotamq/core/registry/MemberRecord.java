@@ -2,7 +2,6 @@ package io.rotamq.core.registry;
 
 import io.rotamq.core.choice.ClientChoice;
 import io.rotamq.core.choice.Enrollment;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import java.util.List;
 
@@ -18,7 +17,6 @@ import java.util.List;
  * @param keys globs of the routing keys that it accepts; empty for every key
  * @param identifier its Subscription Identifier, which counts towards the packet size; 0 for none
  */
-@Internal
 public record MemberRecord(
         int qos,
         boolean online,

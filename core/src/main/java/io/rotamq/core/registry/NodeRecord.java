@@ -19,7 +19,7 @@ public record NodeRecord(
         int featureLevel) {
 
     /** The feature level of this release. What a level adds is used once all nodes have it. */
-    public static final int FEATURE_LEVEL = 5;
+    public static final int FEATURE_LEVEL = 6;
 
     /** That of the previous release, the oldest that a running cluster may mix with. */
     private static final int OLDEST_PEER_LEVEL = 2;

@@ -1,6 +1,5 @@
 package io.rotamq.core.registry;
 
-import io.rotamq.mqtt.Internal;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * The fields of a {@link Registry} value, as space-separated {@code name=value} pairs. Operators
  * can read the format, and older releases skip unknown names. Not modified once it is built.
  */
-@Internal
 public final class RecordFields {
     private final Map<String, String> values = new LinkedHashMap<>();
 

@@ -7,7 +7,6 @@ import io.rotamq.core.route.Routes.Announcer;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.Recipient;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.ArrayDeque;
@@ -31,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  * record is rewritten until the registry confirms it. All state is guarded by the monitor; writes
  * of one key are issued in order.
  */
-@Internal
 public final class RegistryAnnouncer implements Announcer {
     /** The value of a route with subscribers that outlive their node. */
     public static final String PERSISTENT_ROUTE = "persistent=1";

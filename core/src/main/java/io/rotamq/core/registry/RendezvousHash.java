@@ -1,13 +1,11 @@
 package io.rotamq.core.registry;
 
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 
 /**
  * Assigns a task to one node by rendezvous (highest random weight) hashing. Nodes with the same
  * list of nodes agree, and only the share of a node that joins or leaves is reassigned.
  */
-@Internal
 public final class RendezvousHash {
     private static final long MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
 

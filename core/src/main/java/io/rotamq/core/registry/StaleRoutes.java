@@ -1,6 +1,5 @@
 package io.rotamq.core.registry;
 
-import io.rotamq.mqtt.Internal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +9,6 @@ import java.util.Map;
  * stay in use for a grace period, so that messages are queued as for an unreachable peer: delivered
  * if the node has only lost its lease, and otherwise counted. Guarded by its user.
  */
-@Internal
 public final class StaleRoutes {
     private static final long NOT_STARTED = Long.MAX_VALUE;
 

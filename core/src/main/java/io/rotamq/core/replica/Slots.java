@@ -2,7 +2,6 @@ package io.rotamq.core.replica;
 
 import io.rotamq.core.port.Logs;
 import io.rotamq.core.port.Store;
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +47,6 @@ public interface Slots {
     int count();
 
     /** How many slots the cluster may have, which an operator can raise. */
-    @Internal
     default int limit() {
         return count();
     }
@@ -59,14 +57,12 @@ public interface Slots {
      * @param first how many, counted from slot 0
      * @param unmapped some stream has no slot map, so it needs the first {@link #count} too
      */
-    @Internal
     record Demand(int first, boolean unmapped) {
         /** What applies until {@link #require} is called. */
         public static final Demand UNMAPPED = new Demand(0, true);
     }
 
     /** Creates the missing slots in the background. None is ever removed. */
-    @Internal
     default void require(Demand demand) {}
 
     /** A hint at the node that leads a slot: it may be outdated, or not yet elected there. */

@@ -3,7 +3,6 @@ package io.rotamq.core.retained;
 import io.rotamq.core.index.Replay;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.HashMap;
@@ -73,25 +72,21 @@ public final class RetainedReplay {
     }
 
     /** Keeps it from starting until {@link #release}. That is not stored. */
-    @Internal
     public void hold() {
         held = true;
     }
 
     /** Starts it with a new cursor, because an older one may miss the topics added since. */
-    @Internal
     public void release(Replay<Message> current) {
         messages = current;
         held = false;
     }
 
-    @Internal
     public boolean isHeld() {
         return held;
     }
 
     /** Notes a message that the session got as it was published, so that it does not come twice. */
-    @Internal
     public void deliveredLive(Message message) {
         if (held && filter.filter().matches(message.topic())) {
             live = live.isEmpty() ? new HashMap<>() : live;

@@ -3,7 +3,6 @@ package io.rotamq.core.retained;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Frame.RetainedDigest.Known;
 import io.rotamq.core.link.Link;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -100,7 +99,6 @@ public final class RetainedReplication {
     }
 
     /** Makes a peer request again what it lacks, and stop waiting for anything else. */
-    @Internal
     public void repeatDigest(String peer) {
         sync(peer).digestIfIdle();
     }

@@ -14,7 +14,6 @@ import io.rotamq.core.retained.RetainedVersions.Stamp;
 import io.rotamq.core.retained.RetainedVersions.State;
 import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.LinkedHashMap;
@@ -318,7 +317,6 @@ public final class RetainedStore {
     }
 
     /** The number of messages outside {@code $SYS}. */
-    @Internal
     public int sizeWithoutSys() {
         return Math.max(0, messages.size() - statistics.get());
     }

@@ -6,7 +6,6 @@ import io.rotamq.core.trace.EventBuilder;
 import io.rotamq.core.trace.TraceEvent.Field;
 import io.rotamq.core.trace.TraceEvent.Step;
 import io.rotamq.core.trace.Tracer;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.topic.TopicName;
@@ -39,7 +38,6 @@ public record DeadLetter(
     }
 
     /** The letter of a durable group's job, which was first stored at that time. */
-    @Internal
     public DeadLetter withJob(String id, long time, List<FailedAttempt> attempts) {
         byte[] all =
                 UserProperties.append(

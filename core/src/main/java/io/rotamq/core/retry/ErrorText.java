@@ -2,11 +2,9 @@ package io.rotamq.core.retry;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.mqtt.Internal;
 import java.util.regex.Pattern;
 
 /** The cause of a failed attempt, as the broker keeps it and passes it on. */
-@Internal
 public final class ErrorText {
     /** The user property in which a worker gives it. */
     public static final String PROPERTY = "rotamq-error";

@@ -1,7 +1,5 @@
 package io.rotamq.core.retry;
 
-import io.rotamq.mqtt.Internal;
-
 /**
  * One attempt at a job that failed.
  *
@@ -10,6 +8,5 @@ import io.rotamq.mqtt.Internal;
  * @param worker its client identifier
  * @param error empty if the worker gave none
  */
-@Internal
 public record FailedAttempt(
         int number, long time, String worker, FailureReason reason, String error) {}

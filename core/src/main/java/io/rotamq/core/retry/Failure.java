@@ -1,7 +1,5 @@
 package io.rotamq.core.retry;
 
-import io.rotamq.mqtt.Internal;
-
 /**
  * The latest failed attempt to deliver a message.
  *
@@ -20,7 +18,6 @@ public record Failure(
         String detail,
         Request request) {
     /** What a consumer wants done with a job that it rejects. */
-    @Internal
     public sealed interface Request {
         Request NONE = new None();
 

@@ -1,7 +1,6 @@
 package io.rotamq.core.retry;
 
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.SequencedSet;
@@ -13,7 +12,6 @@ import java.util.function.Consumer;
  * delivery costs nothing and a message that returns from another node is recognised. Bounded: the
  * entry that failed least recently is forgotten. Shared by all shards; reads take no lock.
  */
-@Internal
 public final class FailureCounts {
     private static final int CAPACITY = 32_768;
 

@@ -1,6 +1,5 @@
 package io.rotamq.core.retry;
 
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 
 /**
@@ -10,7 +9,6 @@ import java.util.List;
  * @param nextTry when its latest back-off ends, which may have passed
  * @param attempts the first and the last {@link #RECENT}, oldest first
  */
-@Internal
 public record JobHistory(
         long failingSince, int failures, long nextTry, List<FailedAttempt> attempts) {
     public static final int RECENT = 4;

@@ -1,6 +1,5 @@
 package io.rotamq.core.retry;
 
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,7 +7,6 @@ import org.jspecify.annotations.Nullable;
  * a sequential worker was processing. A concurrent worker may die of a later one, so an oldest
  * delivery with a clean record is spared if another has repeatedly gone unacknowledged.
  */
-@Internal
 public final class LikeliestCause<T> {
 
     /** A message that went unacknowledged this many times becomes a suspect. */

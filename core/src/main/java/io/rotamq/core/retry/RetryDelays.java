@@ -2,7 +2,6 @@ package io.rotamq.core.retry;
 
 import io.rotamq.core.retry.FailureCounts.Attempts;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -11,7 +10,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * group's list of retries: because they were recovered, or are on their way between nodes. Times
  * are by the wall clock. Shared by all shards.
  */
-@Internal
 public final class RetryDelays {
     /** A shorter delay is not stored, on either kind of group: a restart takes longer. */
     public static final long STORED_FROM_MILLIS = 1_000;

@@ -1,6 +1,5 @@
 package io.rotamq.core.retry;
 
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -10,7 +9,6 @@ import org.jspecify.annotations.Nullable;
  * Holds one connection's jobs back as their {@link Suspicion} requires. They have their credit
  * already, so no dispatcher needs to know, on this node or another. Owned by the session's shard.
  */
-@Internal
 public final class SuspectQueue<T> {
     private final Jobs<T> jobs;
     private final Deque<Held<T>> held = new ArrayDeque<>(0);

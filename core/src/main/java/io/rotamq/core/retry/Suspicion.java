@@ -1,9 +1,6 @@
 package io.rotamq.core.retry;
 
-import io.rotamq.mqtt.Internal;
-
 /** Whether a job may have ended a worker's connection, and so which jobs may run beside it. */
-@Internal
 public enum Suspicion {
     NONE,
     /** It was running when a connection was lost. A worker gets one such job at a time. */

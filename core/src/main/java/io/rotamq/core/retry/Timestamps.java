@@ -1,13 +1,11 @@
 package io.rotamq.core.retry;
 
-import io.rotamq.mqtt.Internal;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.Locale;
 
 /** Writes times as jobs and dead letters carry them: RFC 3339, in UTC and with milliseconds. */
-@Internal
 public final class Timestamps {
     private static final DateTimeFormatter FORMAT =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);

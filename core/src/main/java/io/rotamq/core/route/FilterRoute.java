@@ -3,14 +3,12 @@ package io.rotamq.core.route;
 import io.rotamq.core.index.Ranked;
 import io.rotamq.core.index.Ranks;
 import io.rotamq.core.share.Group;
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The destinations of one topic filter: its groups, and the shards and other nodes with non-shared
  * subscribers. Immutable; adding or removing a group is cheap however many there are.
  */
-@Internal
 public final class FilterRoute {
     public static final FilterRoute NONE = new FilterRoute(0, 0, Ranks.none());
 

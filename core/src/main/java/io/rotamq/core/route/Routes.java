@@ -17,7 +17,6 @@ import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.strategy.Recipient;
 import io.rotamq.core.strategy.Roster;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -128,19 +127,16 @@ public final class Routes {
         return entry == null ? null : entry.group();
     }
 
-    @Internal
     public @Nullable Group group(SubscriptionFilter filter) {
         return group(String.valueOf(filter.shareName()), filter.filter());
     }
 
     /** The shard that owns the group, whenever it exists. */
-    @Internal
     public int ownerOf(SubscriptionFilter filter) {
         return Math.floorMod(filter.hashCode() * 0x9E37_79B9 >>> 7, shards);
     }
 
     /** Sends the backlog of a group, present or future, to a sink; null for its members again. */
-    @Internal
     public void divert(SubscriptionFilter filter, @Nullable BacklogSink sink, boolean queues) {
         sources.divert(filter.toString(), sink, queues);
         Group group = group(filter);
@@ -227,7 +223,6 @@ public final class Routes {
     }
 
     /** Whether a client of this identifier is a member of a group, or was one lately. */
-    @Internal
     public boolean isRecentWorker(String clientId) {
         return workers.contains(clientId);
     }
@@ -238,7 +233,6 @@ public final class Routes {
      *
      * @param stored whether the backlog is stored even if no member has a persistent session
      */
-    @Internal
     public Member admitPlaceholder(SubscriptionFilter filter, boolean stored) {
         return admit(
                 filter,
@@ -266,7 +260,6 @@ public final class Routes {
         return rulesOf(filter).settings(group == null ? null : group.members().choice());
     }
 
-    @Internal
     public OperatorRules rulesOf(SubscriptionFilter filter) {
         return new OperatorRules(
                 rules, String.valueOf(filter.shareName()), filter.filter().toString());

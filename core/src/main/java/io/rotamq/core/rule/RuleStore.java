@@ -5,7 +5,6 @@ import io.rotamq.core.registry.Registry;
 import io.rotamq.core.registry.Registry.Entry;
 import io.rotamq.core.registry.Registry.Write;
 import io.rotamq.core.registry.RegistryKey;
-import io.rotamq.mqtt.Internal;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe. Callbacks run outside the monitor.
  */
-@Internal
 public final class RuleStore implements RecordListener {
     /** How many conflicting writes a change retries before it is refused. */
     private static final int MAX_RETRIES = 16;

@@ -10,7 +10,6 @@ import io.rotamq.core.port.DropReason;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.source.DeliveryListener;
 import io.rotamq.mqtt.Details;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Pubrel;
 import io.rotamq.mqtt.ReasonCode;
 
@@ -18,7 +17,6 @@ import io.rotamq.mqtt.ReasonCode;
  * Handles a client's PUBACK, PUBREC and PUBCOMP: completes the delivery, and frees its credit and
  * key lock. It has no state, so it costs a session no memory. Runs on the session's shard.
  */
-@Internal
 public final class AckHandler {
     private AckHandler() {}
 

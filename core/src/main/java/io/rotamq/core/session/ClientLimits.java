@@ -2,11 +2,9 @@ package io.rotamq.core.session;
 
 import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.WorkerCapacity;
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** What a client asked for in its CONNECT, as {@link ConnectionDetails} describes it. */
-@Internal
 public record ClientLimits(
         int receiveMaximum,
         long maximumPacketSize,

@@ -8,7 +8,6 @@ import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
@@ -27,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * and is fanned out here into one copy per session or per subscription, as configured. Matches are
  * cached by topic until the subscriptions change. Owned by the shard.
  */
-@Internal
 public final class NonSharedSubscriptionIndex {
     /** Estimated bytes per session in a cached match. */
     private static final int TARGET = 32;

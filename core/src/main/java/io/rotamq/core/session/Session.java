@@ -22,7 +22,6 @@ import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Recipient;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.Collection;
 import java.util.List;
@@ -214,7 +213,6 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
     }
 
     /** Its shard has stood still, so the silence of its previous owners means nothing. */
-    @Internal
     public void stalled(long now) {
         if (outbox.held != null) {
             outbox.held.postpone(now);
@@ -250,7 +248,6 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
     }
 
     /** How far its queue may grow, and why. */
-    @Internal
     public QueueLimit queueLimit() {
         return outbox.limits.describe();
     }

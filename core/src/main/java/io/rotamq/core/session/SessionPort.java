@@ -13,7 +13,6 @@ import io.rotamq.core.share.KeyLock;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.List;
@@ -21,7 +20,6 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** What a session needs from the shard that owns it. */
-@Internal
 public interface SessionPort {
     /** Index of the shard. */
     int index();

@@ -17,7 +17,6 @@ import io.rotamq.core.share.KeyLock;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.Arrays;
@@ -33,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  * are also written. In-flight deliveries keep their packet identifiers [MQTT-4.4.0-1]. Runs on the
  * session's shard or, during recovery, before the shard starts.
  */
-@Internal
 public final class SessionRestorer {
     private final Session session;
     private final SessionPort port;

@@ -12,7 +12,6 @@ import io.rotamq.core.strategy.Rendezvous;
 import io.rotamq.core.trace.MatchedSubscription;
 import io.rotamq.core.trace.Tracer;
 import io.rotamq.core.trace.hook.SessionTrace;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Will;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -109,7 +108,6 @@ public final class SessionState {
     }
 
     /** The size of the small messages in flight, which {@link Session#heldBytes} leaves out. */
-    @Internal
     public long unchargedBytes() {
         return inflight.unchargedBytes();
     }
@@ -186,13 +184,11 @@ public final class SessionState {
         inbound.set(packetId, awaits);
     }
 
-    @Internal
     public boolean awaitsAnyPubrel() {
         return inbound != null && !inbound.isEmpty();
     }
 
     /** Whether a shared subscription was ended or refused since the latest one was granted. */
-    @Internal
     public boolean wasDeniedGroup() {
         return deniedGroup;
     }
@@ -228,7 +224,6 @@ public final class SessionState {
     /**
      * Its first value follows from the session's id, so that no publish waits for it to be stored.
      */
-    @Internal
     public AnsweredPublishes answered() {
         return answered != null
                 ? answered
@@ -239,7 +234,6 @@ public final class SessionState {
         answered = next;
     }
 
-    @Internal
     public void storeAnswered(AnsweredPublishes next) {
         execute(new SessionChange.Answered(next));
     }
@@ -260,7 +254,6 @@ public final class SessionState {
     }
 
     /** Applies a record of this node's store. */
-    @Internal
     public void restoreInbound(InboundRecord stored) {
         apply(changeOf(stored));
     }

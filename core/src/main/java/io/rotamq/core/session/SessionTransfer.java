@@ -21,7 +21,6 @@ import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Will;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  * Gives migration access to a session's private state. The old node sends a snapshot, forwards the
  * messages that were queued after it, and removes the session. Owned by the session's shard.
  */
-@Internal
 public final class SessionTransfer {
     private final Session session;
     private final SessionPort port;

@@ -14,7 +14,6 @@ import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Rendezvous;
 import io.rotamq.core.trace.hook.SessionTrace;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -26,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * window and packet identifiers, but the session never stores, queues or resends them. Used on the
  * session's shard.
  */
-@Internal
 public final class SourceDeliveries {
     private final Session session;
     private final SessionPort port;

@@ -10,7 +10,6 @@ import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.SubscribeRequest;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -41,7 +40,6 @@ public final class SubscriptionEditor {
     }
 
     /** Whether {@link #subscribe} asks for each job's id, time and publisher as user properties. */
-    @Internal
     public SubscriptionEditor withJobDetails(boolean wanted) {
         jobDetails = wanted;
         return this;
@@ -83,7 +81,6 @@ public final class SubscriptionEditor {
     }
 
     /** Notes a refused subscription. A worker that finds its group full keeps its session. */
-    @Internal
     public void denied(String filter, ReasonCode code) {
         SubscriptionFilter parsed = SubscriptionFilter.parse(filter);
         state.deniedGroup |=
@@ -91,7 +88,6 @@ public final class SubscriptionEditor {
     }
 
     /** Removes a subscription that its client still wants; false if there was none. */
-    @Internal
     public boolean expel(SubscriptionFilter filter) {
         boolean existed = unsubscribe(filter);
         state.deniedGroup |= existed && filter.isShared();

@@ -3,7 +3,6 @@ package io.rotamq.core.share;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.retry.Failure;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param ref its store reference, if any; with an offer, that of the offering member
  * @param failure set if it keeps failing, and is to be delayed or dead-lettered
  */
-@Internal
 public record BacklogEntry(
         Message message,
         @Nullable RedeliveryOffer offer,

@@ -1,6 +1,5 @@
 package io.rotamq.core.share;
 
-import io.rotamq.mqtt.Internal;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -11,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  * that feed it are slowed. The group's owner shard switches it on and off, any shard may switch on
  * that of a whole group, and all shards read it.
  */
-@Internal
 public final class Backpressure {
     private volatile boolean on;
     private volatile boolean refusing;

@@ -1,7 +1,6 @@
 package io.rotamq.core.share;
 
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -15,7 +14,6 @@ import java.util.stream.Stream;
  * on all nodes, and every other node tracks those of its own deliveries. Both identify a delivery
  * by its message's identity. Owned by the groups' owner shard.
  */
-@Internal
 public final class ClusterKeyLocks {
     private final GroupOwner owner;
 

@@ -1,6 +1,5 @@
 package io.rotamq.core.share;
 
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -8,7 +7,6 @@ import java.util.function.Consumer;
  * Pauses dispatch in order-preserving groups until a disconnected member has returned its messages,
  * so that its successor does not receive newer ones first. Owned by the session's shard.
  */
-@Internal
 public final class DispatchFence {
     /** The epoch of a fence that waits for no claimed messages. */
     public static final long NO_EPOCH = Long.MIN_VALUE;

@@ -11,7 +11,6 @@ import io.rotamq.core.strategy.Candidate;
 import io.rotamq.core.strategy.DispatchAttempt;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.trace.hook.GroupTrace;
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * received the publish. A message that no member can take now goes to the backlog on the group's
  * owner shard ({@link GroupOwner}). There is one per shard.
  */
-@Internal
 public final class Dispatcher {
     private final GroupPort port;
     private final Meter meter;

@@ -5,7 +5,6 @@ import io.rotamq.core.strategy.Candidate;
 import io.rotamq.core.strategy.DispatchAttempt;
 import io.rotamq.core.strategy.DispatchResult;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param blocked whether the message would queue behind earlier ones
  * @param drop null unless it would be dropped
  */
-@Internal
 public record DryRun(
         DispatchResult result, boolean random, boolean blocked, @Nullable DropReason drop) {
     /**

@@ -1,7 +1,5 @@
 package io.rotamq.core.share;
 
-import io.rotamq.mqtt.Internal;
-
 /**
  * Orders the parts of a backlog that interrupted hand-overs have left on several nodes. A hand-over
  * takes messages from the head of the backlog, so what has moved precedes what has stayed. The
@@ -10,7 +8,6 @@ import io.rotamq.mqtt.Internal;
  *
  * <p>The generation is part of the message's arrival number, which is stored with it and sorts it.
  */
-@Internal
 public final class Generations {
     /** Of a message that was never handed over with a generation. */
     public static final long NONE = 0;

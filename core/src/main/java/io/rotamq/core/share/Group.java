@@ -16,7 +16,6 @@ import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.strategy.Strategy;
 import io.rotamq.core.workload.DropCounts;
 import io.rotamq.core.workload.PendingCounts;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -204,12 +203,10 @@ public final class Group implements LogSubject {
         }
     }
 
-    @Internal
     public @Nullable BacklogSink sink() {
         return sink;
     }
 
-    @Internal
     public synchronized void takeSinkFrom(GroupSources sources) {
         sink = sources.sink(identity);
     }
@@ -217,13 +214,11 @@ public final class Group implements LogSubject {
     /**
      * The deliveries, retries and pauses that keep parts of the backlog waiting. Owner shard only.
      */
-    @Internal
     public int blockers() {
         return backlog.lockCount() + backlog.retrying() + pauses.get();
     }
 
     /** Whether messages may be on their way to or from another node. Owner shard only. */
-    @Internal
     public boolean isInTransit() {
         Member remote = policy.keyOwner();
         return pauses.get() > 0
@@ -309,7 +304,6 @@ public final class Group implements LogSubject {
     }
 
     /** Counts pending messages as they enter and leave the owner shard's mailbox. */
-    @Internal
     public void addInTransit(int change) {
         pending.addInTransit(change);
     }
@@ -336,7 +330,6 @@ public final class Group implements LogSubject {
     }
 
     /** How far its backlog may grow, and why. */
-    @Internal
     public QueueLimit backlogLimit(PageBudget budget) {
         return quota.limit(budget);
     }

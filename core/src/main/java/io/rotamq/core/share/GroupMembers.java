@@ -9,7 +9,6 @@ import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.strategy.Recipient;
 import io.rotamq.core.strategy.Roster;
-import io.rotamq.mqtt.Internal;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -42,27 +41,23 @@ public final class GroupMembers {
     }
 
     /** The type and key that its consumers have chosen, whether or not a rule overrides them. */
-    @Internal
     public @Nullable ClientChoice choice() {
         return choices.latest();
     }
 
     /** Why the group has its {@code strategy} or its {@code key}, for operators. */
-    @Internal
     public @Nullable String originOf(GroupOption<?> option) {
         Supplier<OperatorRules> current = rules;
         return current == null ? null : current.get().origin(option, choice());
     }
 
     /** From now on the group's settings follow these rules and its members' choice. */
-    @Internal
     public void follow(Supplier<OperatorRules> current) {
         rules = current;
         applyRules();
     }
 
     /** As {@link Group#reconfigure}, with the current rules and choice. */
-    @Internal
     public boolean applyRules() {
         synchronized (group) {
             Supplier<OperatorRules> current = rules;

@@ -11,7 +11,6 @@ import io.rotamq.core.retry.Failure;
 import io.rotamq.core.share.BacklogDispatcher.Outcome;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.trace.TraceEvent;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * take, and dispatches them in order of arrival when a member has credit again, a key is unlocked,
  * or a group's members or settings change.
  */
-@Internal
 public final class GroupOwner {
     private final GroupPort port;
     private final BacklogAccounting accounting;

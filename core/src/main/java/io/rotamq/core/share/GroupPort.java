@@ -7,11 +7,9 @@ import io.rotamq.core.retry.RetryDelays;
 import io.rotamq.core.strategy.DispatchAttempt;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** What dispatching needs from the shard that it runs on. */
-@Internal
 public interface GroupPort {
     /** Milliseconds of the core's clock. */
     long now();

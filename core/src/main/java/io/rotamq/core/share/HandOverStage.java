@@ -1,9 +1,6 @@
 package io.rotamq.core.share;
 
-import io.rotamq.mqtt.Internal;
-
 /** Whether other nodes may still send older messages for a group's key queues. */
-@Internal
 public enum HandOverStage {
     NONE,
     /** They may belong between local ones, so nothing is dispatched and no key passes another. */

@@ -1,7 +1,6 @@
 package io.rotamq.core.share;
 
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * member at any moment. The group then finds the offer closed and applies the same lock again,
  * unless the session has ended it meanwhile.
  */
-@Internal
 public final class KeyLock {
     private final Group group;
     private final Message message;

@@ -12,7 +12,6 @@ import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Recipient;
 import io.rotamq.core.workload.ConsumerLoad;
 import io.rotamq.core.workload.JobTimes;
-import io.rotamq.mqtt.Internal;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +71,6 @@ public final class Member extends Candidate {
     }
 
     /** Set by the binding of a durable group. */
-    @Internal
     public void consumer(@Nullable ConsumerLoad load) {
         consumer = load;
     }
@@ -149,31 +147,26 @@ public final class Member extends Candidate {
      * Whether its session is only there to keep the group. While offline, such a member has neither
      * a share of the messages nor a place under the member limit.
      */
-    @Internal
     public boolean isReplaceable() {
         return replaceableId && recipient().isPersistent();
     }
 
     /** Whether a newcomer may treat the group as if this member were not in it. */
-    @Internal
     public boolean isVacant() {
         return !hasSession() || isTentative() || (isReplaceable() && !recipient().isOnline());
     }
 
     /** False for a placeholder without a node, which only keeps the group from ending. */
-    @Internal
     public boolean hasSession() {
         return !recipient().isPlaceholder() || recipient().node() != null;
     }
 
     /** Whether it counts towards the member limit. */
-    @Internal
     public boolean takesPlace() {
         return !isVacant() && !recipient().isPlaceholder();
     }
 
     /** The identifier marks such a session, so every node knows it, also after a restart. */
-    @Internal
     public static boolean isReplaceable(String clientId) {
         return clientId.startsWith("work-") && REPLACEABLE.matcher(clientId).matches();
     }

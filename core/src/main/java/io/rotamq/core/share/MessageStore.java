@@ -11,7 +11,6 @@ import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.paging.Pager;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * Stores and deletes one shard's messages and their backlog records. A message is stored once and
  * reference-counted, however many sessions and groups need it. Owned by the shard.
  */
-@Internal
 public final class MessageStore {
     private final Journal journal;
     private final IdGenerator ids;

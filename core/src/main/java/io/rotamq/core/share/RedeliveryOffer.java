@@ -1,7 +1,6 @@
 package io.rotamq.core.share;
 
 import io.rotamq.core.strategy.Recipient;
-import io.rotamq.mqtt.Internal;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -11,7 +10,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p>So a CONNACK needs no round trip to the group's shard.
  */
-@Internal
 public final class RedeliveryOffer {
     private static final int OPEN = 0;
     private static final int TAKEN = 1;

@@ -2,11 +2,9 @@ package io.rotamq.core.source;
 
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** Takes a group's backlog into its stream, in place of the group's members. */
-@Internal
 public interface BacklogSink {
     /** The identifier of the durable subscription that gets the messages. Any thread. */
     long subscription();

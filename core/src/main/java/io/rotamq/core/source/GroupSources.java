@@ -1,6 +1,5 @@
 package io.rotamq.core.source;
 
-import io.rotamq.mqtt.Internal;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,7 +31,6 @@ public final class GroupSources {
      *
      * @param queues whether publishes still join the group's backlog
      */
-    @Internal
     public void divert(String group, @Nullable BacklogSink sink, boolean queues) {
         sinks.compute(group, (_, _) -> sink);
         if (queues) {
@@ -43,13 +41,11 @@ public final class GroupSources {
         epoch.incrementAndGet();
     }
 
-    @Internal
     public @Nullable BacklogSink sink(String group) {
         return sinks.get(group);
     }
 
     /** Whether the group gets published messages from its stream alone. */
-    @Internal
     public boolean isBypassed(String group) {
         return feeds(group) && !importing.contains(group);
     }

@@ -3,7 +3,6 @@ package io.rotamq.core.strategy;
 import io.rotamq.core.flow.InflightLimit;
 import io.rotamq.core.flow.Window;
 import io.rotamq.core.index.Ranked;
-import io.rotamq.mqtt.Internal;
 
 /**
  * A group member as a strategy sees it: its position, grant, key filter and window. Read by any
@@ -137,7 +136,6 @@ public abstract class Candidate implements Ranked {
     public abstract boolean isAwaitedBefore(DispatchAttempt.SourceQueue queue);
 
     /** Whether it may yet lose a race for its place, and gets no messages until that is decided. */
-    @Internal
     public final boolean isTentative() {
         return grant.enrollment().tentative();
     }

@@ -1,6 +1,5 @@
 package io.rotamq.core.strategy;
 
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param capacity how many jobs the client says it can take
  * @param checkpointName null unless the client has asked for the progress of its durable groups
  */
-@Internal
 public record ConnectionDetails(
         String remoteAddress,
         int window,

@@ -1,7 +1,6 @@
 package io.rotamq.core.strategy;
 
 import io.rotamq.core.flow.Window;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -13,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * Each shard reuses one instance, so an attempt allocates nothing; {@link #result()} makes an
  * immutable copy of the result.
  */
-@Internal
 public final class DispatchAttempt {
     /**
      * Replaces the epoch when no credit was claimed, because the message is queued for an offline

@@ -1,10 +1,8 @@
 package io.rotamq.core.strategy;
 
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 
 /** A strategy's decision about one message, with the reasons that explain it. */
-@Internal
 public sealed interface DispatchResult {
     /** The members that could not take the message, in the order in which they were tried. */
     List<Skipped> skipped();

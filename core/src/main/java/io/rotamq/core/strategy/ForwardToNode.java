@@ -1,13 +1,11 @@
 package io.rotamq.core.strategy;
 
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards every message to another node, which owns the group's key queues or takes over its
  * backlog. All messages share one queue, so that none overtakes another of its key.
  */
-@Internal
 public final class ForwardToNode implements Strategy {
     private final Candidate target;
 

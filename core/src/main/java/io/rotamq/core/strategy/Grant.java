@@ -1,7 +1,6 @@
 package io.rotamq.core.strategy;
 
 import io.rotamq.core.choice.Enrollment;
-import io.rotamq.mqtt.Internal;
 
 /**
  * The granted subscription options that apply to a delivery: those of one subscription, or of a
@@ -58,7 +57,6 @@ public record Grant(
                         enrollment);
     }
 
-    @Internal
     public Grant withJobDetails(boolean value) {
         return value == jobDetails
                 ? this
@@ -73,7 +71,6 @@ public record Grant(
                         enrollment);
     }
 
-    @Internal
     public Grant withEnrollment(Enrollment value) {
         return value.equals(enrollment)
                 ? this

@@ -4,7 +4,6 @@ import io.rotamq.core.durable.Content;
 import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.trace.TracedMessage;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.Arrays;
@@ -126,13 +125,11 @@ public final class Message implements TracedMessage {
     }
 
     /** The same message from another connection of its client. */
-    @Internal
     public Message withPublisher(Publisher other) {
         return new Message(publish, other, arrival, identity, arrivedAt, deadline);
     }
 
     /** The same message at another place in the order. */
-    @Internal
     public Message withArrival(long other) {
         return new Message(publish, publisher, other, identity, arrivedAt, deadline);
     }
@@ -233,7 +230,6 @@ public final class Message implements TracedMessage {
     }
 
     /** When it expires, by the core's clock; {@code Long.MAX_VALUE} if it never does. */
-    @Internal
     public long deadline() {
         return deadline;
     }

@@ -1,6 +1,5 @@
 package io.rotamq.core.strategy;
 
-import io.rotamq.mqtt.Internal;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
@@ -46,12 +45,10 @@ public final class Publisher {
     }
 
     /** The broker under a name that a client could also have; no stream's gate checks it. */
-    @Internal
     public static Publisher exempt(String clientId) {
         return new Publisher(clientId, null, true);
     }
 
-    @Internal
     public boolean isExempt() {
         return exempt;
     }

@@ -1,7 +1,6 @@
 package io.rotamq.core.strategy;
 
 import io.rotamq.core.flow.Window;
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** The session behind a member, as its group sees it. Read by any shard. */
@@ -55,7 +54,6 @@ public interface Recipient {
      * Only keeps its group from ending. It is never chosen: its window stays closed and nothing can
      * be queued for it.
      */
-    @Internal
     record Placeholder(@Nullable String node, String clientId, boolean isDurable, Window window)
             implements Recipient {
         public Placeholder(@Nullable String node, String clientId, boolean isDurable) {
@@ -94,7 +92,6 @@ public interface Recipient {
     }
 
     /** Whether messages that were sent to it on another node are unanswered; any thread. */
-    @Internal
     default boolean awaitsAnswers() {
         return false;
     }

@@ -1,7 +1,6 @@
 package io.rotamq.core.strategy;
 
 import io.rotamq.core.strategy.DispatchAttempt.Answer;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +35,6 @@ public final class Rendezvous {
      * Which member owns each message, at one moment. Unlike a roster's, its answers stay the same
      * when a member subscribes again. Immutable.
      */
-    @Internal
     public static final class Owners {
         private record Eligible(Candidate member, KeyFilter keys) {}
 

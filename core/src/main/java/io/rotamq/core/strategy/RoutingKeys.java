@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.rotamq.core.json.JsonPath;
 import io.rotamq.core.json.JsonScanner;
 import io.rotamq.core.port.RoutingKey;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.Arrays;
@@ -52,7 +51,6 @@ public final class RoutingKeys {
     }
 
     /** The feature level from which all nodes take the same keys by a rule; 0 for any. */
-    @Internal
     public static int featureLevel(@Nullable RoutingKey rule) {
         if (rule instanceof RoutingKey.Json(String field)) {
             return new JsonPath(field).hasIndex()
@@ -63,7 +61,6 @@ public final class RoutingKeys {
     }
 
     /** Whether the rule finds no key in a message, which then goes by its publisher. */
-    @Internal
     public boolean isMissingIn(TopicName topic, byte[] properties, byte[] payload) {
         return extract(topic, properties, payload) == null;
     }

@@ -1,10 +1,8 @@
 package io.rotamq.core.strategy;
 
 import io.rotamq.core.flow.Window;
-import io.rotamq.mqtt.Internal;
 
 /** Why a member was skipped. The names appear in traces and explanations. */
-@Internal
 public enum SkipReason {
     DISCONNECTED,
     WINDOW_FULL,

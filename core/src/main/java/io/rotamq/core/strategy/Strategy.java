@@ -1,13 +1,11 @@
 package io.rotamq.core.strategy;
 
 import io.rotamq.core.port.GroupSettings.Choice;
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
  * How a group picks the member for the next message; one instance per group, used by all shards.
  */
-@Internal
 public interface Strategy {
     /**
      * Tries members of the roster through {@code attempt}, each at most once, until one takes the

@@ -1,6 +1,5 @@
 package io.rotamq.core.strategy;
 
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.UserProperty;
 import java.util.List;
 
@@ -10,7 +9,6 @@ import java.util.List;
  * @param concurrency how many it runs at once; 0 if it does not say
  * @param prefetch how many more it asks to hold ready
  */
-@Internal
 public record WorkerCapacity(int concurrency, int prefetch) {
     public static final WorkerCapacity UNSTATED = new WorkerCapacity(0, 0);
 

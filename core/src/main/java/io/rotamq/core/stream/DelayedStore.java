@@ -14,7 +14,6 @@ import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.DelayedStream;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.mqtt.Internal;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -26,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A subscriber of {@code $delayed/#} does not stop the delay, or one debugging client would
  * swallow every delayed job.
  */
-@Internal
 public final class DelayedStore implements DelayedQueue.Host {
     private final Streams streams;
     private final AtomicBoolean refreshing = new AtomicBoolean();

@@ -37,7 +37,6 @@ import io.rotamq.core.stream.purge.PurgeRequest;
 import io.rotamq.core.stream.purge.Purges;
 import io.rotamq.core.stream.seek.SeekRequest;
 import io.rotamq.core.stream.seek.SeekResult;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -54,7 +53,6 @@ import org.jspecify.annotations.Nullable;
  * the stream's shard. A standalone broker, whose partitions never change, may also start the queued
  * operations from other threads.
  */
-@Internal
 public final class OwnedPartitions {
     /** Bounds the acknowledgements that a crash can forget, and the precision of timeouts. */
     private static final long TICK_MILLIS = 150;

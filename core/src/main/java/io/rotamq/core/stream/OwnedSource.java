@@ -6,13 +6,11 @@ import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A stream's writers and this node's partitions of it, for a group that leaves it. */
-@Internal
 public record OwnedSource(Stream capture, OwnedPartitions owned) implements SourceStream {
     /** No subscription has the identifier 0. */
     private static final String UNUSED_CURSOR = "0";

@@ -1,7 +1,6 @@
 package io.rotamq.core.stream;
 
 import io.rotamq.core.session.Session;
-import io.rotamq.mqtt.Internal;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -11,12 +10,10 @@ import java.util.Map;
  * The workers on this node that have said why they take no jobs. A report lasts as long as its
  * connection. Thread-safe.
  */
-@Internal
 public final class PausedWorkers {
     private final Map<Session, Entry> reports = new HashMap<>();
 
     /** A worker and the cause that it gave. */
-    @Internal
     public record Report(String clientId, String cause) {}
 
     private record Entry(String group, long connection, Report report) {}

@@ -17,7 +17,6 @@ import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -105,7 +104,6 @@ public final class Stream implements TargetStream {
         definition = next;
     }
 
-    @Internal
     @Override
     public long id() {
         return definition.id();
@@ -147,7 +145,6 @@ public final class Stream implements TargetStream {
         return view == null ? () -> all.stream().allMatch(BooleanSupplier::getAsBoolean) : null;
     }
 
-    @Internal
     @Override
     public synchronized List<PartitionWriter> beginCutover(
             Set<String> groups, UnaryOperator<PartitionWriter> wrap) {
@@ -159,7 +156,6 @@ public final class Stream implements TargetStream {
         return before.partitions;
     }
 
-    @Internal
     @Override
     public synchronized void endCutover() {
         if (--cutovers == 0) {
@@ -207,7 +203,6 @@ public final class Stream implements TargetStream {
     }
 
     /** The same, unless the partition has an earlier attempt of this publish. */
-    @Internal
     public void append(
             Message message,
             Routes.Match live,
@@ -231,7 +226,6 @@ public final class Stream implements TargetStream {
     }
 
     /** The durable groups for which a message that is appended now is a job. */
-    @Internal
     public List<SubscriptionFilter> groupsReading(TopicName topic, Routes.Match live) {
         StreamDefinition now = (base == null ? this : base).definition;
         long skipping = skipping(live);
@@ -251,12 +245,10 @@ public final class Stream implements TargetStream {
                 .toList();
     }
 
-    @Internal
     public int partitionOf(Message message) {
         return partitionOf(keys.keyOf(message), partitions.size());
     }
 
-    @Internal
     @Override
     public void appendFor(
             long subscription, Message message, long now, int from, AppendListener listener) {
@@ -324,14 +316,12 @@ public final class Stream implements TargetStream {
                 .anyMatch(each -> each.group().toString().equals(group));
     }
 
-    @Internal
     @Override
     public EventLoop loop() {
         return loop;
     }
 
     /** Stores an encoded record in the partition of its key. */
-    @Internal
     public void append(String key, byte[] record, int from, @Nullable AppendListener listener) {
         PartitionWriter partition = writerOf(key);
         if (from == shard) {

@@ -22,14 +22,12 @@ import io.rotamq.core.stream.purge.PurgeReply;
 import io.rotamq.core.stream.purge.PurgeRequest;
 import io.rotamq.core.stream.seek.SeekRequest;
 import io.rotamq.core.stream.seek.SeekResult;
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 
 /**
  * Runs the streams of a standalone broker or of a cluster node. The operations are those of {@link
  * Streams}, with names resolved, and are called under its monitor.
  */
-@Internal
 public interface StreamBackend {
     void change(Streams.Change change, Callback<Catalog> then) throws StreamException;
 

@@ -4,7 +4,6 @@ import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.stream.binding.GroupHost;
 import io.rotamq.core.stream.delay.DelayedSink;
-import io.rotamq.mqtt.Internal;
 
 /** What streams need from the node. Any thread. */
 public interface StreamHost extends GroupHost {
@@ -13,6 +12,5 @@ public interface StreamHost extends GroupHost {
 
     DeadLetterSink deadLetters(int shard);
 
-    @Internal
     DelayedSink delayed(int shard);
 }

@@ -1,7 +1,6 @@
 package io.rotamq.core.stream;
 
 import io.rotamq.core.index.TopicTrie;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the streams that capture a topic; it allocates only if there are several. One per shard.
  */
-@Internal
 public final class StreamMatcher {
     private static final Stream[] NONE = {};
 

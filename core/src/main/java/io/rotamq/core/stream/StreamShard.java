@@ -2,7 +2,6 @@ package io.rotamq.core.stream;
 
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.stream.log.RecordCache;
-import io.rotamq.mqtt.Internal;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -10,7 +9,6 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * @param postedBytes of the records in the shard's mailbox, or behind an earlier QoS 2 append
  */
-@Internal
 public record StreamShard(
         Streams streams, EventLoop loop, RecordCache cache, AtomicLong postedBytes) {
     public StreamHost host() {

@@ -18,7 +18,6 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -39,7 +38,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A plain group settles explicitly only by CONNECT, since released workers rely on its refusal
  * of {@code settle=explicit} here.
  */
-@Internal
 public final class StreamSubscribe {
     private static final EventType NOT_DURABLE = EventType.warning("subscription_not_durable");
     private static final int MAX_NAMED_GROUPS = 5;

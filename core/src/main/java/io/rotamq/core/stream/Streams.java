@@ -34,7 +34,6 @@ import io.rotamq.core.stream.purge.PurgeReply;
 import io.rotamq.core.stream.purge.PurgeRequest;
 import io.rotamq.core.stream.seek.SeekRequest;
 import io.rotamq.core.stream.seek.SeekResult;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -90,7 +89,6 @@ public final class Streams {
     }
 
     /** A copy whose changes are checked like any other, and go no further. */
-    @Internal
     public Streams dryRun() {
         Streams copy = new Streams(host, seed);
         copy.catalog = catalog;
@@ -98,7 +96,6 @@ public final class Streams {
         return copy;
     }
 
-    @Internal
     public boolean isDryRun() {
         return backend instanceof DryRunBackend;
     }
@@ -155,7 +152,6 @@ public final class Streams {
         return index != null && shards.get(shard).postedBytes().get() > MAX_POSTED_BYTES;
     }
 
-    @Internal
     public ParkingPolicy parking() {
         return parking;
     }
@@ -226,7 +222,6 @@ public final class Streams {
     }
 
     /** Seeks or replays in one partition, or in all. */
-    @Internal
     public synchronized void move(
             String name,
             SubscriptionFilter group,
@@ -253,7 +248,6 @@ public final class Streams {
     }
 
     /** Takes one step of a purge in one partition, at its leader. */
-    @Internal
     public synchronized void purge(
             String name, int partition, PurgeRequest request, Callback<PurgeReply> then)
             throws StreamException {
@@ -313,7 +307,6 @@ public final class Streams {
     }
 
     /** Lists or releases the waiting keys of one partition, at its leader. */
-    @Internal
     public synchronized void gaps(
             String name, int partition, GapRequest request, Callback<List<WaitingKey>> then)
             throws StreamException {
@@ -327,7 +320,6 @@ public final class Streams {
     }
 
     /** Lists, retries or skips a subscription's jobs in one partition, at its leader. */
-    @Internal
     public synchronized void jobs(
             String name, int partition, JobRequest request, Callback<JobReply> then)
             throws StreamException {
@@ -364,13 +356,11 @@ public final class Streams {
     }
 
     /** False on a standalone broker. */
-    @Internal
     public boolean hasSlots() {
         return backend == null || backend.hasSlots();
     }
 
     /** Where a stream's partitions are in a cluster; asks no other node. */
-    @Internal
     public synchronized SlotStatus slotStatus(String name) {
         return catalog.find(name).map(each -> backend().slotStatus(each)).orElse(SlotStatus.NONE);
     }
@@ -396,22 +386,18 @@ public final class Streams {
         }
     }
 
-    @Internal
     public BacklogImports imports() {
         return imports;
     }
 
-    @Internal
     public PausedWorkers pausedWorkers() {
         return pausedWorkers;
     }
 
-    @Internal
     public RunningChanges changes() {
         return changes;
     }
 
-    @Internal
     public DelayedStore delayed() {
         return delayed;
     }
@@ -470,13 +456,11 @@ public final class Streams {
     }
 
     /** Whether every node of the cluster has that feature level; true without a cluster. */
-    @Internal
     public boolean allNodesHave(int featureLevel) {
         return backend == null || backend.allNodesHave(featureLevel);
     }
 
     /** Whether there are streams, and all nodes can keep receipts of QoS 2 publishes in them. */
-    @Internal
     public boolean keepsReceipts() {
         return index != null && allNodesHave(AnsweredPublishes.FEATURE_LEVEL);
     }

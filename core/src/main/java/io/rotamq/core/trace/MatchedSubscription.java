@@ -1,6 +1,5 @@
 package io.rotamq.core.trace;
 
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  * @param filter null if the subscription was replaced or removed after it matched
  * @param qos as granted; null if {@code filter} is
  */
-@Internal
 public record MatchedSubscription(
         @Nullable String filter,
         @Nullable Integer identifier,

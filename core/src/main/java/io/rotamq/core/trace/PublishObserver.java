@@ -1,13 +1,11 @@
 package io.rotamq.core.trace;
 
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicName;
 
 /**
  * Sees the messages that a node accepts, through the hook of traces. Unlike a subscriber it changes
  * nothing about their routing. Called on every shard, so it must not block.
  */
-@Internal
 public interface PublishObserver {
     boolean wants(TopicName topic);
 

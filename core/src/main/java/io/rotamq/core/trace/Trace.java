@@ -3,7 +3,6 @@ package io.rotamq.core.trace;
 import io.rotamq.core.trace.TraceEvent.Copy;
 import io.rotamq.core.trace.TraceEvent.Field;
 import io.rotamq.core.trace.TraceEvent.Step;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
@@ -71,7 +70,6 @@ public final class Trace {
      * @param publisher empty if the broker sends the message, as it does from a stream
      * @param whole false if the payload was cut
      */
-    @Internal
     public record Kept(Publish message, String publisher, boolean whole) {}
 
     private final Spec spec;
@@ -154,7 +152,6 @@ public final class Trace {
     }
 
     /** Their events stay, since readers go by position. Returns how many it has removed. */
-    @Internal
     public synchronized int removePayloads(Predicate<Kept> which) {
         List<Integer> positions =
                 payloads.entrySet().stream()

@@ -1,10 +1,8 @@
 package io.rotamq.core.trace;
 
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 
 /** What a trace reads of a message. */
-@Internal
 public interface TracedMessage {
     Publish publish();
 

@@ -2,7 +2,6 @@ package io.rotamq.core.trace;
 
 import io.rotamq.core.trace.TraceEvent.Field;
 import io.rotamq.core.trace.TraceEvent.Step;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,7 +40,6 @@ public final class Tracer {
     }
 
     /** Replaces the one observer; null removes it. */
-    @Internal
     public void observe(@Nullable PublishObserver replacement) {
         observer = replacement;
     }

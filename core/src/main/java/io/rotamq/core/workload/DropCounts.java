@@ -4,7 +4,6 @@ import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * use.
  */
 @SuppressWarnings("EnumOrdinal") // the ordinals only index an array in memory
-@Internal
 public final class DropCounts {
     private static final DropReason[] REASONS = DropReason.values();
 

@@ -1,6 +1,5 @@
 package io.rotamq.core.workload;
 
-import io.rotamq.mqtt.Internal;
 import java.util.function.LongUnaryOperator;
 
 /**
@@ -8,7 +7,6 @@ import java.util.function.LongUnaryOperator;
  * it if the member completes them in order, so time spent prefetched does not count. The session's
  * shard adds up plain numbers and publishes them once a second; any thread reads.
  */
-@Internal
 public final class JobTimes {
     /** The mean follows about this many jobs, or those of the last second if they are more. */
     private static final int RECENT_JOBS = 16;

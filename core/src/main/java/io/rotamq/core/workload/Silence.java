@@ -1,13 +1,10 @@
 package io.rotamq.core.workload;
 
-import io.rotamq.mqtt.Internal;
-
 /**
  * How long a worker has had a job without a report, which tells a job that may be stuck from one
  * that is merely long. A worker that settles by PUBACK cannot report, so it is silent from the
  * start.
  */
-@Internal
 public final class Silence {
     /** How often a report is due in a group without {@code ack-timeout}. */
     private static final long REPORT_MILLIS = 60_000;

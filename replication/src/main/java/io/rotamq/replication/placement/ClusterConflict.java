@@ -1,9 +1,6 @@
 package io.rotamq.replication.placement;
 
-import io.rotamq.mqtt.Internal;
-
 /** Why a node's data has no place in the cluster that it finds in etcd. */
-@Internal
 public sealed interface ClusterConflict {
 
     /**

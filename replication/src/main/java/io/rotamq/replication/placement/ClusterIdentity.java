@@ -1,7 +1,6 @@
 package io.rotamq.replication.placement;
 
 import io.rotamq.core.registry.RecordFields;
-import io.rotamq.mqtt.Internal;
 import java.util.UUID;
 
 /**
@@ -11,7 +10,6 @@ import java.util.UUID;
  * @param founder the node that created it
  * @param restoredFrom the id of the cluster whose backup it started from; empty if it started empty
  */
-@Internal
 public record ClusterIdentity(String id, long created, String founder, String restoredFrom) {
 
     /** The key of the record. */

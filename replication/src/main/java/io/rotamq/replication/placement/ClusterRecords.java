@@ -8,7 +8,6 @@ import static io.rotamq.replication.placement.RecordSet.SLOTS;
 
 import io.rotamq.core.registry.RecordFields;
 import io.rotamq.core.registry.Registry;
-import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -208,12 +207,10 @@ public final class ClusterRecords {
     }
 
     /** The progress of each node that is {@link #importing}. Any thread. */
-    @Internal
     public Map<String, String> imports() {
         return imports;
     }
 
-    @Internal
     public void reportImport(String node, String progress) {
         if (!imports.getOrDefault(node, progress).equals(progress)) {
             mirror.update(RecordSet.IMPORT + node, RecordSet.importFields(progress));

@@ -1,7 +1,6 @@
 package io.rotamq.replication.placement;
 
 import io.rotamq.core.registry.RecordFields;
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  * @param inventory null unless that was a disk
  * @param imports whether it brings a store that was written without replication
  */
-@Internal
 public record FoundingNode(long backupTime, @Nullable Inventory inventory, boolean imports) {
 
     RecordFields fields() {

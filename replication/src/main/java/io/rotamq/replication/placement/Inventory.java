@@ -1,7 +1,6 @@
 package io.rotamq.replication.placement;
 
 import io.rotamq.core.registry.RecordFields;
-import io.rotamq.mqtt.Internal;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param cluster the id of the cluster that the disk belonged to
  * @param slotCount see {@link RecordSet#slotCount}
  */
-@Internal
 public record Inventory(String cluster, int slotCount, int slots, Map<GroupName, Group> groups) {
 
     /** What a group's record says of its content. */

@@ -1,7 +1,6 @@
 package io.rotamq.replication.placement;
 
 import io.rotamq.core.registry.RecordFields;
-import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +13,6 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The replication records of one cluster, by key, as etcd, a disk or a backup holds them. */
-@Internal
 public record RecordSet(Map<String, String> values) {
 
     public static final RecordSet EMPTY = new RecordSet(Map.of());

@@ -1,7 +1,6 @@
 package io.rotamq.replication.placement;
 
 import io.rotamq.core.registry.RecordFields;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -14,7 +13,6 @@ import java.util.TreeMap;
  * How a cluster starts again from surviving disks: each group from the copy with the latest Raft
  * entry. One disk may be ahead in one group and behind in another, or not know a group at all.
  */
-@Internal
 public final class RecoveryPlan {
     private final Map<String, Inventory> disks;
     private final Map<GroupName, Inventory.Group> latest = new HashMap<>();

@@ -2,7 +2,6 @@ package io.rotamq.replication.raft;
 
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.storage.Replicator;
 import io.rotamq.storage.RocksDbStore;
 import java.time.Duration;
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * The writer of a replicated store for one epoch. It has one command in flight, and repeats it
  * whenever this node leads the group until the local replica has applied it. Thread-safe.
  */
-@Internal
 public final class GroupWriter implements AutoCloseable {
     private static final long POLL = Duration.ofMillis(50).toNanos();
 

@@ -1,6 +1,5 @@
 package io.rotamq.replication.raft;
 
-import io.rotamq.mqtt.Internal;
 import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
@@ -19,7 +18,6 @@ import org.apache.ratis.server.leader.LogAppender;
  * <p>Ratis' Netty transport could not talk to released nodes. The handlers stay off gRPC's event
  * loop, where one replica that waits for its disk would stall the heartbeats of all groups.
  */
-@Internal
 public final class GrpcRpcType implements RpcType {
     @Override
     public String name() {

@@ -1,6 +1,5 @@
 package io.rotamq.replication.raft;
 
-import io.rotamq.mqtt.Internal;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -27,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * with a quorum, which nodes that all restart at new ports never reach; so configurations hold
  * {@code rotamq:///ID}. The table is static as gRPC's registry is; ids are globally unique.
  */
-@Internal
 public final class PeerResolver extends NameResolverProvider {
     private static final String SCHEME = "rotamq";
     private static final Map<String, Address> ADDRESSES = new ConcurrentHashMap<>();

@@ -1,6 +1,5 @@
 package io.rotamq.replication.raft;
 
-import io.rotamq.mqtt.Internal;
 import io.rotamq.storage.StorageSettings;
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
@@ -32,7 +31,6 @@ import org.apache.ratis.util.PeerProxyMap;
 import org.jspecify.annotations.Nullable;
 
 /** The Ratis server of a node, with its replicas. One thread changes them; any may look them up. */
-@Internal
 public final class RaftHost implements AutoCloseable {
     private static final long RECONNECT_AFTER = Duration.ofSeconds(5).toNanos();
 

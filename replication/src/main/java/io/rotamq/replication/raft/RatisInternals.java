@@ -1,6 +1,5 @@
 package io.rotamq.replication.raft;
 
-import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -15,7 +14,6 @@ import org.apache.ratis.server.storage.RaftStorageMetadataFile;
  * The private members of Ratis that our workarounds need. Some are used only in a rare restart, so
  * all are resolved together, before a node starts any replica. Immutable.
  */
-@Internal
 public final class RatisInternals {
     private final Field serverState;
     private final Method startAsPeer;

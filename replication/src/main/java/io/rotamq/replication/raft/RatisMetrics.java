@@ -1,6 +1,5 @@
 package io.rotamq.replication.raft;
 
-import io.rotamq.mqtt.Internal;
 import io.rotamq.storage.integrity.SyncTimer;
 import java.util.Collection;
 import java.util.List;
@@ -20,7 +19,6 @@ import org.apache.ratis.util.TimeDuration;
  * Takes the durations of Ratis' syncs, and discards its other metrics, which nothing reads and
  * which update several histograms per entry. Ratis loads it as a service.
  */
-@Internal
 public final class RatisMetrics extends MetricRegistries {
     private static final Timekeeper TIMER = () -> () -> 0;
 

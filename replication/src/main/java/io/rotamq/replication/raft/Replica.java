@@ -1,7 +1,6 @@
 package io.rotamq.replication.raft;
 
 import io.rotamq.core.port.StoreException;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.storage.integrity.WriteGate;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -45,7 +44,6 @@ import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** This node's member of one Raft group. Peers are named by their ids. Thread-safe. */
-@Internal
 public final class Replica {
     /** A follower that is at most this many entries behind counts as in sync. */
     public static final long IN_SYNC_LAG = 128;

@@ -1,14 +1,12 @@
 package io.rotamq.replication.raft;
 
 import io.rotamq.core.port.StoreException;
-import io.rotamq.mqtt.Internal;
 
 /**
  * Why a replica cannot do its job.
  *
  * @param damaged whether it has to be rebuilt, because a restart does not help
  */
-@Internal
 public record ReplicaFault(String reason, boolean damaged) {
     /** Says nothing about the files: a replica that has moved away ends like this too. */
     static final ReplicaFault CLOSED =

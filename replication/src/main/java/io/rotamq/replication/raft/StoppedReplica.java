@@ -2,7 +2,6 @@ package io.rotamq.replication.raft;
 
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.storage.Backup;
 import io.rotamq.storage.ReplicaDatabase;
 import io.rotamq.storage.RocksDbStore;
@@ -20,7 +19,6 @@ import org.slf4j.LoggerFactory;
  * log, and reaches a follower's database only later, so the copy is the database with the rest of
  * the log applied. That includes writes that were never acknowledged, as after any election.
  */
-@Internal
 public final class StoppedReplica {
     private static final Logger LOG = LoggerFactory.getLogger(StoppedReplica.class);
 

@@ -1,9 +1,6 @@
 package io.rotamq.replication.raft;
 
-import io.rotamq.mqtt.Internal;
-
 /** What a replicated store's content is good for. */
-@Internal
 public enum StorePhase {
     /** New, or adopted completely: nothing is left to recover. */
     DRAINED('d'),

@@ -1,7 +1,6 @@
 package io.rotamq.runner.database;
 
 import io.rotamq.runner.handler.Job;
-import io.rotamq.worker.annotation.Internal;
 import io.rotamq.worker.position.Progress;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,7 +13,6 @@ import java.util.function.Consumer;
  * <p>The broker tracks {@link Progress#firstDone} for one checkpoint name at a time, and under one
  * name it can only fall. If it rises or vanishes, a job was done under another name.
  */
-@Internal
 public final class OtherDatabaseCheck {
     private static final String WARNING =
             "warning: another runner of this group has another database or --checkpoint. Under the"

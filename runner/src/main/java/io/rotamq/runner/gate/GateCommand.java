@@ -1,10 +1,8 @@
 package io.rotamq.runner.gate;
 
-import io.rotamq.worker.annotation.Internal;
 import picocli.CommandLine.Command;
 
 /** {@code rotamq gate}, which only groups its subcommands. */
-@Internal
 @Command(
         name = "gate",
         description =

@@ -6,9 +6,7 @@
  * <p>Users try a URL with {@code psql}, and the driver would read it differently: it ignores
  * unknown parameters, and has no Unix sockets.
  */
-@Internal
 @NullMarked
 package io.rotamq.runner.postgres;
 
-import io.rotamq.worker.annotation.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -11,7 +11,6 @@ import io.rotamq.config.settings.Listener;
 import io.rotamq.core.port.EventLog;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.LogSubject;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.server.api.access.AccessPolicy;
 import io.rotamq.server.api.access.AdminTls;
 import io.rotamq.server.api.publish.HttpPublisher;
@@ -86,7 +85,6 @@ public final class AdminServer {
     }
 
     /** Until {@link #serve}, refusals say what the start waits for, unless that is empty. */
-    @Internal
     public void whileStarting(Supplier<String> obstacle) {
         awaited = obstacle;
     }
@@ -118,7 +116,6 @@ public final class AdminServer {
         return ReadyHandler.of(phase, sources, services)::text;
     }
 
-    @Internal
     public FileInUse tokensInUse() {
         return access.tokensInUse();
     }

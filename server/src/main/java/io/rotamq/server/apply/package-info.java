@@ -2,9 +2,7 @@
  * {@code rotamq apply} and {@code export}. They are clients of the admin API, and are in this
  * module because they plan with the code that the broker decides with.
  */
-@Internal
 @NullMarked
 package io.rotamq.server.apply;
 
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.NullMarked;

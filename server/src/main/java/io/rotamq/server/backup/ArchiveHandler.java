@@ -7,7 +7,6 @@ import io.rotamq.api.Route;
 import io.rotamq.api.http.Exchange;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.formats.text.FileErrors;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.server.status.Durability;
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
@@ -35,7 +34,6 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * <p>Heartbeats on a second connection would not show that the first has gone silent.
  */
-@Internal
 public final class ArchiveHandler implements Route.Handler {
     public static final String IDLE_SECONDS = "idle-seconds";
 

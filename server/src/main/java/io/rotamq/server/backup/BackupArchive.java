@@ -1,7 +1,6 @@
 package io.rotamq.server.backup;
 
 import io.rotamq.core.port.StoreException;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -31,7 +30,6 @@ import tools.jackson.databind.json.JsonMapper;
  * A backup as one file: a ZIP archive of its directory, with a manifest. ZIP has a checksum for
  * each file and its index at the end, so an archive that is damaged or cut short is noticed.
  */
-@Internal
 public final class BackupArchive {
     /** The response header with the size of the files, which the archive exceeds only slightly. */
     public static final String SIZE_HEADER = "RotaMQ-Backup-Bytes";

@@ -1,6 +1,5 @@
 package io.rotamq.server.backup;
 
-import io.rotamq.mqtt.Internal;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
@@ -8,7 +7,6 @@ import java.util.concurrent.locks.LockSupport;
  * Interrupts the thread that made it once a transfer has made no progress for some time. The HTTP
  * client has no such limit for a body, and an interrupt ends its wait.
  */
-@Internal
 public final class IdleTimeout implements AutoCloseable {
     private final Thread owner = Thread.currentThread();
     private final Thread timer;

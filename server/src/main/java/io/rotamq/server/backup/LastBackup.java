@@ -1,7 +1,6 @@
 package io.rotamq.server.backup;
 
 import io.rotamq.api.MetricsSink;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,7 +11,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** When this node last gave out a whole backup. A file keeps that through restarts. Thread-safe. */
-@Internal
 public final class LastBackup {
     private static final Logger LOG = LoggerFactory.getLogger(LastBackup.class);
 

@@ -15,7 +15,6 @@ import io.rotamq.config.settings.Settings;
 import io.rotamq.config.settings.StreamSettings;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.formats.text.FileErrors;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.server.apply.BrokerState;
 import io.rotamq.server.doctor.Finding;
 import io.rotamq.server.doctor.MachineChecks;
@@ -39,7 +38,6 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** {@code rotamq doctor}. */
-@Internal
 @Command(
         name = "doctor",
         description = {

@@ -4,10 +4,8 @@ import io.rotamq.api.MetricsSink;
 import io.rotamq.api.MetricsSource;
 import io.rotamq.core.stream.DelayedStore;
 import io.rotamq.core.stream.delay.DelayedReply;
-import io.rotamq.mqtt.Internal;
 
 /** The delayed messages of the whole cluster, as their leader last reported them. */
-@Internal
 public record DelayedMetrics(DelayedStore store) implements MetricsSource {
     @Override
     public void collect(MetricsSink sink) {

@@ -14,7 +14,6 @@ import io.rotamq.core.stream.delay.DelayedReply;
 import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.delay.DelayedRequest.Action;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -25,7 +24,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Lists and cancels delayed messages. Their leader answers, a page of rows at a time. */
-@Internal
 public final class DelayedRoutes implements ApiModule {
     private static final String PATH = "/api/v1/delayed";
     private static final int PREVIEW_LENGTH = 120;

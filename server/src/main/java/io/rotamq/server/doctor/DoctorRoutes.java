@@ -8,7 +8,6 @@ import io.rotamq.api.Nodes;
 import io.rotamq.api.Route;
 import io.rotamq.config.settings.Configuration;
 import io.rotamq.core.stream.model.Catalog;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.server.monitor.NodeMonitor;
 import io.rotamq.server.status.Membership;
 import java.time.Duration;
@@ -21,7 +20,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** {@code GET /api/v1/doctor}: every node checks its machine, and this one compares them. */
-@Internal
 public final class DoctorRoutes implements ApiModule {
     private static final Duration PATIENCE = Duration.ofSeconds(15);
 

@@ -1,6 +1,5 @@
 package io.rotamq.server.doctor;
 
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +9,6 @@ import org.jspecify.annotations.Nullable;
  * @param node null for the whole cluster, or for a node that does not run
  * @param fix null only if the level is {@code ok}
  */
-@Internal
 public record Finding(
         String level, String check, @Nullable String node, String text, @Nullable String fix) {
 

@@ -4,7 +4,6 @@ import io.rotamq.config.LoadedConfiguration;
 import io.rotamq.config.settings.Configuration;
 import io.rotamq.config.settings.StoreSettings;
 import io.rotamq.formats.text.FileErrors;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.server.api.access.TokensFile;
 import io.rotamq.server.security.Security;
 import io.rotamq.server.tuning.FileDescriptors;
@@ -18,7 +17,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** Checks this machine against a configuration, before a start or while its node runs. Blocks. */
-@Internal
 public final class MachineChecks {
     private MachineChecks() {}
 

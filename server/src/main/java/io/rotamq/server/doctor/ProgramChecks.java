@@ -4,7 +4,6 @@ import io.rotamq.cluster.supervisor.EtcdProgram;
 import io.rotamq.config.settings.ClusterSettings;
 import io.rotamq.config.settings.Configuration;
 import io.rotamq.formats.text.FileErrors;
-import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * Checks the other programs that a cluster node relies on: etcd, and time synchronisation. It
  * starts them, so only the command calls it, never a broker.
  */
-@Internal
 public final class ProgramChecks {
     private ProgramChecks() {}
 

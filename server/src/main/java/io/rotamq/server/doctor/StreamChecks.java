@@ -8,7 +8,6 @@ import io.rotamq.core.stream.catalog.CatalogVersion;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.formats.jni.UnpackedLibraries;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.server.stream.lifecycle.ConfiguredStreams;
 import io.rotamq.storage.StoreView;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +17,6 @@ import java.util.Arrays;
 import java.util.List;
 
 /** Compares the streams of a configuration file with those that exist. */
-@Internal
 public final class StreamChecks {
     private static final String CHECK = "streams";
 

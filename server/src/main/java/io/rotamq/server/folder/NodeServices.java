@@ -7,7 +7,6 @@ import io.rotamq.config.settings.ClusterSettings;
 import io.rotamq.config.settings.Configuration;
 import io.rotamq.formats.address.Peer;
 import io.rotamq.formats.text.FileErrors;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.server.disk.SyncHistory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -118,7 +117,6 @@ public final class NodeServices implements AutoCloseable {
     }
 
     /** A broker that its disk has fenced must remember that the disk was slow. */
-    @Internal
     public SyncHistory syncs() {
         return syncs;
     }

@@ -14,7 +14,6 @@ import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.formats.text.Tokens;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.sharing.Sharing;
 import java.io.IOException;
@@ -32,7 +31,6 @@ import java.util.Set;
  * rule. Every route that sets options ends here, so that a change takes effect, is refused, or says
  * which groups it left out.
  */
-@Internal
 public record GroupChanges(GroupDirectory groups) {
     static final List<String> ADMISSION = GroupOption.keysIn(GroupOption.Scope.ADMISSION);
     private static final List<String> DURABLE_ONLY = GroupOption.keysIn(GroupOption.Scope.DURABLE);

@@ -13,7 +13,6 @@ import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.formats.text.Tokens;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.server.security.acl.Acl;
@@ -57,7 +56,6 @@ public final class GroupDirectory {
     }
 
     /** The same broker with other definitions, for a dry run. */
-    @Internal
     public GroupDirectory with(Sharing rules, StreamService service) {
         return new GroupDirectory(node, rules, service, acl);
     }

@@ -10,7 +10,6 @@ import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.stream.conversion.ImportProgress;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +18,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Creates a durable group in one step, and deletes groups. */
-@Internal
 public final class PoolRoutes implements ApiModule {
     private static final String[] FIELDS =
             Stream.concat(

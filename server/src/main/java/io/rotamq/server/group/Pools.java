@@ -14,7 +14,6 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.stream.LaterJobs;
 import io.rotamq.server.stream.StreamService;
@@ -34,7 +33,6 @@ import org.slf4j.LoggerFactory;
 /**
  * Creates and deletes a durable group together with its stream. Blocks; never for a shard's thread.
  */
-@Internal
 public record Pools(Streams streams, StreamService service) {
     private static final Logger LOG = LoggerFactory.getLogger(Pools.class);
     private static final String KEY = "key";

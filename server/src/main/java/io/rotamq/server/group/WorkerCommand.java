@@ -5,7 +5,6 @@ import io.rotamq.config.settings.Configuration;
 import io.rotamq.config.settings.Listener;
 import io.rotamq.config.settings.SecuritySettings;
 import io.rotamq.formats.address.Peer;
-import io.rotamq.mqtt.Internal;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -14,7 +13,6 @@ import java.util.stream.Collectors;
  *
  * @param security the settings in force, which a runtime user or a reload changes
  */
-@Internal
 public record WorkerCommand(Configuration configuration, Supplier<SecuritySettings> security) {
 
     String of(GroupName group) {

@@ -11,7 +11,6 @@ import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
-import io.rotamq.mqtt.Internal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +20,6 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 
 /** Reads this node's part of the backlog of every group, plain or durable. Any thread. */
-@Internal
 public final class GroupLoad {
     /** Shorter than a peer's wait, so that a node with a busy shard still reports its health. */
     private static final long TIMEOUT_MILLIS = 1_000;

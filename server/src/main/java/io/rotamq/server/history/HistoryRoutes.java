@@ -10,7 +10,6 @@ import io.rotamq.api.Route;
 import io.rotamq.core.Node;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.server.history.GroupLoad.Name;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +33,6 @@ import org.slf4j.LoggerFactory;
  * Samples this node on a thread of its own, and adds up the samples of all nodes. They are matched
  * by age, so the nodes' clocks need not agree.
  */
-@Internal
 public final class HistoryRoutes implements ApiModule {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryRoutes.class);
 

@@ -13,7 +13,6 @@ import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionStatus;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.stream.LaterJobs;
 import io.rotamq.server.stream.StreamService;
@@ -26,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Answers the HTTP requests about a durable group's jobs. */
-@Internal
 public record JobRequests(Streams streams, StreamService service) {
     private static final int DEFAULT_PAGE = 100;
     private static final int MAX_PAGE = 1_000;

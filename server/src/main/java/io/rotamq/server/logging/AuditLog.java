@@ -2,7 +2,6 @@ package io.rotamq.server.logging;
 
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.LogSubject;
-import io.rotamq.mqtt.Internal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +19,6 @@ public final class AuditLog {
     private AuditLog() {}
 
     /** Logs the subjects of one change in as many lines as it takes to name them all. */
-    @Internal
     public static void list(String token, String verb, List<String> subjects) {
         StringBuilder detail = new StringBuilder(verb);
         for (String subject : subjects) {

@@ -5,7 +5,6 @@ import io.rotamq.api.MetricsSource;
 import io.rotamq.core.Node;
 import io.rotamq.core.loss.LossCause;
 import io.rotamq.core.port.DropReason;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.server.metrics.LabelValues;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +14,6 @@ import java.util.TreeMap;
  * Recent losses for the shipped alert. A gauge, since {@code increase()} misses what was dropped
  * before the first scrape. Clients are not named: a fleet would make too many series.
  */
-@Internal
 public final class LossMetrics implements MetricsSource {
     private final Node node;
 

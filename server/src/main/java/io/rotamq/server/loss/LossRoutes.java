@@ -8,11 +8,9 @@ import io.rotamq.api.NodeQuery;
 import io.rotamq.api.Nodes;
 import io.rotamq.api.Route;
 import io.rotamq.core.Node;
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 
 /** Dismisses the losses that the overview shows, on all nodes. */
-@Internal
 public final class LossRoutes implements ApiModule {
     private final Node node;
     private final NodeQuery<Long, NodeLosses> dismiss;

@@ -3,7 +3,6 @@ package io.rotamq.server.loss;
 import io.rotamq.core.Node;
 import io.rotamq.core.loss.Loss;
 import io.rotamq.core.loss.LossCause;
-import io.rotamq.mqtt.Internal;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -16,7 +15,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link Loss} in the API. It carries its texts, so a node can show a newer node's reasons. */
-@Internal
 public record LossView(
         String reason,
         String kind,

@@ -2,12 +2,10 @@ package io.rotamq.server.metrics;
 
 import io.rotamq.api.MetricsSink;
 import io.rotamq.api.MetricsSource;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.server.admission.Admission;
 import io.rotamq.server.status.AdmissionStatus;
 
 /** The clients in each stage of admission, for {@code /metrics}. */
-@Internal
 public record AdmissionMetrics(Admission admission) implements MetricsSource {
 
     @Override

@@ -1,6 +1,5 @@
 package io.rotamq.server.monitor;
 
-import io.rotamq.mqtt.Internal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * Remembers when each other node was last reachable, since etcd forgets a dead node within seconds.
  * Thread-safe.
  */
-@Internal
 public final class DownNodes {
     /** How long a crashed node is missed although nothing says that it should run. */
     static final Duration REMEMBERED = Duration.ofHours(1);

@@ -5,7 +5,6 @@ import io.rotamq.config.settings.Configuration;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ClusterSnapshot.PeerSnapshot;
 import io.rotamq.formats.address.Peer;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.replication.ReplicationStatus;
 import io.rotamq.server.digest.FileMonitor;
 import io.rotamq.server.status.Membership;
@@ -24,7 +23,6 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Samples the processor time and the other nodes on a thread of its own. Thread-safe. */
-@Internal
 public final class NodeMonitor implements AutoCloseable {
     /** Several samples fall within the shortest lease of a node. */
     private static final long PERIOD_MILLIS = 400;

@@ -1,7 +1,6 @@
 package io.rotamq.server.monitor;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.FileStore;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param memoryUsed the resident bytes, which only Linux reports
  * @param diskUsed by all programs, on the disk of the data directory; null without storage
  */
-@Internal
 public record Resources(
         @Nullable Double cpuUsed,
         int cpuTotal,

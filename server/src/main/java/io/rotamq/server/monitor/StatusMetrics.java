@@ -2,7 +2,6 @@ package io.rotamq.server.monitor;
 
 import io.rotamq.api.MetricsSink;
 import io.rotamq.api.MetricsSource;
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -12,7 +11,6 @@ import java.util.function.Supplier;
  *
  * @param health the text of {@code /health/ready}
  */
-@Internal
 public record StatusMetrics(NodeMonitor monitor, Supplier<String> health) implements MetricsSource {
     private static final List<String> STATES =
             List.of("starting", "ready", "degraded", "draining", "failed");

@@ -1,12 +1,10 @@
 package io.rotamq.server.net;
 
-import io.rotamq.mqtt.Internal;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import org.jspecify.annotations.Nullable;
 
 /** An IP address with a prefix length. Nothing here looks a name up. */
-@Internal
 public record AddressRange(InetAddress address, int prefix) {
     /** Reads {@code 10.1.2.3}, {@code 10.1.0.0/16} or the like in IPv6; null if it is neither. */
     public static @Nullable AddressRange parse(String text) {

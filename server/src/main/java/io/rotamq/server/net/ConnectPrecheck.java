@@ -3,7 +3,6 @@ package io.rotamq.server.net;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.mqtt.Connect;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.server.admission.SlowCheck;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -23,7 +22,6 @@ public interface ConnectPrecheck {
      * The check for which this CONNECT would have to be admitted, without starting it; null if it
      * needs none that takes more than about a millisecond.
      */
-    @Internal
     default @Nullable SlowCheck slowCheck(Connect connect, Supplier<ConnectionInfo> info) {
         return null;
     }

@@ -12,7 +12,6 @@ import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.ratelimit.Rate;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.server.admission.Stage;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -148,7 +147,6 @@ public final class Endpoints {
     }
 
     /** The CA certificates in force; none unless a listener asks for client certificates. */
-    @Internal
     public List<X509Certificate> clientAuthorities() {
         return tls == null ? List.of() : tls.authorities().trusted();
     }

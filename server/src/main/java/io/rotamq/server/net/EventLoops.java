@@ -7,7 +7,6 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.rotamq.core.Node;
 import io.rotamq.core.port.Waker;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.server.admission.Admission;
 import io.rotamq.server.admission.RejectedLogins;
 import io.rotamq.server.admission.ThreadPriority;
@@ -111,7 +110,6 @@ public final class EventLoops implements Waker {
     }
 
     /** Lets the loops run ahead of the node's other threads. Call it after {@link #start}. */
-    @Internal
     public void raisePriority() {
         loops.forEach(loop -> loop.executor().execute(ThreadPriority::raise));
     }
@@ -172,7 +170,6 @@ public final class EventLoops implements Waker {
     }
 
     /** Decides which new connections are served next. */
-    @Internal
     public Admission admission() {
         return admission;
     }

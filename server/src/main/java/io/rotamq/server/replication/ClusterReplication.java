@@ -10,7 +10,6 @@ import io.rotamq.core.registry.Registry;
 import io.rotamq.core.replica.NodeStores;
 import io.rotamq.core.replica.Slots;
 import io.rotamq.formats.address.Peer;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.replication.ClusterConflictException;
 import io.rotamq.replication.DataDirectory;
 import io.rotamq.replication.MajorityRecovery;
@@ -290,7 +289,6 @@ public final class ClusterReplication implements AutoCloseable {
     }
 
     /** See {@link Replication#setDemoted}. Also holds for a replication that starts later. */
-    @Internal
     public void setDemoted(boolean now) {
         demoted = now;
         applyDemotion();

@@ -10,7 +10,6 @@ import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.ratelimit.RateLimit;
 import io.rotamq.mqtt.Connect;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
@@ -85,7 +84,6 @@ public final class ReloadableSecurity
      * @param bans gives the refusal of a banned client, and null for any other
      * @throws IOException when their file cannot be used; the message is for operators
      */
-    @Internal
     public static ReloadableSecurity open(
             SecuritySettings settings,
             AccessStore store,
@@ -115,23 +113,19 @@ public final class ReloadableSecurity
     }
 
     /** The settings in force: they verify user names once a runtime user was added. */
-    @Internal
     public SecuritySettings settings() {
         return current.logins().settings();
     }
 
-    @Internal
     public Set<String> usersOfFile() {
         Users users = current.users();
         return users == null ? Set.of() : users.names();
     }
 
-    @Internal
     public Acl acl() {
         return current.acl();
     }
 
-    @Internal
     public Map<SharedFile, FileInUse> filesInUse() {
         return current.filesInUse();
     }

@@ -3,7 +3,6 @@ package io.rotamq.server.security;
 import static io.rotamq.server.security.record.AccessRecord.USER;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.mqtt.Internal;
 import io.rotamq.server.security.record.AccessRecord;
 import io.rotamq.server.security.record.AccessRecords;
 import java.security.SecureRandom;
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * The users of a file, and after them those that were added while running. The value of a user's
  * record is the hash as the file would have it. Thread-safe.
  */
-@Internal
 public final class RuntimeUsers implements Passwords {
     /** Safe in a shell, a URL and a CSV file. */
     private static final String ALPHABET =

@@ -12,7 +12,6 @@ import io.rotamq.core.Node;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.rule.RuleStore;
-import io.rotamq.mqtt.Internal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,7 +76,6 @@ public final class NodeSharing implements Sharing {
     }
 
     /** From now on a change returns only when the other nodes apply it too. */
-    @Internal
     public void connect(Nodes nodes) {
         ClusterRules shared = clusterRules;
         Cluster cluster = node.cluster();
@@ -185,7 +183,6 @@ public final class NodeSharing implements Sharing {
     }
 
     /** A copy of the rules whose changes are checked like any other, and go no further. */
-    @Internal
     public Sharing dryRun() {
         return new Sharing() {
             private SharingRules copy = rules;

@@ -1,6 +1,5 @@
 package io.rotamq.server.status;
 
-import io.rotamq.mqtt.Internal;
 import io.rotamq.server.admission.Admission;
 import io.rotamq.server.admission.Stage;
 import io.rotamq.server.admission.StageStatus;
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param permits null for a stage that has none
  * @param problem null unless some clients are delayed
  */
-@Internal
 public record AdmissionStatus(
         String stage,
         int waiting,
@@ -25,7 +23,6 @@ public record AdmissionStatus(
         @Nullable Problem problem) {
 
     /** What {@code rotamq status} and the dashboard show. */
-    @Internal
     public record Problem(String text, String fix) {}
 
     /** Every stage, in the order in which clients pass them. */

@@ -1,6 +1,5 @@
 package io.rotamq.server.status;
 
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +37,6 @@ public record DrainStatus(
      * @param obstacles the majorities that a restart would cost now
      * @param warnings what any restart costs in this cluster
      */
-    @Internal
     public record Restart(
             boolean drained,
             boolean safe,

@@ -1,7 +1,6 @@
 package io.rotamq.server.status;
 
 import io.rotamq.core.port.StoreException;
-import io.rotamq.mqtt.Internal;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -47,7 +46,6 @@ public interface Durability {
      *
      * @param warnings why it may lack acknowledged messages
      */
-    @Internal
     record BackedUp(List<String> stores, List<String> warnings) {}
 
     /**
@@ -55,7 +53,6 @@ public interface Durability {
      *
      * @throws StoreException with the reason for a failure
      */
-    @Internal
     default BackedUp takeBackup(Path target) {
         Optional<String> problem = backup(target);
         if (problem.isPresent()) {
@@ -65,12 +62,10 @@ public interface Durability {
     }
 
     /** Where a backup waits while it is downloaded; empty if the broker stores nothing. */
-    @Internal
     default Optional<Path> downloadDirectory() {
         return Optional.empty();
     }
 
     /** A backup that began at that time is in the operator's hands. */
-    @Internal
     default void backupDelivered(BackedUp backup, Instant began) {}
 }

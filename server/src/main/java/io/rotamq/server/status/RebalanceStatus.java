@@ -1,6 +1,5 @@
 package io.rotamq.server.status;
 
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param spared how much of its surplus stays, because only workers would be left to disconnect
  * @param idleMillis since its latest disconnect, or else since the beginning
  */
-@Internal
 public record RebalanceStatus(
         long pass,
         @Nullable String rate,

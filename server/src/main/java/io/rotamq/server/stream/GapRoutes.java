@@ -17,7 +17,6 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.formats.text.Tokens;
-import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -29,7 +28,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** {@code /api/v1/streams/NAME/gaps}: the keys that wait for a missing number. */
-@Internal
 public record GapRoutes(Streams streams, StreamService service) implements ApiModule {
     private static final Logger LOG = LoggerFactory.getLogger(GapRoutes.class);
     private static final String GAPS = "/api/v1/streams/{stream}/gaps";

@@ -4,14 +4,12 @@ import io.rotamq.config.lint.Problem;
 import io.rotamq.core.stream.model.GateFigure;
 import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /** The figures and the warnings of a stream's {@code deduplicate} and {@code sequence}. */
-@Internal
 public final class GateViews {
     private GateViews() {}
 

@@ -8,13 +8,11 @@ import io.rotamq.core.stream.model.KeySample;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionStatus;
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The choices of keys that cannot do what they were meant to, each with its fix. */
-@Internal
 public final class KeyProblems {
     private KeyProblems() {}
 

@@ -5,7 +5,6 @@ import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +15,6 @@ import java.util.List;
  * @param bytes before compression
  * @param uncounted the partitions that the figures do not cover
  */
-@Internal
 public record LaterJobs(long count, long bytes, int uncounted) {
 
     /** Those streams hold nothing but the group's jobs. */

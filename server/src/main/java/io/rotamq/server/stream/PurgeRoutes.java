@@ -11,7 +11,6 @@ import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.trace.Tracer;
-import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +19,6 @@ import java.util.Map;
 /**
  * {@code /api/v1/streams/NAME/purge}: removes one key's messages, also from every node's traces.
  */
-@Internal
 public final class PurgeRoutes implements ApiModule {
     private final Streams streams;
     private final StreamService service;

@@ -2,7 +2,6 @@ package io.rotamq.server.stream;
 
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param exact false if the count is an estimate
  * @param text such as {@code 400 unfinished jobs of group billing}
  */
-@Internal
 public record RetentionLoss(@Nullable String group, long count, boolean exact, String text) {
 
     /** Empty unless the next definition of a stream lowers one of its limits. Blocks. */

@@ -11,7 +11,6 @@ import io.rotamq.core.stream.model.TopicFilters;
 import io.rotamq.core.stream.seek.SeekRequest;
 import io.rotamq.core.stream.seek.SeekResult;
 import io.rotamq.formats.text.Tokens;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.clock.SteadyClock;
 import java.util.ArrayList;
@@ -21,14 +20,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Seeks and replays of durable groups, with what operators are told of them. Blocks. */
-@Internal
 public record Seeks(Streams streams, StreamService service) {
     /**
      * What a request has done, or would do.
      *
      * @param exact false if the counts may include messages that are not the group's
      */
-    @Internal
     public record Moved(long dropped, long replayed, boolean exact, List<String> warnings) {
         /** The fields that an answer gains. */
         public Map<String, Object> fields() {

@@ -28,7 +28,6 @@ import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.model.SubscriptionType;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.server.stream.conversion.GroupConversion;
@@ -69,18 +68,15 @@ public final class StreamService {
     }
 
     /** The same operations on {@linkplain Streams#dryRun a copy} of the definitions. */
-    @Internal
     public StreamService dryRun() {
         return new StreamService(streams.dryRun(), file, deadLetters);
     }
 
-    @Internal
     public Streams streams() {
         return streams;
     }
 
     /** A dry run logs nothing, since nothing has happened. */
-    @Internal
     public Logger log(Logger real) {
         return streams.isDryRun() ? NOPLogger.NOP_LOGGER : real;
     }
@@ -101,7 +97,6 @@ public final class StreamService {
     }
 
     /** Whether a stream must stay when its groups leave it, whatever its options. */
-    @Internal
     public boolean outlastsChanges(String name) {
         boolean shared =
                 streams.catalog()
@@ -159,7 +154,6 @@ public final class StreamService {
     }
 
     /** How far the backlog that a group had while it was plain has moved into its stream. */
-    @Internal
     public ImportProgress importProgress(SubscriptionFilter group) {
         return streams.catalog()
                 .serving(group)
@@ -256,7 +250,6 @@ public final class StreamService {
     }
 
     /** What needs attention in a stream, each with its fix. */
-    @Internal
     public List<Problem> problems(StreamStatus stream) {
         String name = stream.definition().name();
         List<Problem> found = new ArrayList<>(GateViews.problems(stream));
@@ -271,7 +264,6 @@ public final class StreamService {
         return streams.parking().budget();
     }
 
-    @Internal
     public SlotStatus slotStatus(String name) {
         return streams.slotStatus(name);
     }
@@ -375,7 +367,6 @@ public final class StreamService {
     }
 
     /** Refuses a group that has left the stream, and so would outlive its deletion. */
-    @Internal
     public static StreamDefinition without(Catalog catalog, String name, SubscriptionFilter group)
             throws StreamException {
         return named(catalog, name).without(subscription(catalog, name, group).group());
@@ -393,13 +384,11 @@ public final class StreamService {
         return status(name, group);
     }
 
-    @Internal
     public Seeks seeks() {
         return new Seeks(streams, this);
     }
 
     /** Counts the unfinished jobs that went with a group, and returns their number. */
-    @Internal
     public long countDeleted(SubscriptionFilter group, long jobs) {
         if (streams.isDryRun()) {
             return jobs;
@@ -423,7 +412,6 @@ public final class StreamService {
     }
 
     /** Such a member would work without order now, and be refused when it next subscribes. */
-    @Internal
     public void checkMembers(SubscriptionFilter name, SubscriptionType type)
             throws StreamException {
         Group group = streams.host().routes().group(name);

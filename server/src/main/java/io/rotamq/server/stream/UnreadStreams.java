@@ -8,13 +8,11 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition.FormerStream;
-import io.rotamq.mqtt.Internal;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /** Finds the streams that their groups have left by changes, and that now fill the disk. */
-@Internal
 public final class UnreadStreams {
     private UnreadStreams() {}
 

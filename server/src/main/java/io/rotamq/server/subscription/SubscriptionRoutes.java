@@ -13,7 +13,6 @@ import io.rotamq.api.paging.PageRequest;
 import io.rotamq.core.Node;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.session.Subscription;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.api.resource.SessionReader;
 import java.util.ArrayList;
@@ -21,7 +20,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the subscriptions of all nodes by filter, and subscribes over HTTP. */
-@Internal
 public final class SubscriptionRoutes implements ApiModule {
     private final Node node;
     private final String local;

@@ -2,9 +2,7 @@
  * The listeners' key, for how long a client certificate that passed its handshake is valid, and
  * when the node's own certificates end.
  */
-@Internal
 @NullMarked
 package io.rotamq.server.tls;
 
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -9,7 +9,6 @@ import io.rotamq.api.Nodes;
 import io.rotamq.api.Role;
 import io.rotamq.api.Route;
 import io.rotamq.core.Node;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * {@code GET /topics}: adds up the trees of all nodes. Each node counts what is published to it, so
  * no message crosses the link for a tree's sake.
  */
-@Internal
 public final class TopicRoutes implements ApiModule {
     private static final Comparator<TopicRow> UPPER_LEVELS_FIRST =
             Comparator.comparingLong(TopicRoutes::depth)

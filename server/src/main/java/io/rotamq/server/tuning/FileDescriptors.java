@@ -1,7 +1,6 @@
 package io.rotamq.server.tuning;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.storage.StorageSettings;
 import java.lang.management.ManagementFactory;
 
@@ -12,7 +11,6 @@ import java.lang.management.ManagementFactory;
  * @param limit of the process ({@code ulimit -n})
  * @param open when this was measured
  */
-@Internal
 public record FileDescriptors(long limit, long open) {
     /** A limit that allows fewer deserves a warning. */
     public static final int FEW_CONNECTIONS = 10_000;

@@ -4,7 +4,6 @@ import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.port.Logs;
 import io.rotamq.core.port.Store;
-import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -73,7 +72,6 @@ public final class ColdTier implements Logs, AutoCloseable {
     }
 
     /** The same with the broker's clock, whose jumps shorten no delay. */
-    @Internal
     public ColdTier(
             Store store,
             Logs local,

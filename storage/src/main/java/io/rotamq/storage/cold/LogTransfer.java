@@ -1,7 +1,6 @@
 package io.rotamq.storage.cold;
 
 import io.rotamq.core.port.Log;
-import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +19,6 @@ public final class LogTransfer {
     private LogTransfer() {}
 
     /** The number of local records and of rows. */
-    @Internal
     public static long size(Log log) throws IOException {
         Blocking.Page head = Blocking.read(local(log), 0, 1);
         return head.end() - first(head) + countRows(local(log));

@@ -1,6 +1,5 @@
 package io.rotamq.storage.cold;
 
-import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 
 /** A bucket or a directory of objects. Calls block and may come from several threads. */
@@ -19,7 +18,6 @@ public interface ObjectStore extends AutoCloseable {
     void delete(String key) throws IOException;
 
     /** Names the directory or bucket, for messages and to notice changed settings. */
-    @Internal
     default String location() {
         return "the object store";
     }

@@ -1,6 +1,5 @@
 package io.rotamq.storage.integrity;
 
-import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -21,7 +20,6 @@ import org.rocksdb.SstFileReader;
  * Verifies the checksums of RocksDB checkpoints without changing them. A table that several
  * checkpoints share is read once. Used by one thread, after a store has been opened.
  */
-@Internal
 public final class CheckpointCheck {
     private static final int OPEN_FILES = 20;
 

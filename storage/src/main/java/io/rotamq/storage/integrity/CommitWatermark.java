@@ -1,6 +1,5 @@
 package io.rotamq.storage.integrity;
 
-import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -17,7 +16,6 @@ import org.slf4j.LoggerFactory;
  * <p>The file is not synced: after a power cut it may be too low, which raises no false alarm. Used
  * by one thread at a time.
  */
-@Internal
 public final class CommitWatermark implements AutoCloseable {
     public static final String FILE = "watermark";
 

@@ -1,6 +1,5 @@
 package io.rotamq.storage.integrity;
 
-import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,7 +8,6 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /** Tells trouble with a disk from damage to the files on it. */
-@Internal
 public final class DiskProbe {
     private static final int PROBE_BYTES = 2 << 20;
 

@@ -1,6 +1,5 @@
 package io.rotamq.storage.integrity;
 
-import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +14,6 @@ import org.rocksdb.RocksDBException;
  * deletes the newer tables. Unlike a torn tail, such a record has intact ones behind it. The other
  * kind is described in {@link RecyclableHeaders}.
  */
-@Internal
 public final class ManifestCheck {
     private ManifestCheck() {}
 

@@ -1,6 +1,5 @@
 package io.rotamq.storage.integrity;
 
-import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -20,7 +19,6 @@ import java.util.Set;
  * on a damaged header whose type is one of a recycled log. This store recycles no logs, but the
  * random bytes of a torn tail have such a type once in 43 times.
  */
-@Internal
 public final class RecyclableHeaders {
     private static final Set<Integer> TYPES = Set.of(5, 6, 7, 8, 11, 131);
 

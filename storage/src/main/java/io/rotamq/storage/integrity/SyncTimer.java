@@ -1,6 +1,5 @@
 package io.rotamq.storage.integrity;
 
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -8,7 +7,6 @@ import java.util.List;
  * Times the syncs that commits and elections wait for. Those of snapshots and backups are left out,
  * since a large file takes long on any disk. Thread-safe.
  */
-@Internal
 public final class SyncTimer {
     /** A process has one data directory, and Ratis reports its syncs to a static registry. */
     public static final SyncTimer PROCESS = new SyncTimer();

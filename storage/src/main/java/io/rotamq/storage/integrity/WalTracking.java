@@ -1,11 +1,9 @@
 package io.rotamq.storage.integrity;
 
-import io.rotamq.mqtt.Internal;
 import java.util.Properties;
 import org.rocksdb.DBOptions;
 
 /** Makes the manifest list the WAL files, so that a missing one is noticed. */
-@Internal
 public final class WalTracking {
 
     private WalTracking() {}

@@ -1,7 +1,6 @@
 package io.rotamq.storage.integrity;
 
 import io.rotamq.core.port.StoreException;
-import io.rotamq.mqtt.Internal;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +9,6 @@ import org.jspecify.annotations.Nullable;
  * Lets a backup pause the thread that writes a database. A pause ends by itself, so that no writer
  * waits for a node that has died. Thread-safe.
  */
-@Internal
 public final class WriteGate {
     private volatile @Nullable Pause pause;
 

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store;
-import io.rotamq.mqtt.Internal;
 import java.nio.ByteBuffer;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * The entry that says that a store may lack writes which it had acknowledged. Each restore gives it
  * a new value, and each log compares that with the last one that it has seen.
  */
-@Internal
 public final class RestoreMark {
     /** Of a store that was never restored. */
     public static final long NONE = 0;

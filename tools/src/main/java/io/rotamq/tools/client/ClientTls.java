@@ -6,7 +6,6 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.rotamq.formats.tls.PemReader;
 import io.rotamq.formats.tls.TlsRuntime;
-import io.rotamq.worker.annotation.Internal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -16,7 +15,6 @@ import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /** The TLS of the tools' connections, which verify the server's name and accept old servers. */
-@Internal
 public final class ClientTls {
     /** Makes a context from the arguments of {@link #context(Path, PemReader.Credentials)}. */
     public interface Factory<T> {

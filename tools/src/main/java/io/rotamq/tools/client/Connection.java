@@ -23,7 +23,6 @@ import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.rotamq.worker.annotation.Internal;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Objects;
@@ -53,12 +52,10 @@ public final class Connection {
      * @param mqtt5 whether the CONNECT will be of version 5
      * @param bridgeBit whether to mark it as that of a Mosquitto bridge
      */
-    @Internal
     public record Options(
             int maxPacketBytes, @Nullable String webSocketPath, boolean mqtt5, boolean bridgeBit) {}
 
     /** A PUBLISH above the size limit. */
-    @Internal
     public record Oversized(String topic, int qos, int packetId, int bytes) {}
 
     /** Receives a connection's events in order. */
@@ -70,19 +67,15 @@ public final class Connection {
         void closed(String cause);
 
         /** CONNECT may be sent. */
-        @Internal
         default void opened() {}
 
         /** Bytes have arrived, or a full socket has taken more: the broker is alive. */
-        @Internal
         default void progressed() {}
 
         /** {@link #isWritable} has become true. */
-        @Internal
         default void writable() {}
 
         /** A message was skipped; only after {@link #connect}. */
-        @Internal
         default void skipped(Oversized message) {}
     }
 
@@ -105,7 +98,6 @@ public final class Connection {
     }
 
     /** The same for a worker, which takes many jobs, and larger ones. */
-    @Internal
     public static Connection open(
             EventLoopGroup loop, Endpoint endpoint, int maxPacketBytes, Listener listener)
             throws IOException {
@@ -150,7 +142,6 @@ public final class Connection {
      *
      * @param host the resolved host of the endpoint
      */
-    @Internal
     public static Connection connect(
             EventLoopGroup loop,
             Endpoint endpoint,
@@ -224,13 +215,11 @@ public final class Connection {
     }
 
     /** False while so much is unsent that no more should be written. */
-    @Internal
     public boolean isWritable() {
         return channel.isWritable();
     }
 
     /** How many bytes must be sent before it is writable again. */
-    @Internal
     public long backlog() {
         return channel.isActive() ? channel.bytesBeforeWritable() : 0;
     }
@@ -241,31 +230,26 @@ public final class Connection {
     }
 
     /** Queues a packet until the next {@link #flush} or {@link #send}. */
-    @Internal
     public void write(MqttMessage packet) {
         channel.write(packet);
     }
 
     /** Queues packets that are already encoded, and takes over the buffer. */
-    @Internal
     public void write(ByteBuf packets) {
         channel.write(packets);
     }
 
     /** A buffer for {@link #write(ByteBuf)}. */
-    @Internal
     public ByteBuf buffer(int bytes) {
         return channel.alloc().ioBuffer(bytes);
     }
 
     /** Sends the queued packets. */
-    @Internal
     public void flush() {
         channel.flush();
     }
 
     /** Stops or resumes reading, so that TCP slows the broker down. */
-    @Internal
     public void setReading(boolean reading) {
         channel.config().setAutoRead(reading);
     }

@@ -1,7 +1,6 @@
 package io.rotamq.tools.client;
 
 import io.rotamq.formats.tls.PemReader;
-import io.rotamq.worker.annotation.Internal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The command-line options for TLS and the login at a broker; a picocli mixin. */
-@Internal
 public final class ConnectionOptions {
     private static final Pattern SCHEME = Pattern.compile("(?i)^(?:mqtt|tcp|(mqtts|ssl|tls))://");
     private static final int MAX_PASSWORD_BYTES = 65_535;
@@ -130,7 +128,6 @@ public final class ConnectionOptions {
     }
 
     /** The secret in a file; throws IllegalArgumentException, naming the option, if it cannot. */
-    @Internal
     public static String firstLine(String option, Path file) {
         try (var in = Files.newInputStream(readable(option, file))) {
             byte[] head = in.readNBytes(2 * MAX_PASSWORD_BYTES);

@@ -1,11 +1,9 @@
 package io.rotamq.tools.client;
 
-import io.rotamq.worker.annotation.Internal;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** The command-line options that say how to reach a broker; a picocli mixin. */
-@Internal
 public final class EndpointOptions {
     @Parameters(
             paramLabel = "HOST:PORT",

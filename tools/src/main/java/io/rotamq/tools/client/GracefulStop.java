@@ -1,11 +1,9 @@
 package io.rotamq.tools.client;
 
-import io.rotamq.worker.annotation.Internal;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** Delays the exit on SIGINT or SIGTERM until a tool has cleaned up and reported. */
-@Internal
 public final class GracefulStop implements AutoCloseable {
     private static final int MAX_DELAY_SECONDS = 30;
 

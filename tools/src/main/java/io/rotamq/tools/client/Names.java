@@ -1,9 +1,6 @@
 package io.rotamq.tools.client;
 
-import io.rotamq.worker.annotation.Internal;
-
 /** Validates options that become part of topics and client identifiers. */
-@Internal
 public final class Names {
     private static final int MAX_NAME_LENGTH = 200;
 

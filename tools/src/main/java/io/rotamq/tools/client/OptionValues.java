@@ -1,12 +1,10 @@
 package io.rotamq.tools.client;
 
 import io.rotamq.formats.Numbers;
-import io.rotamq.worker.annotation.Internal;
 import java.time.Duration;
 import java.util.Locale;
 
 /** Parses and bounds option values. Failures are IllegalArgumentExceptions that name the option. */
-@Internal
 public final class OptionValues {
     public static final Duration MAX_TIME = Duration.ofDays(1);
     private static final int MAX_COUNT = 1_000_000;

@@ -21,7 +21,6 @@ import io.netty.handler.codec.mqtt.MqttReasonCodes;
 import io.netty.handler.codec.mqtt.MqttSubAckPayload;
 import io.netty.handler.codec.mqtt.MqttUnsubAckPayload;
 import io.netty.handler.codec.mqtt.MqttVersion;
-import io.rotamq.worker.annotation.Internal;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,7 +56,6 @@ public final class Packets {
     }
 
     /** The same with another Keep Alive. */
-    @Internal
     public static MqttMessage connect(
             Endpoint endpoint,
             String clientId,
@@ -189,14 +187,12 @@ public final class Packets {
     }
 
     /** The packet's reason code, and its reason string if it has one. */
-    @Internal
     public static String reason(MqttMessage packet) {
         String text = text(packet, MqttProperties.REASON_STRING);
         return describeReason(packet) + (text == null ? "" : ": " + text);
     }
 
     /** The value of a text property, or null. */
-    @Internal
     public static @Nullable String text(MqttMessage packet, int id) {
         return properties(packet).getProperty(id) instanceof StringProperty found
                 ? found.value()
@@ -204,7 +200,6 @@ public final class Packets {
     }
 
     /** The last value of each user property, in the order of those last occurrences. */
-    @Internal
     public static SequencedMap<String, String> userProperties(MqttMessage packet) {
         SequencedMap<String, String> values = new LinkedHashMap<>();
         for (MqttProperties.MqttProperty<?> property :

@@ -1,12 +1,9 @@
 package io.rotamq.tools.client;
 
-import io.rotamq.worker.annotation.Internal;
-
 /**
  * The line that timeouts allow for. Bytes that the socket has taken may still wait in its buffer or
  * in a proxy, where their progress cannot be seen.
  */
-@Internal
 public final class SlowLine {
     /** 32 kbit/s, to which mobile networks throttle. */
     private static final long BYTES_PER_MILLI = 4;

@@ -1,10 +1,8 @@
 package io.rotamq.tools.client;
 
-import io.rotamq.worker.annotation.Internal;
 import java.io.PrintWriter;
 
 /** Prints lines that may contain untrusted text. */
-@Internal
 public final class Terminal {
     private Terminal() {}
 

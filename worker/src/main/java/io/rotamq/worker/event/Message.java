@@ -2,7 +2,6 @@ package io.rotamq.worker.event;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.worker.annotation.Internal;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Arrays;
@@ -82,7 +81,6 @@ public record Message(
     }
 
     /** A durable group's properties begin at the last {@code stream}. */
-    @Internal
     public Optional<String> brokerProperty(String name) {
         String value = null;
         for (int i = userProperties.size() - 1; i >= 0; i--) {
@@ -98,7 +96,6 @@ public record Message(
     }
 
     /** The CRC-32C of the payload, by which gates tell copies from conflicts. */
-    @Internal
     public int digest() {
         CRC32C crc = new CRC32C();
         crc.update(payload);

@@ -2,7 +2,6 @@ package io.rotamq.worker.event;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.worker.annotation.Internal;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -34,7 +33,6 @@ public record StreamPosition(String streamId, int partition, long offset, String
     }
 
     /** The position that a job's id names, {@code STREAMID-PARTITION-OFFSET}, if it is one. */
-    @Internal
     public static Optional<StreamPosition> ofJobId(String id, String key) {
         Matcher parts = JOB_ID.matcher(id);
         return parts.matches()
@@ -57,7 +55,6 @@ public record StreamPosition(String streamId, int partition, long offset, String
     }
 
     /** The device of {@link #event}. */
-    @Internal
     public static String device(String key) {
         return DeviceKey.isValid(key) ? key : "sha256:" + HexFormat.of().formatHex(digest(key));
     }

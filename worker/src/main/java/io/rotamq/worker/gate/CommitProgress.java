@@ -1,6 +1,5 @@
 package io.rotamq.worker.gate;
 
-import io.rotamq.worker.annotation.Internal;
 import io.rotamq.worker.store.Lease;
 import io.rotamq.worker.store.StoreException;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  * Lets a dispatcher see which record of a transaction is being applied, and abort the transaction
  * from another thread. Thread-safe.
  */
-@Internal
 public final class CommitProgress {
     private @Nullable Lease<?> lease;
     private int index;

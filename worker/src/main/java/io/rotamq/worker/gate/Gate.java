@@ -1,6 +1,5 @@
 package io.rotamq.worker.gate;
 
-import io.rotamq.worker.annotation.Internal;
 import io.rotamq.worker.event.DeviceKey;
 import io.rotamq.worker.event.Event;
 import io.rotamq.worker.event.Message;
@@ -121,7 +120,6 @@ public final class Gate<T extends Transaction> {
     }
 
     /** Like {@link #commit(List)}, observed from another thread. */
-    @Internal
     public CommitResult commit(List<Prepared<T>> batch, CommitProgress progress) {
         if (batch.size() > 1 && !supportsBatches()) {
             throw new IllegalArgumentException("this store commits one record at a time");

@@ -1,6 +1,5 @@
 package io.rotamq.worker.jdbc;
 
-import io.rotamq.worker.annotation.Internal;
 import io.rotamq.worker.event.DeviceKey;
 import io.rotamq.worker.store.Checkpoint;
 import io.rotamq.worker.store.CheckpointStore;
@@ -31,13 +30,11 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
     private final Connections connections;
 
     /** Opens connections for {@link #of}. */
-    @Internal
     public interface ConnectionSource {
         Connection open() throws SQLException;
     }
 
     /** Statements for {@link #transact}. */
-    @Internal
     public interface Work {
         void run(JdbcTransaction transaction) throws SQLException;
     }
@@ -65,7 +62,6 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
      *
      * @param url selects the dialect
      */
-    @Internal
     public static JdbcStore of(String url, ConnectionSource source, JdbcOptions options) {
         Dialect dialect = dialect(url, options);
         return new JdbcStore(
@@ -165,7 +161,6 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
     }
 
     /** Creates the store's tables if they are missing. */
-    @Internal
     public void createSchema() {
         // SQLite fails, without waiting, when several processes initialise one file at once.
         for (int attempt = 1; ; attempt++) {
@@ -186,7 +181,6 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
     }
 
     /** Throws IllegalArgumentException unless the store's tables exist. */
-    @Internal
     public void checkSchema() {
         if (!inTransaction(dialect::hasSchema)) {
             throw new IllegalArgumentException(
@@ -206,7 +200,6 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
     /**
      * Runs a transaction that touches no checkpoint, and commits it as durably as one that does.
      */
-    @Internal
     public void transact(Work work) {
         inTransaction(
                 sql -> {
@@ -224,7 +217,6 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
     }
 
     /** Ends the transactions that have outlasted their lease without the database noticing. */
-    @Internal
     public void endExpiredLeases() {
         inTransaction(dialect::endExpiredLeases);
     }
@@ -239,7 +231,6 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
      *
      * @param read other keys, which the lease neither locks nor creates, and must not commit
      */
-    @Internal
     public Lease<JdbcTransaction> acquire(List<DeviceKey> keys, List<DeviceKey> read) {
         Sql sql = connections.borrow();
         try {
@@ -281,7 +272,6 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
     }
 
     /** The checkpoints of a device's generations from {@code first} to {@code last}. */
-    @Internal
     public List<Checkpoint> checkpoints(String device, long first, long last) {
         String query = CHECKPOINTS + " WHERE device = ? AND generation BETWEEN ? AND ?";
         return select(query, Schema::checkpoint, device, first, last);
@@ -291,7 +281,6 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
      * Of the checkpoints of a generation, the one that has come furthest without passing a sequence
      * number. It reads the whole table.
      */
-    @Internal
     public Optional<Checkpoint> furthest(long generation, long sequence) {
         String query =
                 CHECKPOINTS

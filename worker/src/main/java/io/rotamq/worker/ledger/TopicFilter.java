@@ -2,12 +2,10 @@ package io.rotamq.worker.ledger;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.worker.annotation.Internal;
 import io.rotamq.worker.event.Printable;
 import java.util.Arrays;
 
 /** Topic filter syntax and matching (MQTT 5 §4.7), ignoring the prefix of a shared subscription. */
-@Internal
 public final class TopicFilter {
     private final String[] levels;
 

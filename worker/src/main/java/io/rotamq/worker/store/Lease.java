@@ -1,6 +1,5 @@
 package io.rotamq.worker.store;
 
-import io.rotamq.worker.annotation.Internal;
 import io.rotamq.worker.event.DeviceKey;
 import io.rotamq.worker.event.Event;
 import io.rotamq.worker.event.Message;
@@ -26,7 +25,6 @@ public interface Lease<T extends Transaction> extends AutoCloseable {
      * Whether it has {@link #ceiling}, and {@link #commit} also stores checkpoints that it does not
      * own. Each of those belongs to a device that it owns, which keeps other leases from it.
      */
-    @Internal
     default boolean reachesOtherRows() {
         return false;
     }
@@ -35,7 +33,6 @@ public interface Lease<T extends Transaction> extends AutoCloseable {
      * The checkpoint of that device with the lowest generation from the key's on, leaving out those
      * whose {@code next} is unknown.
      */
-    @Internal
     default @Nullable Checkpoint ceiling(DeviceKey key) {
         throw new UnsupportedOperationException("this store reads only what a lease owns");
     }

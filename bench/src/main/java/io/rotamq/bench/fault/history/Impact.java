@@ -1,13 +1,11 @@
 package io.rotamq.bench.fault.history;
 
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 
 /**
  * What a fault costs the clients of the nodes that it does not hit. It is reported, not judged,
  * since times depend on the machine. Thread-safe.
  */
-@Internal
 public final class Impact {
     private final List<Integer> nodes;
     private final long start = System.nanoTime();

@@ -4,7 +4,6 @@ import io.rotamq.bench.measure.Build;
 import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.process.Node;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.testkit.process.Wait;
 import io.rotamq.tools.bench.report.Figure;
 import io.rotamq.tools.bench.report.FleetEvent;
@@ -17,7 +16,6 @@ import java.util.List;
  * What the clients of the other two nodes see while each node in turn is drained and restarted. A
  * long job takes --duration.
  */
-@Internal
 public final class DrainTable implements Table {
     /** The default of --rate. */
     private static final int CLIENTS_PER_SECOND = 100;

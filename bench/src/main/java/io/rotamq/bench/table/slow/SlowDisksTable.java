@@ -3,7 +3,6 @@ package io.rotamq.bench.table.slow;
 import io.rotamq.bench.measure.Build;
 import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Table;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.tools.bench.report.Figure;
 import io.rotamq.tools.bench.report.FleetEvent;
 import java.io.IOException;
@@ -16,7 +15,6 @@ import java.util.stream.Stream;
  * Whether leadership stays in place while a large fleet returns at once, with the usual disks and
  * then with three slow ones. Neither a busy machine nor equally slow disks are a reason to move it.
  */
-@Internal
 public final class SlowDisksTable implements Table {
     private record Disks(String label, Duration delay) {}
 

@@ -5,7 +5,6 @@ import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Throttle;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.testkit.process.Wait;
 import io.rotamq.tools.bench.report.Figure;
 import io.rotamq.tools.bench.report.FleetEvent;
@@ -18,7 +17,6 @@ import java.util.stream.Stream;
  * What the clients of the other two nodes see while the stream's leader is slow for --duration.
  * Each row has a new cluster, because a node that was slow does not lead again for a while.
  */
-@Internal
 public final class SlowLeaderTable implements Table {
     static final Duration SYNC_DELAY = Duration.ofMillis(500);
 

@@ -5,7 +5,6 @@ import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Sample;
 import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.process.Node;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.testkit.process.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +14,6 @@ import java.util.List;
 /**
  * How long the commands {@code apply} and {@code export} take for many groups, with their start.
  */
-@Internal
 public final class ApplyTable implements Table {
     @Override
     public void measure(Harness harness) throws IOException {

@@ -6,7 +6,6 @@ import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Probe;
 import io.rotamq.bench.process.Target;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.testkit.process.Wait;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,7 +16,6 @@ import tools.jackson.databind.JsonNode;
  * How long a group's new key, filter and partitions hold a publisher up, under a small heap and
  * with a large backlog. The publisher sends its next message as soon as it has the last PUBACK.
  */
-@Internal
 public final class ChangeTable implements Table {
     private static final int KEYS = 1_000;
     private static final int BASELINE_PUBLISHES = 200;

@@ -5,7 +5,6 @@ import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Probe;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.testkit.process.Child;
 import io.rotamq.testkit.process.Wait;
 import java.io.IOException;
@@ -16,7 +15,6 @@ import java.util.List;
  * The time and the live heap of {@code groups make-durable}, by the size of the backlog. Each heap
  * sample is a full collection, so the time comes from a run of its own.
  */
-@Internal
 public final class MakeDurableTable implements Table {
     private static final int KEYS = 1_000;
     private static final String GROUP = "$share/g/t/#";

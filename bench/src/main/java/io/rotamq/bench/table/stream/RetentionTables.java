@@ -5,7 +5,6 @@ import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Sample;
 import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Target;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.testkit.process.Wait;
 import io.rotamq.tools.bench.load.ProcessUsage;
 import java.io.IOException;
@@ -14,7 +13,6 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 
 /** What keeping finished jobs and purging a key cost, under a heap of 256 MiB. */
-@Internal
 public final class RetentionTables {
     private RetentionTables() {}
 

@@ -6,7 +6,6 @@ import io.rotamq.bench.measure.Sample;
 import io.rotamq.bench.measure.Table;
 import io.rotamq.bench.process.HttpEndpoint;
 import io.rotamq.bench.process.Node;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.testkit.process.Child;
 import io.rotamq.testkit.process.Commands;
 import io.rotamq.testkit.process.Wait;
@@ -20,7 +19,6 @@ import java.util.concurrent.atomic.LongAdder;
  * The CPU time per job of {@code rotamq work --http} and of its broker, for each build in turn. The
  * runner has a group of its own beside that of the load, whose cost the broker's figure includes.
  */
-@Internal
 public final class RunnerCostTable implements Table {
     private static final int JOBS = 50_000;
 

@@ -1,6 +1,5 @@
 package io.rotamq.core.cluster.membership;
 
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -81,13 +80,11 @@ public final class Membership {
     }
 
     /** Counts the changes of the view. */
-    @Internal
     public synchronized long changes() {
         return changes;
     }
 
     /** Runs an action, which must not block, once the view has had more changes than that. */
-    @Internal
     public void afterChange(long seen, Runnable action) {
         synchronized (this) {
             if (changes == seen) {
@@ -99,7 +96,6 @@ public final class Membership {
     }
 
     /** Called on the registry's thread, when a change has reached routes, groups and members. */
-    @Internal
     public void changed() {
         List<Runnable> actions;
         synchronized (this) {

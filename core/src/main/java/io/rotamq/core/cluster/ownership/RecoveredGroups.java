@@ -3,7 +3,6 @@ package io.rotamq.core.cluster.ownership;
 import io.rotamq.core.cluster.membership.Membership;
 import io.rotamq.core.durable.KeyQueueRecord;
 import io.rotamq.core.share.Group;
-import io.rotamq.mqtt.Internal;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * What a node must know before it decides on a group's owner, after a start or a lost lease.
  * Thread-safe.
  */
-@Internal
 public final class RecoveredGroups {
     /** How long a node that has lost its lease waits for its new registration. */
     private static final long REGISTRATION_TIMEOUT_MILLIS = 5_000;

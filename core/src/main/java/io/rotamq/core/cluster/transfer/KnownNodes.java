@@ -4,7 +4,6 @@ import io.rotamq.core.cluster.membership.Membership;
 import io.rotamq.core.cluster.membership.Peer;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.port.Store.Kind;
-import io.rotamq.mqtt.Internal;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
@@ -18,7 +17,6 @@ import java.util.TreeMap;
  * session or a group has ended only once all of them have registered, since this node's start and
  * since any such loss. Any thread.
  */
-@Internal
 public final class KnownNodes {
     /** A node that is absent for so long is no longer expected. */
     public static final long FORGET_MILLIS = 24 * 3_600_000;

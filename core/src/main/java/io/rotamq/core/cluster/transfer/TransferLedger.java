@@ -8,7 +8,6 @@ import io.rotamq.core.durable.TransferRecord;
 import io.rotamq.core.durable.TransferRecord.Stage;
 import io.rotamq.core.link.Channels;
 import io.rotamq.core.registry.NodeRecord;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,7 +26,6 @@ import java.util.stream.Stream;
  * <p>The owner record cannot decide this: without replicas, a client goes on with an empty session
  * and overwrites it.
  */
-@Internal
 public final class TransferLedger {
     /** The {@linkplain NodeRecord#featureLevel feature level} of nodes that keep receipts. */
     public static final int FEATURE_LEVEL = 3;

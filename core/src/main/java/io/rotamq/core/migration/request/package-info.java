@@ -2,9 +2,7 @@
  * The requests for sessions that nodes send each other: their identity, their deduplication, and
  * the order in which they are served. None of it depends on what a session is.
  */
-@Internal
 @NullMarked
 package io.rotamq.core.migration.request;
 
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -5,7 +5,6 @@ import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.durable.SubscriptionRecord;
 import io.rotamq.core.durable.Waiting;
 import io.rotamq.core.strategy.Message;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,7 +25,6 @@ import java.util.function.LongPredicate;
  * that has forwarded it, or the last position if it only arrived directly. The queue is kept in
  * order of rank, and a message waits while an owner before its rank is still forwarding.
  */
-@Internal
 public final class HeldMessages {
     /** Bounds the wait for a publisher's node that cannot reach the previous owner. */
     private static final long LONGEST_MILLIS = 60_000;

@@ -12,7 +12,6 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -118,7 +117,6 @@ public record CatalogVersion(long origin, long number, long lastId, List<Catalog
     }
 
     /** The streams of which a partition has left its slot since an earlier version. */
-    @Internal
     public List<String> releasedSince(CatalogVersion earlier) {
         return catalog().streams().stream()
                 .filter(

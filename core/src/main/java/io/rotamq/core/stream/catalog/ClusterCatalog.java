@@ -14,7 +14,6 @@ import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * Follows and changes the catalog in the registry. A copy in the node's store serves until the
  * registry answers, and restores the entry if that is lost or outdated. Owned by the first shard.
  */
-@Internal
 public final class ClusterCatalog {
     /** Well below etcd's limit on a request. */
     private static final int MAX_BYTES = 1 << 20;

@@ -9,7 +9,6 @@ import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nodesBelow names the nodes below a feature level
  */
-@Internal
 public record MixedCluster(IntFunction<List<String>> nodesBelow) {
     /** An older node stores a message in only one of the streams that capture it. */
     private static final int OVERLAP_LEVEL = 3;

@@ -6,12 +6,10 @@ import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 import java.util.function.IntFunction;
 
 /** Keeps a durable group from getting an option that some node of the cluster would ignore. */
-@Internal
 public final class NewerOptions {
     private NewerOptions() {}
 

@@ -8,7 +8,6 @@ import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition.FormerStream;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +19,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * The streams that store nothing more since their last group has left. One stays while its kept
  * jobs can be searched or its ids recognise repeats, and is then deleted. Any thread.
  */
-@Internal
 public final class RetiredStreams {
     private static final long POLL_MILLIS = 10_000;
 

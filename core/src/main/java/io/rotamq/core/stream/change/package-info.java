@@ -2,9 +2,7 @@
  * Changing the key, filter or partitions of a durable group: its later jobs go to a new stream,
  * which it reads once it has finished the earlier ones.
  */
-@Internal
 @NullMarked
 package io.rotamq.core.stream.change;
 
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.NullMarked;

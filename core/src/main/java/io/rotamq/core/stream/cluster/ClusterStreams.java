@@ -34,7 +34,6 @@ import io.rotamq.core.stream.purge.PurgeReply;
 import io.rotamq.core.stream.purge.PurgeRequest;
 import io.rotamq.core.stream.seek.SeekRequest;
 import io.rotamq.core.stream.seek.SeekResult;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +97,6 @@ public final class ClusterStreams implements StreamBackend {
     }
 
     /** Gives a standalone broker's streams their places, and has those slots created. */
-    @Internal
     public Catalog place(Catalog imported) throws StreamException {
         Catalog placed = node.assignments.planner().plan(new Catalog(List.of()), imported);
         node.assignments.require(placed.streams());

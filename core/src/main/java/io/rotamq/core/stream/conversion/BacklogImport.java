@@ -12,7 +12,6 @@ import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition.Backlog;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The group is durable from the start, so that workers need not idle and can settle explicitly.
  * The price is that publishes during the import are stored twice.
  */
-@Internal
 public final class BacklogImport {
     private static final long POLL_MILLIS = 20;
     private static final long GATE_POLL_MILLIS = 1;

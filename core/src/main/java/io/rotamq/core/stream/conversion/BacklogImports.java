@@ -7,7 +7,6 @@ import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition.Backlog;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which subscriptions import a backlog, and keeps this node's imports. Any thread. */
-@Internal
 public final class BacklogImports {
     private final GroupHost host;
     private final ImportCatalog catalog;

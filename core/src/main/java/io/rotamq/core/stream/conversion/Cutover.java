@@ -8,7 +8,6 @@ import io.rotamq.core.stream.log.AppendListener;
 import io.rotamq.core.stream.log.PartitionWriter;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -28,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Begun on any thread; then owned by the stream's shard.
  */
-@Internal
 public final class Cutover {
     /** The longest wait for the earlier records. */
     public static final long FLUSH_MILLIS = 5_000;

@@ -2,7 +2,6 @@ package io.rotamq.core.stream.conversion;
 
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
-import io.rotamq.mqtt.Internal;
 
 /**
  * How far a {@link BacklogImport} is on one node, or on all.
@@ -13,7 +12,6 @@ import io.rotamq.mqtt.Internal;
  * @param inTransit messages may be on their way between nodes
  * @param queuing publishes may still enter the backlog
  */
-@Internal
 public record ImportProgress(
         long remaining, long jobs, long acknowledged, boolean inTransit, boolean queuing) {
     public static final ImportProgress DONE = new ImportProgress(0, 0, 0, false, false);

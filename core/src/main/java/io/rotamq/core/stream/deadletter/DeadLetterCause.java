@@ -1,6 +1,5 @@
 package io.rotamq.core.stream.deadletter;
 
-import io.rotamq.mqtt.Internal;
 import java.util.Locale;
 import java.util.Set;
 
@@ -9,7 +8,6 @@ import java.util.Set;
  *
  * @param example the error of one of them
  */
-@Internal
 public record DeadLetterCause(String cause, String example, long count, long first, long last) {
     /** The number after such a word tells errors apart, as in "exit status 2" and "HTTP 503". */
     private static final Set<String> BEFORE_CODE = Set.of("status", "http", "code", "sqlstate");

@@ -6,7 +6,6 @@ import io.rotamq.core.stream.dispatch.DeadLetters;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
-import io.rotamq.mqtt.Internal;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -20,7 +19,6 @@ import java.util.stream.Stream;
  * @param origin the job's place as {@code STREAM/PARTITION/OFFSET}, for letters that an earlier
  *     release wrote without its id
  */
-@Internal
 public record DeadLetterFilter(String text, String cause, String job, String origin) {
     public static final DeadLetterFilter NONE = new DeadLetterFilter("", "", "", "");
 

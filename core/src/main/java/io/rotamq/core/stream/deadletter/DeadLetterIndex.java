@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.stream.log.OffsetSet;
 import io.rotamq.core.stream.log.PurgedRecords;
-import io.rotamq.mqtt.Internal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +15,6 @@ import java.util.TreeMap;
  * By group, the offsets of a partition's dead letters that await a decision. It is stored as a
  * cursor whose position is the first offset that has not been scanned.
  */
-@Internal
 public final class DeadLetterIndex {
     public static final String CURSOR = "dead-letters";
 

@@ -11,7 +11,6 @@ import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.purge.Purges;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,7 +24,6 @@ import java.util.Objects;
  * costs nothing. A decision is saved after its effect: a crash can repeat a redrive, but loses no
  * letter. Owned by the stream's shard, which runs one request at a time.
  */
-@Internal
 public final class DeadLetterQueue {
     private static final int PAGE = 512;
 

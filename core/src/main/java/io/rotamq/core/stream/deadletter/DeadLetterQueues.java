@@ -7,7 +7,6 @@ import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.purge.Purges;
-import io.rotamq.mqtt.Internal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +16,6 @@ import java.util.function.Supplier;
  * The dead letters in this node's partitions of one stream, whose requests run one at a time. Owned
  * by the stream's shard.
  */
-@Internal
 public final class DeadLetterQueues {
     private final String stream;
     private final DeadLetterQueue.Groups groups;

@@ -3,7 +3,6 @@ package io.rotamq.core.stream.deadletter;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,7 +16,6 @@ import java.util.TreeMap;
  * @param decided the offsets that were redriven or discarded
  * @param expiring the groups with a letter that the stream's retention will soon remove
  */
-@Internal
 public record DeadLetterReply(
         Map<String, Long> counts,
         long unscanned,

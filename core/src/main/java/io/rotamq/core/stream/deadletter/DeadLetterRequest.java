@@ -2,7 +2,6 @@ package io.rotamq.core.stream.deadletter;
 
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 
 /**
@@ -13,7 +12,6 @@ import java.util.List;
  * @param limit of letters to handle; the reply may cover fewer
  * @param filter for the actions that search
  */
-@Internal
 public record DeadLetterRequest(
         Action action,
         String group,

@@ -2,7 +2,6 @@ package io.rotamq.core.stream.deadletter;
 
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 
 /**
@@ -11,7 +10,6 @@ import java.util.List;
  * @param next the {@code from} with which the search goes on; negative at its end
  * @param decision about the letter that was found for a job
  */
-@Internal
 public record Findings(
         long next, List<Long> offsets, List<DeadLetterCause> causes, Decision decision) {
     static final Findings NONE = new Findings(-1, List.of(), List.of(), Decision.AWAITING);

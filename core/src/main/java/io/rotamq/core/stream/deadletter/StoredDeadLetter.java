@@ -9,7 +9,6 @@ import io.rotamq.core.stream.dispatch.DeadLetters;
 import io.rotamq.core.stream.failure.RedrivenJob;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.UserProperty;
@@ -26,7 +25,6 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A stream's record read as a dead letter: the original message, and why it failed. */
-@Internal
 public final class StoredDeadLetter {
     /** The user property that marks a redriven message; its value identifies the letter. */
     public static final String REDRIVEN = RedrivenJob.REDRIVEN;

@@ -5,14 +5,12 @@ import io.rotamq.core.stream.idle.WorkerActivity;
 import io.rotamq.core.stream.pace.Pace;
 import io.rotamq.core.stream.peer.PeerMessage.Attempt;
 import io.rotamq.core.stream.peer.PeerMessage.AttemptResult;
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The share group that a durable subscription serves. */
-@Internal
 public interface ConsumerGroup {
     /** Sets what to run, on any thread, when consumers change or regain credit. */
     void onChange(Runnable wake);

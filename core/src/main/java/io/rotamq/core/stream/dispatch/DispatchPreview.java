@@ -2,7 +2,6 @@ package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param next the consumer in charge, or whose turn it is; null if there is none
  * @param blocked whether earlier records would hold it up
  */
-@Internal
 public record DispatchPreview(
         SubscriptionDefinition subscription,
         @Nullable Entry next,

@@ -21,7 +21,6 @@ import io.rotamq.core.stream.progress.PartitionProgress;
 import io.rotamq.core.stream.seek.DroppedJobs;
 import io.rotamq.core.stream.seek.SeekRequest;
 import io.rotamq.core.stream.seek.SeekResult;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -38,7 +37,6 @@ import org.jspecify.annotations.Nullable;
  * One durable subscription: a dispatcher for each partition of this node, served in turn. Owned by
  * the stream's shard, which starts {@link #open}, {@link #seek} and {@link #delete} one at a time.
  */
-@Internal
 public final class DurableSubscription {
     /** Dispatcher turns before the shard gets to do other work. */
     private static final int MAX_TURNS = 64;

@@ -3,7 +3,6 @@ package io.rotamq.core.stream.dispatch;
 import io.rotamq.core.retry.JobHistory;
 import io.rotamq.core.stream.failure.JobId;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.mqtt.Internal;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * @param run null unless a worker has it
  * @param behind the jobs that are known to wait for it; negative if it holds up none by design
  */
-@Internal
 public record JobSnapshot(
         JobId id,
         int partition,

@@ -14,7 +14,6 @@ import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.parking.ParkedJobs;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  * An operator's access to the jobs of one subscription in one partition, parked ones included.
  * Owned by the stream's shard.
  */
-@Internal
 public final class PartitionJobs {
     /** In an id, stands for whichever {@code stream-id} the record at its offset has. */
     public static final long ANY_STREAM_ID = -1;
@@ -53,7 +51,6 @@ public final class PartitionJobs {
      *
      * @param next the offset at which the following read begins; negative if none is needed
      */
-    @Internal
     public record Batch(List<StreamRecord> records, long next) {}
 
     PartitionJobs(PartitionDispatcher dispatcher, InFlight deliveries, DeadLetters deadLetters) {

@@ -2,12 +2,10 @@ package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.job.JobListener;
 import io.rotamq.core.strategy.KeyFilter;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import org.jspecify.annotations.Nullable;
 
 /** One connection of a client that consumes a durable subscription. */
-@Internal
 public interface StreamConsumer {
     String clientId();
 

@@ -11,7 +11,6 @@ import io.rotamq.core.stream.log.OwnedLog;
 import io.rotamq.core.stream.log.SparseOffsets;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.mqtt.Internal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A job's rows are deleted only after the cursor that has it finished was saved. Those that a
  * crash leaves behind are found when the partition is opened.
  */
-@Internal
 public final class FailingJobs {
     private static final EventType KEYS_FORGOTTEN = EventType.warning("dead_letter_keys_forgotten");
 
@@ -58,7 +56,6 @@ public final class FailingJobs {
     private boolean refreshing;
 
     /** The subscription. */
-    @Internal
     public interface Host extends LogSubject {
         long subscription();
 

@@ -2,7 +2,6 @@ package io.rotamq.core.stream.failure;
 
 import io.rotamq.core.retry.FailedAttempt;
 import io.rotamq.core.retry.FailureReason;
-import io.rotamq.mqtt.Internal;
 import java.nio.ByteBuffer;
 
 /**
@@ -12,7 +11,6 @@ import java.nio.ByteBuffer;
  * @param since the time of the first, in milliseconds since 1970
  * @param losses how many of the latest in a row were lost connections
  */
-@Internal
 public record FailureRun(long since, int failures, int losses) {
     public static final FailureRun NONE = new FailureRun(0, 0, 0);
 

@@ -1,6 +1,5 @@
 package io.rotamq.core.stream.failure;
 
-import io.rotamq.mqtt.Internal;
 import java.nio.ByteBuffer;
 
 /**
@@ -10,7 +9,6 @@ import java.nio.ByteBuffer;
  * @param deliveries its ended attempts
  * @param failures those that count towards {@code max-attempts}
  */
-@Internal
 public record FailureSummary(FailureRun run, long nextTry, int deliveries, int failures) {
     static final int BYTES = FailureRun.BYTES + Long.BYTES + 2 * Integer.BYTES;
 

@@ -7,7 +7,6 @@ import io.rotamq.core.strategy.Rendezvous;
 import io.rotamq.core.stream.log.RowTable;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.mqtt.Internal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * is a row, and an entry on the heap so that a delivery needs no read. Keys are known by their
  * hash, since they can be long. Owned by the stream's shard.
  */
-@Internal
 public final class GivenUpKeys {
     /** Of a subscription, spread over its partitions: some 30 MB of heap. */
     private static final int MAX_KEYS = 250_000;

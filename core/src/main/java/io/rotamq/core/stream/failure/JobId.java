@@ -1,7 +1,6 @@
 package io.rotamq.core.stream.failure;
 
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.mqtt.Internal;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -11,7 +10,6 @@ import java.util.regex.Pattern;
  *
  * @param stream the {@code stream-id} of that place
  */
-@Internal
 public record JobId(long stream, int partition, long offset) {
     private static final Pattern FORM = Pattern.compile("([0-9]{1,18})-([0-9]{1,9})-([0-9]{1,18})");
 

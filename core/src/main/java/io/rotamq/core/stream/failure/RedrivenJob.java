@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.retry.Timestamps;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.UserProperty;
@@ -20,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * @param time when it was first stored, in milliseconds since 1970
  * @param letter the id of the dead letter, which tells one redrive of the job from the next
  */
-@Internal
 public record RedrivenJob(JobId id, long time, String letter) {
     public static final String JOB_ID = "job-id";
     public static final String REDRIVEN = "redriven";

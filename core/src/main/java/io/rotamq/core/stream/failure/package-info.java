@@ -2,9 +2,7 @@
  * What a durable group remembers of its failing jobs: their attempts, how long they have been
  * failing, and the keys whose last job was given up.
  */
-@Internal
 @NullMarked
 package io.rotamq.core.stream.failure;
 
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -5,7 +5,6 @@ import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 
 /**
@@ -17,14 +16,11 @@ import java.util.List;
  * @param until no job of the group was stored after this time
  * @param end the offset after the group's jobs in the partition
  */
-@Internal
 public record IdQuery(long subscription, long since, long until, long end, List<Digest> ids) {
     /** Of a key and an id. */
-    @Internal
     public record Digest(long high, long low) {}
 
     /** How a gate reaches those of other streams. */
-    @Internal
     public interface Router {
         Catalog catalog();
 

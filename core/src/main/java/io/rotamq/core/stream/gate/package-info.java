@@ -2,9 +2,7 @@
  * The stream options {@code deduplicate} and {@code sequence}: a partition's leader drops repeats
  * and puts each key's messages in order before it appends them.
  */
-@Internal
 @NullMarked
 package io.rotamq.core.stream.gate;
 
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.NullMarked;

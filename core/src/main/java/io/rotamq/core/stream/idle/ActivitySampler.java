@@ -1,6 +1,5 @@
 package io.rotamq.core.stream.idle;
 
-import io.rotamq.mqtt.Internal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +10,6 @@ import java.util.stream.Collectors;
  * Keeps this node's samples of one group's workers. It takes one when a second of the wall clock
  * begins, so that all nodes look at about the same moment. Owned by the stream's shard.
  */
-@Internal
 public final class ActivitySampler {
     private static final int MAX_DEPARTED = 100;
 

@@ -1,6 +1,5 @@
 package io.rotamq.core.stream.idle;
 
-import io.rotamq.mqtt.Internal;
 import java.math.BigInteger;
 import java.util.HashMap;
 import java.util.List;
@@ -12,7 +11,6 @@ import java.util.Set;
  * waited for a busy one with the same key filters. The advice is due while the last five minutes
  * have a minute with ten such seconds, so once given it stays for at least four.
  */
-@Internal
 public final class IdleWorkers {
     private static final int MINUTE = 60;
     private static final int ENOUGH_SECONDS = 10;

@@ -1,6 +1,5 @@
 package io.rotamq.core.stream.idle;
 
-import io.rotamq.mqtt.Internal;
 import java.math.BigInteger;
 import java.util.List;
 
@@ -12,7 +11,6 @@ import java.util.List;
  * @param busy it could not, and its jobs were slow enough for that to matter
  * @param awaited a job that could have run was waiting for it, in the broker or prefetched
  */
-@Internal
 public record WorkerActivity(
         String clientId,
         List<String> keyFilters,

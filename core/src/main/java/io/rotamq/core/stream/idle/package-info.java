@@ -2,9 +2,7 @@
  * Finds out whether a group's workers are idle beside jobs that wait for another worker, as they
  * can be under the affinity {@code hash}. It only samples, and has no part in dispatching.
  */
-@Internal
 @NullMarked
 package io.rotamq.core.stream.idle;
 
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -2,7 +2,6 @@ package io.rotamq.core.stream.jobs;
 
 import io.rotamq.core.stream.dispatch.JobSnapshot.State;
 import io.rotamq.core.stream.failure.JobId;
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param state {@code RUNNING} includes the failing jobs that a worker is trying again
  */
-@Internal
 public record JobFilter(@Nullable State state, @Nullable String key, List<JobId> ids) {
     public static final JobFilter ALL = new JobFilter(null, null, List.of());
 }

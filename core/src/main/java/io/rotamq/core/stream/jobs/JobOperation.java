@@ -6,14 +6,12 @@ import io.rotamq.core.stream.dispatch.PartitionJobs;
 import io.rotamq.core.stream.failure.JobId;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
 /** Carries out one {@link JobRequest} at its partition's leader. Owned by the stream's shard. */
-@Internal
 public final class JobOperation {
     /** A list ends after so many reads, so that a search of a long backlog takes turns. */
     private static final int MAX_READS = 64;

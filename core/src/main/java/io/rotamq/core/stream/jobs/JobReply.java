@@ -3,7 +3,6 @@ package io.rotamq.core.stream.jobs;
 import io.rotamq.core.stream.dispatch.JobSnapshot;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 
 /**
@@ -12,7 +11,6 @@ import java.util.List;
  * @param next the offset at which a list goes on; negative at its end
  * @param decided the offsets that were retried or skipped
  */
-@Internal
 public record JobReply(List<JobSnapshot> jobs, long next, List<Long> decided) {
 
     public Encoder writeTo(Encoder out) {

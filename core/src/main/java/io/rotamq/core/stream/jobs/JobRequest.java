@@ -3,7 +3,6 @@ package io.rotamq.core.stream.jobs;
 import io.rotamq.core.stream.dispatch.JobSnapshot.State;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 
 /**
@@ -12,7 +11,6 @@ import java.util.List;
  * @param offsets for a retry or a skip
  * @param from the offset at which a list begins
  */
-@Internal
 public record JobRequest(
         Action action,
         long subscription,

@@ -2,9 +2,7 @@
  * What a {@code key_shared} partition knows of its keys: their queues, the order in which they are
  * served, and the records that were deferred. Owned by the stream's shard.
  */
-@Internal
 @NullMarked
 package io.rotamq.core.stream.keys;
 
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.NullMarked;

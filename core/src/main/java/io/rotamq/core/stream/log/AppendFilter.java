@@ -2,7 +2,6 @@ package io.rotamq.core.stream.log;
 
 import io.rotamq.core.port.Log;
 import io.rotamq.core.stream.model.Callback;
-import io.rotamq.mqtt.Internal;
 import java.util.Arrays;
 import java.util.BitSet;
 
@@ -10,7 +9,6 @@ import java.util.BitSet;
  * Decides at a partition's leader what becomes of published records, and {@linkplain
  * Partition#commit commits} that. Used on the stream's shard.
  */
-@Internal
 public interface AppendFilter {
     /** A batch has fewer records than this. */
     int MAX_RECORDS = 1 << 20;

@@ -1,7 +1,6 @@
 package io.rotamq.core.stream.log;
 
 import io.rotamq.core.stream.model.Placement;
-import io.rotamq.mqtt.Internal;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +19,6 @@ public interface AppendListener {
      * Who learns the record's place; null if nobody asks. It is called on the stream's shard before
      * the result, and not at all if the record waits at the gate or its place is not known.
      */
-    @Internal
     default @Nullable Consumer<Placement> onPlaced() {
         return null;
     }

@@ -1,7 +1,6 @@
 package io.rotamq.core.stream.log;
 
 import io.rotamq.core.stream.model.Placement;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -10,7 +9,6 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Who waits for each record of a batch. */
-@Internal
 public final class AppendListeners {
     private final List<@Nullable AppendListener> byRecord = new ArrayList<>();
 

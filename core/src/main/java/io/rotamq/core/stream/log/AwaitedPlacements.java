@@ -1,7 +1,6 @@
 package io.rotamq.core.stream.log;
 
 import io.rotamq.core.stream.model.Placement;
-import io.rotamq.mqtt.Internal;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.function.Consumer;
@@ -12,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * back and inserts records, so they are recognised by identity and not by their index in a batch.
  * Owned by the stream's shard.
  */
-@Internal
 public final class AwaitedPlacements {
     private final IdentityHashMap<byte[], Consumer<Placement>> awaited = new IdentityHashMap<>(0);
     private final RecordOrigins origins;

@@ -1,6 +1,5 @@
 package io.rotamq.core.stream.log;
 
-import io.rotamq.mqtt.Internal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +11,6 @@ import java.util.List;
  * @param skippedBy the subscription that gets the message another way; else 0
  * @param readers of a resent publish, the stream's other subscriptions
  */
-@Internal
 public record Fingerprint(int hash, long skippedBy, List<Long> readers) {
     boolean isServedBy(int storedHash, long storedSkippedBy) {
         return hash == storedHash && !readers.contains(storedSkippedBy);

@@ -6,7 +6,6 @@ import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.KeySample;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.mqtt.Internal;
 import java.util.Collection;
 import java.util.Set;
 
@@ -14,7 +13,6 @@ import java.util.Set;
  * Looks whether a stream's latest messages have its key. It takes a few from the cache now and
  * then, so that publishing pays nothing. Owned by the stream's shard.
  */
-@Internal
 public final class KeySampler {
     /** Every message has the first two. The others are defaults that a message may do without. */
     private static final Set<RoutingKey> NEVER_MISSED =

@@ -1,13 +1,11 @@
 package io.rotamq.core.stream.log;
 
-import io.rotamq.mqtt.Internal;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A sparse bit set of offsets, whose size does not depend on the distance between them. */
-@Internal
 public final class OffsetSet {
     private static final int CACHED_WORDS = 128;
 

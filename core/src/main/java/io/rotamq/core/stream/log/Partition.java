@@ -7,7 +7,6 @@ import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -164,18 +163,15 @@ public final class Partition implements PartitionWriter {
     }
 
     /** A record's {@code stream-id}: the stream's own, or another after a restore. Any thread. */
-    @Internal
     public long streamId(long offset, long declared) {
         return origins.streamId(offset, declared);
     }
 
     /** Differs for the records that two copies of this log have stored at one offset; or 0. */
-    @Internal
     public long writer(long offset) {
         return origins.writer(offset);
     }
 
-    @Internal
     public AwaitedPlacements placements() {
         return placements;
     }
@@ -219,7 +215,6 @@ public final class Partition implements PartitionWriter {
         return batch.isEmpty() && pendingAppends == 0 && filtered;
     }
 
-    @Internal
     @Override
     public BooleanSupplier barrier() {
         long last = taken + (batch.isEmpty() ? 0 : 1);
@@ -227,19 +222,16 @@ public final class Partition implements PartitionWriter {
     }
 
     /** Gives later appends to a filter, or to none again; the previous one must be idle. */
-    @Internal
     public void filter(@Nullable AppendFilter next) {
         assert filter == null || filter.isIdle();
         filter = next;
     }
 
-    @Internal
     public boolean isFiltered() {
         return filter != null;
     }
 
     /** What an append of these records would go through first; null if nothing. */
-    @Internal
     public @Nullable AppendFilter filterFor(List<byte[]> records) {
         return repeats.takes(records) ? repeats : filter;
     }
@@ -402,7 +394,6 @@ public final class Partition implements PartitionWriter {
     }
 
     /** Caches records of this partition that were read from elsewhere than its log. */
-    @Internal
     public void cacheCopies(List<StreamRecord> records) {
         cache.put(this, records);
     }
@@ -429,19 +420,16 @@ public final class Partition implements PartitionWriter {
     }
 
     /** As {@link #read}, without the purged records; none only at the end. */
-    @Internal
     public void readUnpurged(long from, int max, Callback<List<StreamRecord>> then) {
         purged.readOthers(this, Math.max(from, start), max, then);
     }
 
     /** The other reads return purged records too. */
-    @Internal
     public PurgedRecords purged() {
         return purged;
     }
 
     /** Frees the marks of purged records that are trimmed, and lie before every parked job. */
-    @Internal
     public void forgetPurged(long firstUnfinished) {
         purged.forgetBefore(Math.min(trimmedBefore, firstUnfinished));
     }

@@ -1,7 +1,6 @@
 package io.rotamq.core.stream.log;
 
 import io.rotamq.core.durable.AnsweredPublishes;
-import io.rotamq.mqtt.Internal;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -13,7 +12,6 @@ import java.util.List;
  * @param client the hash of the client identifier
  * @param resent the DUP flag
  */
-@Internal
 public record PublishAttempt(
         long client, long number, int packetId, boolean resent, AnsweredPublishes answered) {
     /** In the place of a record's version. */

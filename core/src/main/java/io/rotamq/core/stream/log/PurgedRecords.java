@@ -3,7 +3,6 @@ package io.rotamq.core.stream.log;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.mqtt.Internal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -19,7 +18,6 @@ import java.util.TreeSet;
  * records stay in it until retention passes them. Takes at most one bit per retained record, on the
  * heap and in rows. Owned by the stream's shard.
  */
-@Internal
 public final class PurgedRecords {
     public static final long NONE = Long.MAX_VALUE;
 

@@ -1,6 +1,5 @@
 package io.rotamq.core.stream.log;
 
-import io.rotamq.mqtt.Internal;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
@@ -9,7 +8,6 @@ import java.util.TreeMap;
  * A set of offsets in about two bytes each, however they are scattered. {@link OffsetSet} is faster
  * and smaller for neighbours, but needs a hundred bytes for an offset that has none.
  */
-@Internal
 public final class SparseOffsets {
     private static final int SPAN = 1 << 14;
 

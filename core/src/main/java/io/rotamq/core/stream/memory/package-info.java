@@ -2,9 +2,7 @@
  * The heap that a node's durable subscriptions use for dispatching. One budget in bytes bounds all
  * of them together, so that the number of groups and the length of their keys do not matter.
  */
-@Internal
 @NullMarked
 package io.rotamq.core.stream.memory;
 
-import io.rotamq.mqtt.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,6 @@
 package io.rotamq.core.stream.model;
 
 import io.rotamq.core.port.RoutingKey;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -62,7 +61,6 @@ public final class Catalog {
     }
 
     /** The streams that store a message on this topic. */
-    @Internal
     public List<StreamDefinition> allCapturing(TopicName topic) {
         return streams.values().stream()
                 .filter(stream -> stream.captures(topic) && !stream.isRetiring())
@@ -75,7 +73,6 @@ public final class Catalog {
     }
 
     /** The streams that a group with this filter can read. */
-    @Internal
     public List<StreamDefinition> allCovering(TopicFilter filter) {
         Set<String> reserved = reservedStreams().keySet();
         return streams.values().stream()
@@ -85,7 +82,6 @@ public final class Catalog {
     }
 
     /** By name, the streams that collect the later jobs of a changing group, with that group. */
-    @Internal
     public Map<String, SubscriptionDefinition> reservedStreams() {
         Map<String, SubscriptionDefinition> reserved = new TreeMap<>();
         for (StreamDefinition stream : streams.values()) {
@@ -97,13 +93,11 @@ public final class Catalog {
     }
 
     /** The streams that hold a group's later jobs, in their order; none unless it is changing. */
-    @Internal
     public List<StreamDefinition> laterStreams(SubscriptionDefinition group) {
         return group.changes().stream().flatMap(each -> find(each.stream()).stream()).toList();
     }
 
     /** Those of all groups. */
-    @Internal
     public List<SubscriptionDefinition.FormerStream> formerStreams() {
         return streams.values().stream()
                 .flatMap(stream -> stream.subscriptions().stream())
@@ -112,7 +106,6 @@ public final class Catalog {
     }
 
     /** The group that has had this share name and filter, or is about to get them. */
-    @Internal
     public Optional<SubscriptionDefinition> reserving(SubscriptionFilter name) {
         return streams.values().stream()
                 .flatMap(stream -> stream.subscriptions().stream())
@@ -124,7 +117,6 @@ public final class Catalog {
     }
 
     /** Whether a stream's dead letters on this topic are copies of those that another one keeps. */
-    @Internal
     public boolean hasOnlyCopies(String stream, TopicName topic) {
         return find(stream).filter(each -> each.captures(topic)).isPresent()
                 && !capturing(topic).orElseThrow().name().equals(stream);
@@ -133,7 +125,6 @@ public final class Catalog {
     /**
      * Whether the dead letters of a plain group on this topic lack a stream that is meant for them.
      */
-    @Internal
     public boolean needsStoreFor(TopicName topic) {
         return allCapturing(topic).stream().allMatch(each -> isArchive(each, topic));
     }
@@ -229,7 +220,6 @@ public final class Catalog {
     }
 
     /** Records that a subscription has imported its backlog, unless it has been deleted. */
-    @Internal
     public Catalog withImported(SubscriptionFilter group, long id) {
         return serving(group)
                 .flatMap(

@@ -1,7 +1,6 @@
 package io.rotamq.core.stream.model;
 
 import io.rotamq.core.port.RoutingKey;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.time.Duration;
@@ -12,7 +11,6 @@ import java.util.Objects;
  * The stream for the dead letters that no topic takes. Its topic is one that clients cannot publish
  * to. The broker creates it for its first letter; from then on it is a stream like any other.
  */
-@Internal
 public final class DefaultDeadLetters {
     /** Unlike {@code dead-letters}, no configuration file is likely to declare this name later. */
     public static final String NAME = "rotamq-dead-letters";

@@ -1,7 +1,6 @@
 package io.rotamq.core.stream.model;
 
 import io.rotamq.core.port.RoutingKey;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.List;
@@ -14,7 +13,6 @@ import java.util.Optional;
  *
  * <p>A record that waited in a log would pin it, and an index on the heap would bound their number.
  */
-@Internal
 public final class DelayedStream {
     public static final String NAME = "rotamq-delayed";
     public static final TopicName TOPIC = TopicName.of("$SYS/delayed");

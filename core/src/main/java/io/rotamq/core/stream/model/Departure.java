@@ -1,7 +1,6 @@
 package io.rotamq.core.stream.model;
 
 import io.rotamq.core.stream.model.SubscriptionDefinition.Change;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,7 +10,6 @@ import java.util.List;
  *
  * @param index its place among the group's changes
  */
-@Internal
 public record Departure(StreamDefinition source, SubscriptionDefinition group, int index) {
 
     /** Those of each group in their order. */

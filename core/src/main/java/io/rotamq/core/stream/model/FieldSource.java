@@ -1,12 +1,10 @@
 package io.rotamq.core.stream.model;
 
 import io.rotamq.core.json.JsonPath;
-import io.rotamq.mqtt.Internal;
 import java.util.Locale;
 import java.util.Optional;
 
 /** Where a message carries its id, its sequence number or its generation. */
-@Internal
 public record FieldSource(Kind kind, String argument) {
     public static final String ALLOWED =
             "user-property:NAME, topic-level:N with N from 1, or json:FIELD with dots for nesting";
@@ -14,7 +12,6 @@ public record FieldSource(Kind kind, String argument) {
     private static final int MAX_LENGTH = 1_000;
 
     /** The part of the message. */
-    @Internal
     public enum Kind {
         USER_PROPERTY,
         TOPIC_LEVEL,

@@ -1,13 +1,11 @@
 package io.rotamq.core.stream.model;
 
-import io.rotamq.mqtt.Internal;
 import java.util.Locale;
 
 /**
  * What {@code deduplicate} and {@code sequence} report; each adds up over partitions. Nodes send
  * them by position, so new ones go last.
  */
-@Internal
 public enum GateFigure {
     IDS(false, "Ids that deduplicate remembers"),
     CHECKPOINTS(false, "Keys and generations with a checkpoint"),

@@ -1,6 +1,5 @@
 package io.rotamq.core.stream.model;
 
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.Arrays;
@@ -14,7 +13,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What a stream does about repeats and gaps before it stores a message; null is nothing. */
-@Internal
 public record GateOptions(@Nullable Deduplicate deduplicate, @Nullable Sequence sequence) {
     public static final GateOptions NONE = new GateOptions(null, null);
 
@@ -32,18 +30,15 @@ public record GateOptions(@Nullable Deduplicate deduplicate, @Nullable Sequence 
      *
      * @param window in milliseconds
      */
-    @Internal
     public record Deduplicate(FieldSource id, long window) {}
 
     /** What ends the wait for a missing record. */
-    @Internal
     public enum OnGap {
         SKIP,
         STOP
     }
 
     /** Why a message goes to the rejected topic. */
-    @Internal
     public enum Reason {
         LATE,
         CONFLICT,
@@ -64,7 +59,6 @@ public record GateOptions(@Nullable Deduplicate deduplicate, @Nullable Sequence 
      * @param rejectedTopic may end with {@link #REASON_LEVEL}
      * @param modulus at which the numbers begin again with 0; 0 if they never do
      */
-    @Internal
     public record Sequence(
             FieldSource number,
             @Nullable FieldSource generation,

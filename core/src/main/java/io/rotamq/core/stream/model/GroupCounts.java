@@ -1,6 +1,5 @@
 package io.rotamq.core.stream.model;
 
-import io.rotamq.mqtt.Internal;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +10,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * subscriptions counts in an array of its own, on its own shard, so that a delivery takes no lock.
  * Any thread.
  */
-@Internal
 @SuppressWarnings("EnumOrdinal") // indexes arrays that are never stored
 public final class GroupCounts {
     private static final SubscriptionCounter[] COUNTERS = SubscriptionCounter.values();

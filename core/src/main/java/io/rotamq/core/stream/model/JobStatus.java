@@ -1,7 +1,6 @@
 package io.rotamq.core.stream.model;
 
 import io.rotamq.core.stream.idle.WorkerActivity;
-import io.rotamq.mqtt.Internal;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * @param activity each node's samples of the workers; only under the affinity {@code hash}
  * @param oldestWaiting the age in milliseconds of the oldest unfinished job that no worker has
  */
-@Internal
 public record JobStatus(
         long jobTimeMicros,
         long runnable,

@@ -1,13 +1,10 @@
 package io.rotamq.core.stream.model;
 
-import io.rotamq.mqtt.Internal;
-
 /**
  * Some recent messages of a stream.
  *
  * @param withoutKey those of them that lack the stream's key, and so go by their publisher
  */
-@Internal
 public record KeySample(int messages, int withoutKey) {
     public static final KeySample NONE = new KeySample(0, 0);
 

@@ -1,6 +1,5 @@
 package io.rotamq.core.stream.model;
 
-import io.rotamq.mqtt.Internal;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
@@ -57,7 +56,6 @@ public sealed interface Position {
     }
 
     /** Replaces an age by the time that it means now. */
-    @Internal
     static Position absolute(Position position, long now) {
         return position instanceof Ago(long millis)
                 ? new Time(Math.max(0, now - millis))
@@ -68,7 +66,6 @@ public sealed interface Position {
      * Like {@link #absolute}, for the position of a cursor. A cursor cannot wait for a time: it
      * would deliver everything that is published until then.
      */
-    @Internal
     static Position forCursor(Position position, long now) throws StreamException {
         if (position instanceof Time(long millis) && millis > now + CLOCK_TOLERANCE_MILLIS) {
             throw StreamException.invalid(

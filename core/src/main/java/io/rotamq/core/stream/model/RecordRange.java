@@ -1,7 +1,5 @@
 package io.rotamq.core.stream.model;
 
-import io.rotamq.mqtt.Internal;
-
 /**
  * Consecutive records of a partition, summarised for retention.
  *
@@ -10,7 +8,6 @@ import io.rotamq.mqtt.Internal;
  * @param bytes 0 if unknown
  * @param acknowledged whether every subscription has acknowledged them all
  */
-@Internal
 public record RecordRange(
         int partition,
         long offset,

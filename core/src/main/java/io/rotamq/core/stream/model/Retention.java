@@ -1,7 +1,5 @@
 package io.rotamq.core.stream.model;
 
-import io.rotamq.mqtt.Internal;
-
 /**
  * When a stream removes its oldest messages. Limits are for all partitions together; 0 is none.
  *
@@ -17,7 +15,6 @@ public record Retention(long maxAge, long maxBytes, long maxMessages, boolean un
     }
 
     /** Only those of its limits that are lower than the other's. */
-    @Internal
     public Retention below(Retention other) {
         return new Retention(
                 ifLower(maxAge, other.maxAge),

@@ -1,6 +1,5 @@
 package io.rotamq.core.stream.model;
 
-import io.rotamq.mqtt.Internal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +14,6 @@ import java.util.stream.Collectors;
  * @param places by partition. Empty on a standalone broker, and for a stream that an earlier
  *     release can read, whose places follow from its name
  */
-@Internal
 public record SlotMap(int wanted, List<Place> places) {
     public static final SlotMap NONE = new SlotMap(0, List.of());
     private static final String WANTED = "slots";
@@ -28,7 +26,6 @@ public record SlotMap(int wanted, List<Place> places) {
      * @param target the slot that it is being copied to, or {@link #NO_SLOT}
      * @param source the slot that has yet to delete its copy, or {@link #NO_SLOT}
      */
-    @Internal
     public record Place(int slot, int moves, int target, int source) {
         public static final int NO_SLOT = -1;
 

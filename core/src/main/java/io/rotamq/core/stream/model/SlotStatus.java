@@ -1,7 +1,6 @@
 package io.rotamq.core.stream.model;
 
 import io.rotamq.core.stream.model.SlotMap.Place;
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,7 +13,6 @@ import java.util.Optional;
  * @param busyLeader the node whose commits hold the stream's publishers up; empty if none does
  * @param useful how many slots would have leaders of their own
  */
-@Internal
 public record SlotStatus(
         List<Place> places, Map<Integer, Long> copied, String busyLeader, int useful) {
     public static final SlotStatus NONE = new SlotStatus(List.of(), Map.of(), "", 0);

@@ -2,7 +2,6 @@ package io.rotamq.core.stream.model;
 
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.RoutingKey;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -62,7 +61,6 @@ public record StreamDefinition(
                 SlotMap.NONE);
     }
 
-    @Internal
     public StreamDefinition with(GateOptions next) {
         return new StreamDefinition(
                 id,
@@ -77,7 +75,6 @@ public record StreamDefinition(
                 slots);
     }
 
-    @Internal
     public StreamDefinition with(SlotMap next) {
         return new StreamDefinition(
                 id,
@@ -127,7 +124,6 @@ public record StreamDefinition(
     }
 
     /** Whether some topic is captured by both. */
-    @Internal
     public boolean overlaps(StreamDefinition other) {
         return topics.stream()
                 .anyMatch(
@@ -205,7 +201,6 @@ public record StreamDefinition(
      * The subscription that skips new records, because its later jobs go to another stream. A
      * record can name only one, which is the one that does not know its ends yet, if there is one.
      */
-    @Internal
     public Optional<SubscriptionDefinition> leaving() {
         return subscriptions.stream()
                 .filter(each -> each.change() != null)
@@ -215,7 +210,6 @@ public record StreamDefinition(
     }
 
     /** Whether it only holds the earlier jobs of its groups, which have all changed. */
-    @Internal
     public boolean isRetiring() {
         return subscriptions.stream()
                 .map(SubscriptionDefinition::change)
@@ -223,14 +217,12 @@ public record StreamDefinition(
     }
 
     /** Whether its changes need {@link SubscriptionDefinition.Change#SEVERAL_LEVEL}. */
-    @Internal
     public boolean hasSeveralChanges() {
         return (isRetiring() && subscriptions.size() > 1)
                 || subscriptions.stream().anyMatch(each -> each.changes().size() > 1);
     }
 
     /** The subscription that is importing a backlog; there is at most one. */
-    @Internal
     public Optional<SubscriptionDefinition> importing() {
         return subscriptions.stream()
                 .filter(each -> each.backlog() == SubscriptionDefinition.Backlog.IMPORTING)
@@ -238,7 +230,6 @@ public record StreamDefinition(
     }
 
     /** The longest {@code keep} of its subscriptions, in milliseconds. */
-    @Internal
     public long keep() {
         return subscriptions.stream().mapToLong(each -> each.get(GroupOption.KEEP)).max().orElse(0);
     }

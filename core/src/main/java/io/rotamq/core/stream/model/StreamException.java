@@ -1,7 +1,5 @@
 package io.rotamq.core.stream.model;
 
-import io.rotamq.mqtt.Internal;
-
 /** A request about streams was refused. Stackless; the message is for the operator or client. */
 public final class StreamException extends Exception {
     private static final long serialVersionUID = 1L;
@@ -40,7 +38,6 @@ public final class StreamException extends Exception {
         return new StreamException(Kind.UNAVAILABLE, message);
     }
 
-    @Internal
     public static StreamException leaderChanged(int partition) {
         return unavailable("the leader of partition " + partition + " has changed; try again");
     }

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.strategy.RoutingKeys;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.ByteBuffer;
@@ -95,18 +94,15 @@ public final class StreamRecord {
     }
 
     /** Has a stream's gate pass an encoded record unchecked. */
-    @Internal
     public static void exempt(byte[] encoded) {
         encoded[1] |= EXEMPT;
     }
 
     /** Says of an encoded record that it continues a job which was a dead letter. */
-    @Internal
     public static void markRedriven(byte[] encoded) {
         encoded[1] |= (byte) REDRIVEN;
     }
 
-    @Internal
     public boolean isRedriven() {
         return (bytes[1] & REDRIVEN) != 0;
     }
@@ -166,7 +162,6 @@ public final class StreamRecord {
     }
 
     /** As it was given to {@link #encode}. */
-    @Internal
     public long target() {
         return (bytes[1] & TARGETED) == 0
                 ? 0
@@ -174,7 +169,6 @@ public final class StreamRecord {
     }
 
     /** Whether it has been made {@link #exempt}. */
-    @Internal
     public boolean isExempt() {
         return (bytes[1] & EXEMPT) != 0;
     }
@@ -183,7 +177,6 @@ public final class StreamRecord {
      * Whether its publisher's name begins with {@code $} although it is not {@link #exempt}. False
      * for the records of releases that marked neither, whose names have to be believed.
      */
-    @Internal
     public boolean hasBorrowedName() {
         return (bytes[1] & (AMBIGUOUS_NAME | EXEMPT)) == AMBIGUOUS_NAME;
     }
@@ -221,13 +214,11 @@ public final class StreamRecord {
     }
 
     /** The key that a stream with another rule would have given it. */
-    @Internal
     public String keyBy(RoutingKeys rule) {
         return keyBy(rule, topic(), publisher());
     }
 
     /** The same for the original of a dead letter, which had this topic and publisher. */
-    @Internal
     public String keyBy(RoutingKeys rule, TopicName originalTopic, String publisher) {
         Publish publish =
                 new Publish(originalTopic, payload(), 1, false, false, 0, -1, properties());
@@ -235,18 +226,15 @@ public final class StreamRecord {
     }
 
     /** Where in {@link #encoded} the topic has its two bytes of length. */
-    @Internal
     public int topicField() {
         return topicAt(bytes[1]);
     }
 
     /** The same for the key. */
-    @Internal
     public int keyField() {
         return fieldEnd(topicField());
     }
 
-    @Internal
     public int propertiesStart() {
         return propertiesAt() + Integer.BYTES;
     }
@@ -261,7 +249,6 @@ public final class StreamRecord {
         return fieldEnd(fieldEnd(keyField()));
     }
 
-    @Internal
     public int payloadStart() {
         int at = propertiesAt();
         return at + Integer.BYTES + (u16(at) << Short.SIZE | u16(at + Short.BYTES));
@@ -272,7 +259,6 @@ public final class StreamRecord {
     }
 
     /** The index after a field that begins with two bytes of length. */
-    @Internal
     public int fieldEnd(int at) {
         return at + Short.BYTES + u16(at);
     }

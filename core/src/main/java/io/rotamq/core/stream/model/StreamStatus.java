@@ -1,6 +1,5 @@
 package io.rotamq.core.stream.model;
 
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -97,7 +96,6 @@ public record StreamStatus(
     }
 
     /** The {@link #messages} that have not been purged. */
-    @Internal
     public long unpurged() {
         return messages() - partitions.stream().mapToLong(PartitionStatus::purged).sum();
     }

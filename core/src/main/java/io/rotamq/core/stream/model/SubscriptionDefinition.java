@@ -5,7 +5,6 @@ import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.KeyAffinity;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.RoutingKey;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.ArrayList;
@@ -53,7 +52,6 @@ public record SubscriptionDefinition(
      * @param ends by partition, the offset after the earlier jobs; empty until all are stored
      * @param next the change that was made while this one waited; it leaves {@code stream}
      */
-    @Internal
     public record Change(
             String stream,
             TopicFilter filter,
@@ -104,7 +102,6 @@ public record SubscriptionDefinition(
      * @param lastJobs for each partition that had records, the job id of the last one before the
      *     seal
      */
-    @Internal
     public record FormerStream(
             long id,
             String name,
@@ -125,7 +122,6 @@ public record SubscriptionDefinition(
     }
 
     /** What became of the backlog of the plain group that it continues. Stored by name. */
-    @Internal
     public enum Backlog {
         /** There was no such group, or its members finish the backlog. */
         NONE,
@@ -183,13 +179,11 @@ public record SubscriptionDefinition(
     }
 
     /** Whether it keeps order per key, and gives a key's next job to any free worker. */
-    @Internal
     public boolean usesAnyFreeWorker() {
         return type == SubscriptionType.KEY_SHARED && get(GroupOption.AFFINITY) == KeyAffinity.NONE;
     }
 
     /** After a change of its type: only {@code key_shared} has an affinity, now or later. */
-    @Internal
     public SubscriptionDefinition withoutUnusedAffinity() {
         return type == SubscriptionType.KEY_SHARED
                         || (change != null
@@ -240,7 +234,6 @@ public record SubscriptionDefinition(
                 change);
     }
 
-    @Internal
     public SubscriptionDefinition withBacklog(Backlog value) {
         return new SubscriptionDefinition(
                 id,
@@ -256,7 +249,6 @@ public record SubscriptionDefinition(
                 change);
     }
 
-    @Internal
     public SubscriptionDefinition withChange(List<TopicFilter> former, @Nullable Change next) {
         return new SubscriptionDefinition(
                 id,
@@ -272,7 +264,6 @@ public record SubscriptionDefinition(
                 next);
     }
 
-    @Internal
     public SubscriptionDefinition withFormerStream(FormerStream left) {
         List<FormerStream> all = new ArrayList<>(formerStreams);
         all.add(left);
@@ -291,7 +282,6 @@ public record SubscriptionDefinition(
     }
 
     /** With the past and running changes of an earlier version of the same group. */
-    @Internal
     public SubscriptionDefinition withChangesOf(SubscriptionDefinition old) {
         return new SubscriptionDefinition(
                 id,
@@ -308,7 +298,6 @@ public record SubscriptionDefinition(
     }
 
     /** The changes that wait, oldest first. New jobs go to the stream of the last. */
-    @Internal
     public List<Change> changes() {
         List<Change> all = new ArrayList<>();
         for (Change each = change; each != null; each = each.next()) {
@@ -318,19 +307,16 @@ public record SubscriptionDefinition(
     }
 
     /** The identifier that it had before its first change. */
-    @Internal
     public long firstId() {
         return formerStreams.isEmpty() ? id : formerStreams.getFirst().subscription();
     }
 
     /** The former streams whose jobs come before those in one of its streams. */
-    @Internal
     public List<FormerStream> streamsBefore(long stream) {
         return formerStreams.stream().takeWhile(each -> each.id() != stream).toList();
     }
 
     /** What it will be after all its changes; itself if it has none. */
-    @Internal
     public SubscriptionDefinition changed() {
         SubscriptionDefinition last = this;
         while (last.change != null) {
@@ -339,7 +325,6 @@ public record SubscriptionDefinition(
         return last;
     }
 
-    @Internal
     public SubscriptionDefinition afterFirstChange() {
         if (change == null) {
             return this;
@@ -363,7 +348,6 @@ public record SubscriptionDefinition(
     }
 
     /** Its share name with its former filters, and with the coming ones. */
-    @Internal
     public List<SubscriptionFilter> otherNames() {
         Set<TopicFilter> others = new LinkedHashSet<>(formerFilters);
         changes().forEach(each -> others.add(each.filter()));
@@ -372,7 +356,6 @@ public record SubscriptionDefinition(
     }
 
     /** Where its jobs end in a partition that ends at this offset. */
-    @Internal
     public long endIn(int partition, long end) {
         return change == null || !change.isSealed()
                 ? end

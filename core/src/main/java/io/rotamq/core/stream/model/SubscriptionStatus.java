@@ -1,6 +1,5 @@
 package io.rotamq.core.stream.model;
 
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +57,6 @@ public record SubscriptionStatus(
                     Failing.NONE);
         }
 
-        @Internal
         public Progress with(Failing value) {
             return new Progress(
                     partition, position, lag, inFlight, oldestAge, activeConsumer, blocked, value);
@@ -73,7 +71,6 @@ public record SubscriptionStatus(
      * @param oldestAge milliseconds since the first failure of the job that has failed for longest
      * @param lastError of a failing job, the oldest if its error is at hand; empty if unknown
      */
-    @Internal
     public record Failing(long count, long running, long parked, long oldestAge, String lastError) {
         public static final Failing NONE = new Failing(0, 0, 0, 0, "");
 
@@ -122,7 +119,6 @@ public record SubscriptionStatus(
         return partitions.stream().mapToInt(each -> each.blocked().count()).sum();
     }
 
-    @Internal
     public Failing failing() {
         return partitions.stream().map(Progress::failing).reduce(Failing.NONE, Failing::plus);
     }

@@ -1,6 +1,5 @@
 package io.rotamq.core.stream.model;
 
-import io.rotamq.mqtt.Internal;
 import java.util.Locale;
 
 /** How a durable subscription divides messages among its consumers. */
@@ -19,7 +18,6 @@ public enum SubscriptionType {
     }
 
     /** Why a group of this type, which is not {@code key_shared}, cannot have that option. */
-    @Internal
     public String refusalOfAffinity() {
         return "affinity none needs the type key_shared, and this group's is %s; %s"
                 .formatted(

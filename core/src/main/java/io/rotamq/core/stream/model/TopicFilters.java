@@ -1,11 +1,9 @@
 package io.rotamq.core.stream.model;
 
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.List;
 
 /** Set relations between topic filters. */
-@Internal
 public final class TopicFilters {
     private TopicFilters() {}
 

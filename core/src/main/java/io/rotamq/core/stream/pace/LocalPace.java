@@ -1,10 +1,8 @@
 package io.rotamq.core.stream.pace;
 
 import io.rotamq.core.loop.EventLoop;
-import io.rotamq.mqtt.Internal;
 
 /** The pace of a subscription whose partitions are all on this node. */
-@Internal
 public final class LocalPace extends Pace {
     private final DeliveryBucket bucket;
 

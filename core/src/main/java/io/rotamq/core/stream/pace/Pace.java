@@ -3,14 +3,12 @@ package io.rotamq.core.stream.pace;
 import io.rotamq.core.port.DeliveryRate;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
-import io.rotamq.mqtt.Internal;
 
 /**
  * Lets the deliveries of one subscription on one node begin within {@code max-rate} and {@code
  * max-running}. A job runs from its delivery to the end of that attempt, so one in back-off does
  * not count.
  */
-@Internal
 public abstract class Pace {
     DeliveryRate rate = DeliveryRate.UNLIMITED;
 

@@ -1,6 +1,5 @@
 package io.rotamq.core.stream.pace;
 
-import io.rotamq.mqtt.Internal;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
@@ -10,7 +9,6 @@ import java.util.function.LongPredicate;
  * take every delivery when those are scarce. Instead they alternate with the other jobs, and among
  * themselves they go round by offset, which also reads the log in order.
  */
-@Internal
 public final class RetryRotation<T> {
     /** A job's first retry still goes before newer jobs. */
     public static final int FROM_FAILURES = 2;

@@ -5,7 +5,6 @@ import io.rotamq.core.stream.peer.PeerMessage.PermitDemand;
 import io.rotamq.core.stream.peer.PeerMessage.PermitGrant;
 import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.core.stream.peer.StreamPeers;
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * leader of the first partition that has one. A permit that cannot be used at once is given back,
  * so an idle leader holds none. Without limits nothing is sent.
  */
-@Internal
 public final class SharedPace extends Pace {
     private static final int MAX_WANTED = 1_024;
 

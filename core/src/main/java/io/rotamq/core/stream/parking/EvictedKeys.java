@@ -9,7 +9,6 @@ import io.rotamq.core.stream.log.RowTable;
 import io.rotamq.core.stream.log.SparseOffsets;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.mqtt.Internal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * no room. A row gives the offset of each key's job, and counts only while that offset is in {@link
  * #heads}. So the rows need not survive anything: a new dispatcher evicts keys anew.
  */
-@Internal
 public final class EvictedKeys {
     private static final long NONE = -1;
     private static final int PREFIX = 1 + Long.BYTES;
@@ -63,7 +61,6 @@ public final class EvictedKeys {
     private boolean failed;
 
     /** The dispatcher. */
-    @Internal
     public interface Owner {
         /** Forgets the key of that job; false if the job is no longer delayed. */
         boolean evict(long head);

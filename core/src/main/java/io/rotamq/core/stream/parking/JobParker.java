@@ -5,7 +5,6 @@ import io.rotamq.core.port.Log;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +15,6 @@ import java.util.function.Consumer;
  * acts only while some job fails or the oldest is stuck, and only if that frees more records than
  * it copies, the disk or the cursor is running out of room, or the jobs have gone to the cold tier.
  */
-@Internal
 public final class JobParker {
     /** While none fails, a job is parked once it has been the oldest for so long. */
     private static final long STUCK_MILLIS = 10_000;

@@ -6,7 +6,6 @@ import io.rotamq.core.port.Log.RowRange;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -21,7 +20,6 @@ import java.util.stream.Stream;
  * <p>A finished job's rows are deleted no later than the cursor is saved. Otherwise a crash could
  * bring it back after later jobs of its key.
  */
-@Internal
 public final class ParkedJobs {
     private static final long END = Long.MAX_VALUE;
     private static final int PAGE_ROWS = 8_192;

@@ -1,11 +1,9 @@
 package io.rotamq.core.stream.parking;
 
 import io.rotamq.core.stream.memory.DispatchBudget;
-import io.rotamq.mqtt.Internal;
 import java.util.function.IntPredicate;
 
 /** Whether and when the subscriptions of a node park jobs. Any thread. */
-@Internal
 public final class ParkingPolicy {
     /** An older node would take a parked job for a finished one. */
     private static final int FEATURE_LEVEL = 3;
@@ -23,7 +21,6 @@ public final class ParkingPolicy {
      * @param residentKeys the keys that wait for a delay in memory; further ones are evicted
      * @param parkedJobs beyond so many, jobs stay in the log
      */
-    @Internal
     public record Limits(long finishedBehind, int cursorBytes, int residentKeys, long parkedJobs) {
         /** In heap, the last three are at most some 10, 25 and 40 MB. */
         public static final Limits DEFAULTS = new Limits(10_000, 2 << 20, 100_000, 16_000_000);

@@ -2,7 +2,6 @@ package io.rotamq.core.stream.parking;
 
 import io.rotamq.core.stream.log.OffsetSet;
 import io.rotamq.core.stream.log.SparseOffsets;
-import io.rotamq.mqtt.Internal;
 import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
 
@@ -10,7 +9,6 @@ import java.util.function.LongConsumer;
  * The offsets that a subscription has read and not finished. Those in the log are stored with the
  * cursor; the parked ones are found again in the rows of {@link ParkedJobs}.
  */
-@Internal
 public final class UnfinishedOffsets {
     private static final long NONE = Long.MAX_VALUE;
 

@@ -1,13 +1,11 @@
 package io.rotamq.core.stream.peer;
 
 import io.rotamq.core.loop.EventLoop;
-import io.rotamq.mqtt.Internal;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Runs an action on a shard once for any number of requests, which batches the work of a loop turn.
  */
-@Internal
 public final class CoalescedTask {
     private final AtomicBoolean requested = new AtomicBoolean();
     private final EventLoop loop;

@@ -5,13 +5,11 @@ import io.rotamq.core.stream.model.Placement;
 import io.rotamq.core.stream.model.RecordRange;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.Publish;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What nodes tell each other about one stream, or about the catalog. */
-@Internal
 public sealed interface PeerMessage {
     /** Precedes every message that depends on this version of the catalog. */
     record CatalogUpdate(String encoded) implements PeerMessage {}
@@ -56,7 +54,6 @@ public sealed interface PeerMessage {
             implements PeerMessage {}
 
     /** The place of the record with that index in an {@link Append}. */
-    @Internal
     record Placed(int index, Placement placement) {}
 
     /** What became of an {@link Append}. */
@@ -218,18 +215,15 @@ public sealed interface PeerMessage {
     record Superseded(long subscription, long consumer, long id) implements OfSubscription {}
 
     /** One delivery of a job, by a name that every leader of its partition knows. */
-    @Internal
     record Attempt(int partition, long offset, int number) {}
 
     /**
      * The deliveries of earlier leaders that the sender's consumers still have. It precedes the
      * {@link Members} that accepts a new epoch.
      */
-    @Internal
     record RunningAttempts(long subscription, List<Attempt> attempts) implements OfSubscription {}
 
     /** The results of such deliveries, for the current leaders. */
-    @Internal
     record AttemptResults(long subscription, List<AttemptResult> results)
             implements OfSubscription {}
 
@@ -238,7 +232,6 @@ public sealed interface PeerMessage {
      *
      * @param checkpointName of the worker; empty if it has none
      */
-    @Internal
     record AttemptResult(
             Attempt attempt, String key, String worker, String checkpointName, JobResult result) {}
 }

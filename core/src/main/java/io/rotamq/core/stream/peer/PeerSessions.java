@@ -5,7 +5,6 @@ import io.rotamq.core.link.Link;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.LogSubject;
-import io.rotamq.mqtt.Internal;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * Keeps a session with each reachable node. A session survives a short loss of the link, which
  * therefore repeats no delivery. Owned by the first shard.
  */
-@Internal
 public final class PeerSessions {
     /** With the second of silence before it, about as long as an election. */
     private static final long TIMEOUT_MILLIS = 2_000;

@@ -14,7 +14,6 @@ import io.rotamq.core.stream.model.SubscriptionStatus.BlockedKey;
 import io.rotamq.core.stream.model.SubscriptionStatus.BlockedKeys;
 import io.rotamq.core.stream.model.SubscriptionStatus.Failing;
 import io.rotamq.core.stream.model.SubscriptionStatus.Progress;
-import io.rotamq.mqtt.Internal;
 import java.math.BigInteger;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -26,7 +25,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The encoding of one node's part of a stream's status, without definitions. */
-@Internal
 public final class StatusCodec {
     private StatusCodec() {}
 

@@ -1,12 +1,9 @@
 package io.rotamq.core.stream.peer;
 
-import io.rotamq.mqtt.Internal;
-
 /**
  * One session with a node, or this node itself. Messages arrive once and in order until the session
  * ends. Any shard.
  */
-@Internal
 public interface StreamPeer {
     String node();
 

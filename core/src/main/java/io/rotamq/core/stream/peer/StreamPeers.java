@@ -1,7 +1,6 @@
 package io.rotamq.core.stream.peer;
 
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.mqtt.Internal;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
@@ -17,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * the one that claims the highest epoch, unless that claim has been overtaken before. Owned by the
  * stream's shard.
  */
-@Internal
 public final class StreamPeers {
     private final long stream;
     private final StreamPeer self;

@@ -7,7 +7,6 @@ import io.rotamq.core.stream.failure.RedrivenJob;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition.FormerStream;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.net.URLEncoder;
@@ -22,7 +21,6 @@ import java.util.WeakHashMap;
  * Tells workers with checkpoints about the streams that their group has left. One for each cursor;
  * owned by the stream's shard.
  */
-@Internal
 public final class ChangeProperties {
     /** Well within an MQTT string. The oldest streams are left out. */
     private static final int MAX_CHARS = 32_000;

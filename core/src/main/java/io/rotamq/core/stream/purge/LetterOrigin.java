@@ -1,7 +1,6 @@
 package io.rotamq.core.stream.purge;
 
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.mqtt.Internal;
 
 /**
  * A group or a stream, as dead letters and rejected messages name it. A deleted stream's name can
@@ -9,7 +8,6 @@ import io.rotamq.mqtt.Internal;
  *
  * @param from wall-clock milliseconds, inclusive like {@code until}
  */
-@Internal
 public record LetterOrigin(String name, long from, long until) {
     /** Whatever has had this name. */
     public static LetterOrigin named(String name) {

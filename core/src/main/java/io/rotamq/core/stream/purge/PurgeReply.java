@@ -2,7 +2,6 @@ package io.rotamq.core.stream.purge;
 
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
-import io.rotamq.mqtt.Internal;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -13,7 +12,6 @@ import java.util.TreeMap;
  * @param next where the next step begins; at or after {@code end} if none is needed
  * @param jobsByGroup by {@code $share/name/filter}; empty from an earlier release
  */
-@Internal
 public record PurgeReply(
         long records, long jobs, long next, long end, Map<String, Long> jobsByGroup) {
     public Encoder writeTo(Encoder out) {

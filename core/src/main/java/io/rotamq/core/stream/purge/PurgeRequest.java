@@ -4,7 +4,6 @@ import io.rotamq.core.choice.RoutingKeyText;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * @param rule by which the key is taken from each message; null for the key that it was stored with
  * @param dryRun whether it only counts
  */
-@Internal
 public record PurgeRequest(
         String key,
         List<LetterOrigin> origins,

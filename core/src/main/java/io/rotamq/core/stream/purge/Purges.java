@@ -6,7 +6,6 @@ import io.rotamq.core.stream.dispatch.PartitionJobs;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.mqtt.Internal;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -18,7 +17,6 @@ import java.util.function.IntPredicate;
  * @param subscriptions a view of those that are running
  * @param allNodesHave tests a feature level
  */
-@Internal
 public record Purges(
         EventLoop loop, Collection<DurableSubscription> subscriptions, IntPredicate allNodesHave) {
     public boolean isAllowed() {

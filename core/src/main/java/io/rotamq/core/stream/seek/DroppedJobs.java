@@ -4,7 +4,6 @@ import io.rotamq.core.port.Log;
 import io.rotamq.core.stream.log.OwnedLog;
 import io.rotamq.core.stream.log.RowTable;
 import io.rotamq.core.stream.model.Callback;
-import io.rotamq.mqtt.Internal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +13,6 @@ import java.util.function.LongUnaryOperator;
  * The unfinished jobs that seeks have passed in one partition, so that they are not reported as
  * done. Each run of offsets is a row under its last offset, which only an inquiry reads.
  */
-@Internal
 public record DroppedJobs(OwnedLog log, long subscription) {
     private static final int PAGE_ROWS = 8_192;
 

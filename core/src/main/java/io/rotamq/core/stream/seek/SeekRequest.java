@@ -3,7 +3,6 @@ package io.rotamq.core.stream.seek;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
-import io.rotamq.mqtt.Internal;
 
 /**
  * Moves a subscription, or only counts what that would do.
@@ -11,7 +10,6 @@ import io.rotamq.mqtt.Internal;
  * @param replay it only goes back, and the unfinished jobs keep their attempts and delays
  * @param remembered the dropped jobs are stored as {@link DroppedJobs}
  */
-@Internal
 public record SeekRequest(Position position, boolean replay, boolean dryRun, boolean remembered) {
     /** An older node would take any request for a plain seek, and carry it out. */
     public static final int FEATURE_LEVEL = 4;

@@ -2,7 +2,6 @@ package io.rotamq.core.stream.seek;
 
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
-import io.rotamq.mqtt.Internal;
 import java.util.List;
 
 /**
@@ -14,7 +13,6 @@ import java.util.List;
  * @param truncated retention has removed records that may be from the requested time or later
  * @param reach then the time from which on no record is missing; 0 if none is left to tell by
  */
-@Internal
 public record SeekResult(long dropped, long replayed, boolean truncated, long reach) {
     public static final SeekResult NONE = new SeekResult(0, 0, false, 0);
 

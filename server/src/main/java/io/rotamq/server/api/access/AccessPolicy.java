@@ -4,7 +4,6 @@ import io.rotamq.api.ApiException;
 import io.rotamq.api.Caller;
 import io.rotamq.api.Role;
 import io.rotamq.api.Route;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.server.digest.FileInUse;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -36,7 +35,6 @@ public final class AccessPolicy {
         this.tokens = tokensFile == null ? null : new AdminTokens(tokensFile);
     }
 
-    @Internal
     public FileInUse tokensInUse() {
         return tokens == null ? FileInUse.NONE : tokens.inUse();
     }

@@ -10,7 +10,6 @@ import io.rotamq.api.Route;
 import io.rotamq.core.Node;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.server.admission.Admission;
 import io.rotamq.server.history.GroupLoad;
 import io.rotamq.server.loss.LossView;
@@ -48,7 +47,6 @@ public final class OverviewRoutes implements ApiModule {
     private final NodeQuery<Boolean, NodeStatus> status;
 
     /** What decides whether, and when, this node serves a client. */
-    @Internal
     public record Connects(
             Supplier<DrainStatus> drain,
             Admission admission,

@@ -4,7 +4,6 @@ import io.rotamq.config.parser.Glob;
 import io.rotamq.config.settings.SecuritySettings.AclRule;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Identity;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.LinkedHashSet;
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * Who the access rules let work for a group. The broker does not know a group's workers while they
  * are offline, so this tries one client for each user and client pattern that a rule names.
  */
-@Internal
 public final class WorkerAccess {
     private static final String ANY = Glob.ANY.pattern();
     private static final TopicFilter EVERYTHING = Objects.requireNonNull(TopicFilter.parse("#"));
@@ -31,7 +29,6 @@ public final class WorkerAccess {
      *
      * @param user null for anonymous clients
      */
-    @Internal
     public record Client(@Nullable String user, String id) {
         /** Such as {@code user billing}. */
         public String describe() {

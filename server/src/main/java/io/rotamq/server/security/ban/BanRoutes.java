@@ -8,7 +8,6 @@ import io.rotamq.api.Route;
 import io.rotamq.config.parser.NumericTypes;
 import io.rotamq.config.parser.ValueType;
 import io.rotamq.formats.text.Tokens;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.net.AddressRange;
 import io.rotamq.server.security.record.AccessRecords;
@@ -34,7 +33,6 @@ public final class BanRoutes implements ApiModule {
 
     record Listed(List<ObjectNode> items, List<String> unreachable) {}
 
-    @Internal
     public BanRoutes(Bans bans, AccessStore store) {
         this.bans = bans;
         this.store = store;

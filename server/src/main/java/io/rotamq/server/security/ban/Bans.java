@@ -6,7 +6,6 @@ import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Identity;
 import io.rotamq.formats.text.FileErrors;
 import io.rotamq.formats.text.TextFile;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.net.AddressRange;
@@ -42,7 +41,6 @@ public final class Bans {
     private record Stored(@Nullable List<Ban> bans) {}
 
     /** Before anything that looks bans up when the records change. */
-    @Internal
     public Bans(AccessStore store) {
         this.store = store;
         this.records = store.records();
@@ -71,7 +69,6 @@ public final class Bans {
      *
      * @throws IOException when it cannot be used; the message is for operators
      */
-    @Internal
     public void importFile(Path file) throws IOException {
         if (!Files.exists(file)) {
             return;
@@ -148,7 +145,6 @@ public final class Bans {
         return record == null ? null : Ban.of(record);
     }
 
-    @Internal
     public long inForce() {
         return records.entries(AccessRecord.BAN).map(Ban::of).filter(Bans::isInForce).count();
     }

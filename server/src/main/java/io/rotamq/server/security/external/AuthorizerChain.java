@@ -6,7 +6,6 @@ import io.rotamq.core.access.AccessRequest;
 import io.rotamq.core.access.ParsedRules;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Identity;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -49,7 +48,6 @@ public final class AuthorizerChain implements Authorizer {
     }
 
     /** What {@link #of} returned, with another ACL. */
-    @Internal
     public static Authorizer withAcl(Authorizer previous, Authorizer acl) {
         return previous instanceof AuthorizerChain chain ? new AuthorizerChain(acl, chain) : acl;
     }

@@ -2,7 +2,6 @@ package io.rotamq.server.security.external;
 
 import io.rotamq.config.settings.HttpSettings;
 import io.rotamq.formats.tls.PemReader;
-import io.rotamq.mqtt.Internal;
 import java.io.IOException;
 import java.lang.ref.Cleaner;
 import java.lang.ref.Reference;
@@ -64,10 +63,8 @@ public final class HttpCaller {
     private final int maxBytes;
 
     /** A POST if it has a body, and otherwise a GET. */
-    @Internal
     public record Request(URI uri, Map<String, String> headers, @Nullable String body) {}
 
-    @Internal
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Response(int status, String contentType, byte[] body) {}
 

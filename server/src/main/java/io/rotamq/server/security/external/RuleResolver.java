@@ -1,7 +1,6 @@
 package io.rotamq.server.security.external;
 
 import io.rotamq.core.port.Identity;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.server.security.external.RuleConditions.Outcome;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,7 +16,6 @@ import tools.jackson.databind.node.ObjectNode;
  * condition. In that form every release reads them alike, also without the connection. An undecided
  * rule stays if it denies, and goes if it allows. Thread-safe.
  */
-@Internal
 public final class RuleResolver {
     private static final Logger LOG = LoggerFactory.getLogger(RuleResolver.class);
     private static final int MAX_WARNINGS = 32;

@@ -6,7 +6,6 @@ import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.link.Channels;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Store;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -162,7 +161,6 @@ public final class AccessStore implements AutoCloseable {
      *
      * @return to be run when they all are
      */
-    @Internal
     public Runnable checkingSessions() {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         sessionsChecked = done;

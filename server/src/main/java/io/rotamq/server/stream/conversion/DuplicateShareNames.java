@@ -4,7 +4,6 @@ import io.rotamq.config.lint.Problem;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.List;
 import java.util.Objects;
@@ -14,7 +13,6 @@ import java.util.function.Predicate;
  * Warns of a second durable group with one share name. MQTT allows that, but it is also what comes
  * of editing a filter where a group is declared.
  */
-@Internal
 public final class DuplicateShareNames {
     private DuplicateShareNames() {}
 

@@ -14,7 +14,6 @@ import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.formats.text.Tokens;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
@@ -25,7 +24,6 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Plans how a plain group becomes durable: in which stream, and with which options. */
-@Internal
 public final class GroupConversion {
     private final SubscriptionFilter group;
     private final GroupSettings settings;

@@ -7,7 +7,6 @@ import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.mqtt.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +17,6 @@ import java.util.Optional;
  *
  * @param problems what was left out
  */
-@Internal
 public record ConfiguredStreams(Catalog catalog, List<Problem> problems) {
     private static final String KIND = "stream_not_as_configured";
 

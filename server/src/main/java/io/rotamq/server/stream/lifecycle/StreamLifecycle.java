@@ -15,7 +15,6 @@ import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.mqtt.Internal;
 import io.rotamq.server.stream.conversion.DuplicateShareNames;
 import java.io.IOException;
 import java.time.Duration;
@@ -63,7 +62,6 @@ public final class StreamLifecycle {
      * @param logStore holds the logs
      * @param progress takes how much of how much is imported, for the operator
      */
-    @Internal
     public void open(
             Store store,
             Store logStore,
@@ -94,7 +92,6 @@ public final class StreamLifecycle {
     }
 
     /** Waits for the nodes that bring standalone streams into a new cluster; false if none does. */
-    @Internal
     public interface Imports {
         boolean await() throws IOException;
     }

@@ -6,7 +6,6 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.rotamq.formats.tls.NativeCrypto;
 import io.rotamq.formats.tls.PemReader;
-import io.rotamq.worker.annotation.Internal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * The devices' side of TLS, at the least cost that leaves the broker's work the same: one key share
  * in each handshake, and one validation for each certificate chain.
  */
-@Internal
 public final class DeviceTls {
     private final SslContext context;
     private final String[] groups;

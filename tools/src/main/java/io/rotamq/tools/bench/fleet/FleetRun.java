@@ -7,7 +7,6 @@ import io.rotamq.tools.bench.report.FleetEvent;
 import io.rotamq.tools.bench.report.FleetResult;
 import io.rotamq.tools.bench.report.Interval;
 import io.rotamq.tools.bench.report.Latency;
-import io.rotamq.worker.annotation.Internal;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * calling thread. An event starts with {@link #connect} or {@link #begin}, and ends with {@link
  * #awaitRecovery}.
  */
-@Internal
 public final class FleetRun implements AutoCloseable {
     private static final long SECOND = 1_000_000_000;
     private static final long PROGRESS_NANOS = 2 * SECOND;

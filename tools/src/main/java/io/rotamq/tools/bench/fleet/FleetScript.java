@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.tools.bench.load.RunListener;
 import io.rotamq.tools.client.Terminal;
-import io.rotamq.worker.annotation.Internal;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,7 +15,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
 /** The order of a fleet's events: given in advance, or step by step by another program. */
-@Internal
 public final class FleetScript {
     public static final String STEPS = "begin NAME, cut, stop, start, end or verify";
     private static final String BEGIN = "begin ";

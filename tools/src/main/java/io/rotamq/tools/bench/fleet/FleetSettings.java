@@ -1,7 +1,6 @@
 package io.rotamq.tools.bench.fleet;
 
 import io.rotamq.tools.client.Endpoint;
-import io.rotamq.worker.annotation.Internal;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param sameNode whether a device keeps to one node, instead of picking one for each attempt
  * @param sourceAddresses local addresses to bind in turn; empty lets the system choose
  */
-@Internal
 public record FleetSettings(
         String name,
         int devices,

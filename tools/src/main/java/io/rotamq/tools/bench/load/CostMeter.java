@@ -1,11 +1,9 @@
 package io.rotamq.tools.bench.load;
 
 import io.rotamq.tools.bench.report.Cost;
-import io.rotamq.worker.annotation.Internal;
 import java.util.List;
 
 /** Measures what the broker's processes and this one use from its creation on. */
-@Internal
 public final class CostMeter {
     private static final List<Long> SELF = List.of(ProcessHandle.current().pid());
 

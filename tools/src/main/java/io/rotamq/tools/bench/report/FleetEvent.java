@@ -1,6 +1,5 @@
 package io.rotamq.tools.bench.report;
 
-import io.rotamq.worker.annotation.Internal;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,7 +10,6 @@ import java.util.List;
  * @param back the devices that were back at the end
  * @param returned the devices that connected during the event, to which the cost refers
  */
-@Internal
 public record FleetEvent(
         String name,
         double seconds,

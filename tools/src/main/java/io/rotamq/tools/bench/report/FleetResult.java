@@ -1,6 +1,5 @@
 package io.rotamq.tools.bench.report;
 
-import io.rotamq.worker.annotation.Internal;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,7 +11,6 @@ import java.util.List;
  * @param acknowledged the readings and jobs that the broker had acknowledged by the last check
  * @param timeline with the devices that are back as connects, and the publisher's latency
  */
-@Internal
 public record FleetResult(
         int devices,
         List<FleetEvent> events,
