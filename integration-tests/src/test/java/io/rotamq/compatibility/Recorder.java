@@ -16,13 +16,12 @@ final class Recorder {
     /**
      * Records the build.
      *
-     * @param arguments its {@code lib} directory, the output directory, and an empty directory
+     * @param arguments the output directory, and an empty directory
      */
     public static void main(String... arguments) throws Exception {
-        Path output = Files.createDirectories(Path.of(arguments[1]));
-        Path scratch = Path.of(arguments[2]).toAbsolutePath();
-        Files.write(
-                output.resolve("java-api.txt"), JavaApi.usedAcrossModules(Path.of(arguments[0])));
+        Path output = Files.createDirectories(Path.of(arguments[0]));
+        Path scratch = Path.of(arguments[1]).toAbsolutePath();
+        Files.write(output.resolve("worker-api.txt"), WorkerApi.shownIn(Path.of("docs")));
         Files.write(output.resolve("settings.txt"), CommandSurface.settings());
         Files.write(output.resolve("setting-values.txt"), CommandSurface.acceptedValues());
         Files.write(output.resolve("flags.txt"), CommandSurface.flags());

@@ -2,15 +2,12 @@ package io.rotamq.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -103,40 +100,24 @@ class ReleasedInterfaceIT {
         release.assertNothingLost("chart.txt", ChartSurface.of(Path.of("../deploy/helm")));
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void modulesStillOfferWhatOtherModulesUsed(Release release) throws Exception {
-        assertThat(release.lines("java-api.txt"))
-                .filteredOn(line -> !JavaApi.holds(line))
-                .isEmpty();
-    }
-
     @Test
-    void aTypeOfTheSamePackageIsRecordedOnlyIfItIsInAnotherJar(@TempDir Path lib) throws Exception {
-        try (ZipOutputStream jar =
-                new ZipOutputStream(Files.newOutputStream(lib.resolve("rotamq-sample.jar")))) {
-            for (Class<?> type : List.of(ChartSurface.class, Recorder.class)) {
-                String file = type.getName().replace('.', '/') + ".class";
-                jar.putNextEntry(new ZipEntry(file));
-                try (InputStream bytes = type.getResourceAsStream("/" + file)) {
-                    bytes.transferTo(jar);
-                }
-            }
-        }
-
-        assertThat(JavaApi.usedAcrossModules(lib))
-                .contains(OpenApiSurface.class.getName())
-                .doesNotContain(ChartSurface.class.getName());
+    void theWorkerLibraryKeepsWhatItsManualShowed() throws Exception {
+        assertThat(
+                        Files.readAllLines(
+                                Path.of(
+                                        "src/test/resources/compatibility/89f44887/worker-api.txt")))
+                .isNotEmpty()
+                .allMatch(WorkerApi::holds);
     }
 
     @Test
     void aMissingClassOrSupertypeAChangedSignatureAndANewAbstractMethodAreNoticed() {
         assertThat(
                         List.of(
-                                "io.rotamq.core.Missing",
-                                "io.rotamq.core.port.Clock extends java.lang.AutoCloseable",
-                                "io.rotamq.core.port.Clock millis:()I",
-                                "io.rotamq.core.port.Clock requires other:()J"))
-                .noneMatch(JavaApi::holds);
+                                "io.rotamq.worker.Missing",
+                                "io.rotamq.worker.gate.Effect extends java.lang.AutoCloseable",
+                                "io.rotamq.worker.Worker await:()I",
+                                "io.rotamq.worker.gate.Effect requires other:()J"))
+                .noneMatch(WorkerApi::holds);
     }
 }
