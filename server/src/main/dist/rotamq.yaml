@@ -67,7 +67,7 @@
 
 # Long queues and backlogs move to disk. A number in place of auto, or a named overflow policy, makes their limits binding.
 #session:
-#  max-expiry: 4294967295   # seconds (this value: no expiry), or 7d
+#  max-expiry: 4294967295   # no expiry; or a time such as 7d
 #  max-inflight: 100
 #  max-queued-messages: auto
 #  max-queued-age: 0         # or 7d: older messages are dropped

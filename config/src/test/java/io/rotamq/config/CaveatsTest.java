@@ -60,11 +60,7 @@ class CaveatsTest {
             delimiter = '→',
             textBlock =
                     """
-                    streams: [{name: s, topics: a, retention: {max-age: 7}}] → max-age: 7 means 7 seconds; write 7s, or the unit that you mean, as in 7d
                     streams: [{name: s, topics: a, retention.max-bytes: 500}] → 500 means 500 bytes; write 500B
-                    streams: [{name: s, topics: a, subscriptions: [{share: g, filter: a, ack-timeout: 5}]}] → subscriptions[1].ack-timeout: 5 means
-                    session.max-expiry: 3600 → write 1h
-                    session.max-queued-age: 2 → 2 seconds
                     session.max-queued-bytes: 64 → 64 bytes
                     retained.max-bytes: 1048576 → write 1MiB
                     storage.queues.max-bytes: 20 → 20 bytes

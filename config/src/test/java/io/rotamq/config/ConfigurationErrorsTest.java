@@ -68,12 +68,13 @@ class ConfigurationErrorsTest {
                 "limits.memory|95%|95% is out of range; allowed: a size from 1MiB to 1024GiB (plain"
                         + " number: bytes; KiB, MiB, GiB), or 1% to 90% of the heap",
                 "limits.connect-timeout|10 parsecs|\"10 parsecs\" is not a duration: unknown unit;"
-                    + " allowed: a duration from 100ms to 5m (plain number: seconds; ms, s, m, h,"
-                    + " d)",
+                        + " allowed: a duration from 100ms to 5m (ms, s, m, h, d)",
                 "limits.connect-timeout|soon|\"soon\" is not a duration; allowed: a duration from"
-                        + " 100ms to 5m (plain number: seconds; ms, s, m, h, d)",
+                        + " 100ms to 5m (ms, s, m, h, d)",
+                "limits.connect-timeout|14|\"14\" has no unit: write 14s, 14m, 14h or 14d; allowed:"
+                    + " a duration from 100ms to 5m (ms, s, m, h, d)",
                 "limits.connect-timeout|1h|1h is out of range; allowed: a duration from 100ms to 5m"
-                        + " (plain number: seconds; ms, s, m, h, d)",
+                        + " (ms, s, m, h, d)",
                 "mqtt.client-id-pattern|(|\"(\" is not a regular expression: Unclosed group;"
                         + " allowed: a regular expression",
                 "node.data|``|\"\" is not the path of a directory; allowed: the path of a directory"

@@ -38,7 +38,7 @@ final class ReferencePage {
             | booleans | `true`, `yes`, `on`, `1`; `false`, `no`, `off`, `0` |
             | counts | `10000`, `10_000`, `10,000`, `1e4`; `10.000` is refused as ambiguous |
             | sizes | `512` (bytes), `64KiB`, `1.5MiB`, `10MB`, `1G`; every unit is a power of 1024 |
-            | durations | `30` (seconds), `500ms`, `5 min`, `1h30m`, `1.5h`, `7d`, `2w`, `PT30S` |
+            | durations | `30s`, `500ms`, `5 min`, `1h30m`, `1.5h`, `7d`, `2w`, `PT30S`; only `0` needs no unit |
             | lists of words | a YAML list, or separated by commas |
             | paths | relative to the file that names them, otherwise to the working directory; `~` and `$VAR` are not expanded |
 
@@ -140,7 +140,7 @@ final class ReferencePage {
 
     /** An error message names the units, which the page has once, under "Syntax". */
     private static String allowed(Setting<?> setting) {
-        return setting.type().allowed().replaceAll(" \\(plain number: [^)]*\\)", "");
+        return setting.type().allowed().replaceAll(" \\((plain number:|ms,) [^)]*\\)", "");
     }
 
     private static String cells(String key, String standard, String allowed, String doc) {

@@ -63,7 +63,7 @@ public final class Numbers {
     /** An amount per period, of which the first is still to be read as a count or a size. */
     public record Rate(String amount, BigInteger periodMillis) {}
 
-    /** Whether the text is a number without a unit, which then means seconds or bytes. */
+    /** Whether the text is a number without a unit. */
     public static boolean isBare(String text) {
         String token = text.strip();
         return !token.isEmpty() && Character.isDigit(token.charAt(token.length() - 1));
@@ -151,8 +151,8 @@ public final class Numbers {
     }
 
     /**
-     * Reads a duration in milliseconds: {@code 90} (seconds), {@code 1.5h}, {@code 1h30m}, {@code 5
-     * min}, {@code PT30S}.
+     * Reads a duration in milliseconds: {@code 90s}, {@code 1.5h}, {@code 1h30m}, {@code 5 min},
+     * {@code PT30S}. Only 0 needs no unit: whoever types 14 may mean seconds or days.
      */
     public static BigInteger millis(String text) throws Malformed {
         BigDecimal total = sumOfTerms(token(text), text, true);
@@ -201,7 +201,16 @@ public final class Numbers {
         if (end == 0 || end < terms.length()) {
             throw new Malformed(text, "is not " + DURATION);
         }
+        if (isBare(terms) && total.signum() != 0) {
+            throw new Malformed(
+                    text, "has no unit: write %1$ss, %1$sm, %1$sh or %1$sd".formatted(terms));
+        }
         return total;
+    }
+
+    /** For a field that MQTT defines as a number of seconds, such as a keep alive. */
+    public static String inSeconds(String text) {
+        return isBare(text) && text.chars().noneMatch(Character::isLetter) ? text + "s" : text;
     }
 
     private static long timeUnit(String name, boolean first, String text) throws Malformed {

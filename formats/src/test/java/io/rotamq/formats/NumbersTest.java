@@ -50,8 +50,8 @@ class NumbersTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "5400",
-                "5400.0",
+                "5400s",
+                "5400.0s",
                 "90 min",
                 "1.5h",
                 "1h30m0s",
@@ -79,7 +79,7 @@ class NumbersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"-1s", "1e99w", "1M", "1,500s"})
+    @ValueSource(strings = {"-1s", "1e99w", "1M", "1,500s", "14"})
     void refusesADurationThatIsNegativeEndlessOrAmbiguous(String text) {
         assertThatThrownBy(() -> Numbers.duration(text)).isInstanceOf(Numbers.Malformed.class);
     }
@@ -96,6 +96,9 @@ class NumbersTest {
             value = {
                 "1M|ambiguous",
                 "1h30|ambiguous",
+                "14|has no unit: write 14s, 14m, 14h or 14d",
+                "0.5|has no unit",
+                "PT30|has no unit",
                 "1,500s|ambiguous",
                 "3.600|ambiguous",
                 "0.4ms|whole number of milliseconds",

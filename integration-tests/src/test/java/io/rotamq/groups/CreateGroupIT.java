@@ -153,7 +153,7 @@ class CreateGroupIT {
 
     @Test
     void aRepeatChangesNothingAndMustNotContradictTheGroup() {
-        succeed("create @ @/# --key topic --ack-timeout 60");
+        succeed("create @ @/# --key topic --ack-timeout 60s");
         succeed("set @ --max-attempts 4");
         publish("job");
 

@@ -160,8 +160,8 @@ class BenchCommandIT {
         BenchRun run =
                 BenchRun.against(
                         broker.port(),
-                        "share --rate 200 --warmup 300ms --duration 0.3 --topic-prefix <b> -u me -P"
-                                + " secret --json --html "
+                        "share --rate 200 --warmup 300ms --duration 0.3s --topic-prefix <b> -u me"
+                            + " -P secret --json --html "
                                 + html);
 
         assertThat(run.out()).as(run.err()).contains("<b>").doesNotContain("secret");

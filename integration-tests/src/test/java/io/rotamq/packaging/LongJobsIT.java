@@ -44,7 +44,7 @@ class LongJobsIT {
                     --http, http://localhost/                  | 20s
                     --drain-timeout=30m, --, ./job             | 30m
                     --drain-timeout, 1H05m30s, --, ./job       | 3930s
-                    --at-least-once, --drain-timeout=600       | 10m
+                    --at-least-once, --drain-timeout=600s      | 10m
                     --drain-timeout=0, --, ./job               | 0s
                     --, ./job, --drain-timeout=1h, --config=x  | 20s
                     --drain-timeout=1.5h, --, ./job            | 24h

@@ -264,10 +264,7 @@ final class WorkOptions {
                 clientId == null,
                 (int) expiry.toSeconds(),
                 OptionValues.within(
-                        "--keep-alive in seconds",
-                        OptionValues.time("--keep-alive", keepAlive).toSeconds(),
-                        1,
-                        65_535),
+                        "--keep-alive in seconds", OptionValues.keepAlive(keepAlive), 1, 65_535),
                 keyFilters.stream().map(glob -> Names.checked("--key-filter", glob, "")).toList());
     }
 

@@ -88,7 +88,7 @@ final class BridgeOptions {
     private static final Setting<Duration> SESSION_EXPIRY =
             Setting.of(
                     "session-expiry",
-                    NumericTypes.duration(Duration.ofSeconds(1), Duration.ofSeconds(0xFFFF_FFFFL)),
+                    NumericTypes.sessionExpiry(Duration.ofSeconds(1)),
                     "4294967295",
                     "With MQTT 5, how long the remote broker is to keep that session. The default"
                             + " means no expiry.");

@@ -172,8 +172,7 @@ final class CaveatCheck {
                         .map(
                                 caveat ->
                                         switch (caveat) {
-                                            case Caveat.BareNumber bare ->
-                                                    bareNumber(setting, typed, bare);
+                                            case Caveat.BareBytes() -> bareBytes(setting, typed);
                                             case Caveat.CappedBy(String key) ->
                                                     capped(setting, key);
                                             case Caveat.IgnoredWith(String line) ->
@@ -190,18 +189,14 @@ final class CaveatCheck {
                 : declared.flatMap(Optional::stream);
     }
 
-    private Optional<String> bareNumber(Setting<?> setting, String typed, Caveat.BareNumber bare) {
+    private Optional<String> bareBytes(Setting<?> setting, String typed) {
         String same = shown(values, setting);
         if (!Numbers.isBare(typed) || same.matches("0\\D*")) {
             return Optional.empty();
         }
         return Optional.of(
-                "%s means %1$s %s; write %s, or the unit that you mean, as in %1$s%s"
-                        .formatted(
-                                typed,
-                                bare.meaning(),
-                                Numbers.isBare(same) ? same + bare.unit() : same,
-                                bare.largerUnit()));
+                "%s means %1$s bytes; write %s, or the unit that you mean, as in %1$sMiB"
+                        .formatted(typed, Numbers.isBare(same) ? same + "B" : same));
     }
 
     private Optional<String> capped(Setting<?> setting, String key) {

@@ -8,9 +8,7 @@ import java.util.List;
  */
 public sealed interface Caveat {
     /** For a limit that removes data, where a number without a unit is probably a mistake. */
-    Caveat BARE_SECONDS = new BareNumber("seconds", "s", "d");
-
-    Caveat BARE_BYTES = new BareNumber("bytes", "B", "MiB");
+    Caveat BARE_BYTES = new BareBytes();
 
     /** For a name, where several with commas between them are probably meant as a list. */
     Caveat NOT_A_LIST = new NotAList();
@@ -45,7 +43,7 @@ public sealed interface Caveat {
         return new CappedBy(key);
     }
 
-    record BareNumber(String meaning, String unit, String largerUnit) implements Caveat {}
+    record BareBytes() implements Caveat {}
 
     record NotAList() implements Caveat {}
 

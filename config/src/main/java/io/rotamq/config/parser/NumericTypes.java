@@ -16,6 +16,7 @@ public final class NumericTypes {
     public static final long MIB = 1024 * KIB;
     public static final long GIB = 1024 * MIB;
 
+    private static final long NEVER_SECONDS = 0xFFFF_FFFFL;
     private static final List<Unit> SIZE_UNITS =
             List.of(new Unit("GiB", GIB), new Unit("MiB", MIB), new Unit("KiB", KIB));
     private static final List<Unit> TIME_UNITS =
@@ -61,13 +62,24 @@ public final class NumericTypes {
         return new Size(min, max, true);
     }
 
-    /** A duration in whole milliseconds; a plain number means seconds. */
+    /** A duration in whole milliseconds. It needs a unit, unless it is 0. */
     public static ValueType<Duration> duration(Duration min, Duration max) {
         return ValueType.of(
-                "a duration from %s to %s (plain number: seconds; ms, s, m, h, d)"
-                        .formatted(show(min), show(max)),
+                "a duration from %s to %s (ms, s, m, h, d)".formatted(show(min), show(max)),
                 (text, _) -> Duration.ofMillis(millis(text, min.toMillis(), max.toMillis())),
                 NumericTypes::show);
+    }
+
+    /** A session's expiry. The number that MQTT gives to "never" needs no unit. */
+    public static ValueType<Duration> sessionExpiry(Duration min) {
+        ValueType<Duration> time = duration(min, Duration.ofSeconds(NEVER_SECONDS));
+        return ValueType.of(
+                time.allowed(),
+                (text, base) ->
+                        Tokens.unquote(text).equals(Long.toString(NEVER_SECONDS))
+                                ? Duration.ofSeconds(NEVER_SECONDS)
+                                : time.parse(text, base),
+                time::show);
     }
 
     /**
@@ -77,7 +89,8 @@ public final class NumericTypes {
         return ValueType.of(
                 "seconds from " + min + " to " + max,
                 (text, _) -> {
-                    long millis = millis(text, min * 1000L, max * 1000L);
+                    BigInteger read = read(each -> Numbers.millis(Numbers.inSeconds(each)), text);
+                    long millis = inRange(text, read, min * 1000L, max * 1000L);
                     if (millis % 1000 != 0) {
                         throw new InvalidValue(quoted(text) + " is not a whole number of seconds");
                     }

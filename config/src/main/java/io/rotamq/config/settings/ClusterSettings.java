@@ -148,13 +148,12 @@ public record ClusterSettings(
                             + " this node remains responsible for the message.");
     static final Setting<Duration> PEER_WAIT =
             timeout(
-                            "cluster.peer-wait",
-                            "30s",
-                            "How long a lost node is awaited: by messages for its clean"
-                                    + " subscribers, by sessions that move, by wills that it was"
-                                    + " publishing, and by groups after its workers' sessions have"
-                                    + " ended.")
-                    .with(Caveat.BARE_SECONDS);
+                    "cluster.peer-wait",
+                    "30s",
+                    "How long a lost node is awaited: by messages for its clean"
+                            + " subscribers, by sessions that move, by wills that it was"
+                            + " publishing, and by groups after its workers' sessions have"
+                            + " ended.");
     static final Setting<Duration> AGREEMENT_WAIT =
             timeout(
                     "cluster.agreement-wait",

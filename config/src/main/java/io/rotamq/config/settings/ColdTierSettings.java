@@ -60,20 +60,18 @@ public record ColdTierSettings(
                     .with(Caveat.BARE_BYTES);
     static final Setting<Duration> LOCAL_AGE =
             Setting.of(
-                            "storage.cold.local-age",
-                            NumericTypes.duration(Duration.ofSeconds(1), TEN_YEARS),
-                            "1d",
-                            "When a partition's oldest local message is this old, a segment is"
-                                    + " offloaded, full or not.")
-                    .with(Caveat.BARE_SECONDS);
+                    "storage.cold.local-age",
+                    NumericTypes.duration(Duration.ofSeconds(1), TEN_YEARS),
+                    "1d",
+                    "When a partition's oldest local message is this old, a segment is"
+                            + " offloaded, full or not.");
     static final Setting<Duration> DELETE_DELAY =
             Setting.of(
-                            "storage.cold.delete-delay",
-                            NumericTypes.duration(Duration.ZERO, TEN_YEARS),
-                            "0s",
-                            "How long an object is kept after retention or the deletion of its"
-                                    + " stream. Backups up to this age stay complete.")
-                    .with(Caveat.BARE_SECONDS);
+                    "storage.cold.delete-delay",
+                    NumericTypes.duration(Duration.ZERO, TEN_YEARS),
+                    "0s",
+                    "How long an object is kept after retention or the deletion of its"
+                            + " stream. Backups up to this age stay complete.");
     static final Setting<Long> CACHE =
             Setting.of(
                     "storage.cold.cache",

@@ -53,13 +53,12 @@ public record SessionSettings(
 
     public static final Setting<Duration> MAX_EXPIRY =
             Setting.of(
-                            "session.max-expiry",
-                            NumericTypes.duration(Duration.ZERO, NEVER),
-                            "4294967295",
-                            "The maximum session expiry. MQTT 5 clients that request more get it in"
-                                    + " CONNACK, and persistent MQTT 3 sessions always have it."
-                                    + " 4294967295 (seconds): no expiry.")
-                    .with(Caveat.BARE_SECONDS);
+                    "session.max-expiry",
+                    NumericTypes.sessionExpiry(Duration.ZERO),
+                    "4294967295",
+                    "The maximum session expiry. MQTT 5 clients that request more get it in"
+                            + " CONNACK, and persistent MQTT 3 sessions always have it."
+                            + " 4294967295 (seconds): no expiry.");
     static final Setting<Integer> MAX_INFLIGHT =
             Setting.of(
                     "session.max-inflight",
@@ -88,22 +87,20 @@ public record SessionSettings(
                     .with(Caveat.BARE_BYTES);
     static final Setting<Duration> OFFLINE_GRACE =
             Setting.of(
-                            "session.offline-grace",
-                            NumericTypes.duration(Duration.ZERO, Duration.ofDays(3_650)),
-                            "15m",
-                            "How long the queue of a persistent session goes on growing on disk"
-                                + " after its client has disconnected, including broker downtime."
-                                + " It then keeps the length that it has reached. 0: no grace.")
-                    .with(Caveat.BARE_SECONDS);
+                    "session.offline-grace",
+                    NumericTypes.duration(Duration.ZERO, Duration.ofDays(3_650)),
+                    "15m",
+                    "How long the queue of a persistent session goes on growing on disk"
+                            + " after its client has disconnected, including broker downtime."
+                            + " It then keeps the length that it has reached. 0: no grace.");
     static final Setting<Duration> MAX_QUEUED_AGE =
             Setting.of(
-                            "session.max-queued-age",
-                            NumericTypes.duration(Duration.ZERO, Duration.ofDays(3_650)),
-                            "0",
-                            "The maximum age of a queued message, from its publish and including"
-                                + " broker downtime. Older messages are dropped within seconds and"
-                                + " counted as `queued_too_long`. 0: no limit.")
-                    .with(Caveat.BARE_SECONDS);
+                    "session.max-queued-age",
+                    NumericTypes.duration(Duration.ZERO, Duration.ofDays(3_650)),
+                    "0",
+                    "The maximum age of a queued message, from its publish and including"
+                            + " broker downtime. Older messages are dropped within seconds and"
+                            + " counted as `queued_too_long`. 0: no limit.");
     static final Setting<OrAuto<QueueOverflow>> QUEUE_OVERFLOW =
             Setting.of(
                     "session.queue-overflow",

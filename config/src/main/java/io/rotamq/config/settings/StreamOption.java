@@ -102,11 +102,10 @@ public record StreamOption<T>(
     public static final StreamOption<Duration> MAX_AGE =
             declare(
                     Setting.of(
-                                    "retention.max-age",
-                                    NumericTypes.duration(Duration.ZERO, Duration.ofDays(36_500)),
-                                    "0s",
-                                    "Older messages are removed. 0: no limit.")
-                            .with(Caveat.BARE_SECONDS),
+                            "retention.max-age",
+                            NumericTypes.duration(Duration.ZERO, Duration.ofDays(36_500)),
+                            "0s",
+                            "Older messages are removed. 0: no limit."),
                     Kind.DURATION,
                     "Maximum age",
                     stream -> Duration.ofMillis(stream.retention().maxAge()),
@@ -171,12 +170,10 @@ public record StreamOption<T>(
     public static final StreamOption<Duration> WINDOW =
             declare(
                     Setting.of(
-                                    "deduplicate.window",
-                                    NumericTypes.duration(
-                                            Duration.ofSeconds(1), Duration.ofDays(7)),
-                                    "10m",
-                                    "How long an id is remembered.")
-                            .with(Caveat.BARE_SECONDS),
+                            "deduplicate.window",
+                            NumericTypes.duration(Duration.ofSeconds(1), Duration.ofDays(7)),
+                            "10m",
+                            "How long an id is remembered."),
                     Kind.DURATION,
                     "Remember ids for",
                     ofDeduplicate(each -> Duration.ofMillis(each.window())),
@@ -231,13 +228,11 @@ public record StreamOption<T>(
     public static final StreamOption<Duration> GAP_TIMEOUT =
             declare(
                     Setting.of(
-                                    "sequence.gap-timeout",
-                                    NumericTypes.duration(
-                                            Duration.ofMillis(100), Duration.ofDays(7)),
-                                    "30s",
-                                    "How long an early message waits for the missing numbers before"
-                                            + " it.")
-                            .with(Caveat.BARE_SECONDS),
+                            "sequence.gap-timeout",
+                            NumericTypes.duration(Duration.ofMillis(100), Duration.ofDays(7)),
+                            "30s",
+                            "How long an early message waits for the missing numbers before"
+                                    + " it."),
                     Kind.DURATION,
                     "Gap timeout",
                     ofSequence(each -> Duration.ofMillis(each.gapTimeout())),

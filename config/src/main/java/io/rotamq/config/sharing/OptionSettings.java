@@ -152,12 +152,9 @@ public final class OptionSettings {
 
     private static Caveat[] caveats(GroupOption<?> option) {
         Stream<Caveat> ofType =
-                switch (option.type().withoutAuto()) {
-                    case OptionType.Millis _, OptionType.MillisOrForever _ ->
-                            Stream.of(Caveat.BARE_SECONDS);
-                    case OptionType.Bytes _ -> Stream.of(Caveat.BARE_BYTES);
-                    default -> Stream.empty();
-                };
+                option.type().withoutAuto() instanceof OptionType.Bytes
+                        ? Stream.of(Caveat.BARE_BYTES)
+                        : Stream.empty();
         return Stream.concat(CAVEATS.getOrDefault(option, List.of()).stream(), ofType)
                 .toArray(Caveat[]::new);
     }

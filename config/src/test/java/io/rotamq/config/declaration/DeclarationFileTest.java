@@ -110,7 +110,7 @@ class DeclarationFileTest {
                 read(
                         """
                         groups:
-                          - {name: a, filter: t, retry-for: 7}
+                          - {name: a, filter: t, retry-for: 7h}
                           - {name: b, filter: t, stream: s}
                           - {name: “c”, filter: t}
                         streams:
@@ -119,7 +119,6 @@ class DeclarationFileTest {
 
         assertThat(String.join("\n", file.warnings()))
                 .contains(
-                        "g.yaml:2: groups[1].retry-for: 7 means 7 seconds",
                         "g.yaml:3: groups[2]: without a type, its jobs run in any order",
                         "g.yaml:4: groups[3].name: the spaces or quotes");
     }

@@ -32,7 +32,7 @@ class NumericTypesTest {
     @ParameterizedTest
     @CsvSource({
         "0, 0, 0s",
-        "30, 30000, 30s",
+        "30s, 30000, 30s",
         "250ms, 250, 250ms",
         "90s, 90000, 90s",
         "120s, 120000, 2m",

@@ -128,7 +128,7 @@ class RuntimeRulesTest {
                         "share", "g",
                         "key", "topic-level:2",
                         "backlog.max-bytes", "65536",
-                        "backlog.slow-limit", "90"));
+                        "backlog.slow-limit", "90s"));
 
         assertThat(rules.runtime().getFirst().explicitOptions())
                 .hasToString(

@@ -14,6 +14,8 @@ import java.util.regex.Pattern;
 
 /** Translates limits and protocol options. Where several lines give one limit, the lowest wins. */
 final class LimitImport {
+    private static final List<String> TIMES = List.of("sys.interval", "session.max-expiry");
+
     private static final Pattern PERIOD = Pattern.compile("([0-9]{1,9})([hdwmy])");
     private static final Map<String, Long> HOURS =
             Map.of("h", 1L, "d", 24L, "w", 7 * 24L, "m", 30 * 24L, "y", 365 * 24L);
@@ -95,10 +97,11 @@ final class LimitImport {
         }
     }
 
-    /** As {@code config show} has it, since a size or duration without a unit gets a warning. */
+    /** As {@code config show} has it, with its unit. */
     private static String withUnit(String key, long value) throws ConfigurationException {
+        String typed = key + "=" + value + (TIMES.contains(key) ? "s" : "");
         String shown =
-                ConfigurationReader.read(null, Map.of(), List.of(Assignment.set(key + "=" + value)))
+                ConfigurationReader.read(null, Map.of(), List.of(Assignment.set(typed)))
                         .lines()
                         .stream()
                         .filter(each -> each.key().equals(key))

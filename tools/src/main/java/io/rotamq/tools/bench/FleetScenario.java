@@ -182,7 +182,7 @@ final class FleetScenario extends Scenario {
     }
 
     private FleetSettings.Times times() {
-        long keepAliveSeconds = OptionValues.time("--keep-alive", keepAlive).toSeconds();
+        long keepAliveSeconds = OptionValues.keepAlive(keepAlive);
         return new FleetSettings.Times(
                 OptionValues.time("--spread", spread),
                 OptionValues.positiveTime("--connect-timeout", connectTimeout),

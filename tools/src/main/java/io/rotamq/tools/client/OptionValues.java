@@ -34,8 +34,18 @@ public final class OptionValues {
             require(time.compareTo(MAX_TIME) <= 0, option + " must be at most 24h");
             return time;
         } catch (Numbers.Malformed e) {
-            throw malformed(option, "a time such as 500ms, 10s or 5m", text);
+            throw malformed(
+                    option,
+                    Numbers.isBare(text)
+                            ? "a time with a unit, such as 500ms, 10s or 5m"
+                            : "a time such as 500ms, 10s or 5m",
+                    text);
         }
+    }
+
+    /** In seconds, which is how MQTT defines it, so it needs no unit. */
+    public static long keepAlive(String text) {
+        return time("--keep-alive", Numbers.inSeconds(text)).toSeconds();
     }
 
     public static Duration positiveTime(String option, String text) {
