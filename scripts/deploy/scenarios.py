@@ -50,7 +50,7 @@ def try_restarts(cluster: Cluster) -> None:
     first, second, third = cluster.nodes
     eventually("three replicas", cluster.is_replicated)
     for anonymous in (["mosquitto_pub", "-h", first.address, "-p", "8883", "--cafile", cluster.ca, "-t", "a", "-n"],
-                      [*CURL, "-f", "--cacert", cluster.ca, f"https://{first.address}:8080/groups"]):
+                      [*CURL, "-f", "--cacert", cluster.ca, f"https://{first.address}:8080/api/v1/groups"]):
         refusal = subprocess.run(anonymous, capture_output=True, text=True).stderr
         assert "not authorised" in refusal or "401" in refusal, f"{anonymous[0]} without a login: {refusal}"
     assert "3 replicas in sync" in cluster.rotamq(first, "doctor")

@@ -114,13 +114,6 @@ paths:
       parameters:
         - {name: filter, in: query, schema: {type: string}}
       x-answer: {$ref: "#/components/schemas/DurableSubscription"}
-    patch:
-      operationId: updateSubscription
-      summary: Change the named options of a durable group
-      parameters:
-        - {name: filter, in: query, schema: {type: string}}
-      x-body: {$ref: "#/components/schemas/DurableSubscriptionOptions"}
-      x-answer: {$ref: "#/components/schemas/DurableSubscription"}
     delete:
       operationId: deleteSubscription
       summary: Delete a durable group
@@ -132,83 +125,6 @@ paths:
         properties:
           deleted: {type: string}
           dropped: {type: integer, description: The jobs that were unfinished}
-  /api/v1/streams/{stream}/subscriptions/{share}/pause:
-    post:
-      operationId: pause
-      summary: Pause deliveries
-      parameters:
-        - {name: filter, in: query, schema: {type: string}}
-      x-answer: {$ref: "#/components/schemas/DurableSubscription"}
-  /api/v1/streams/{stream}/subscriptions/{share}/resume:
-    post:
-      operationId: resume
-      summary: Resume deliveries
-      parameters:
-        - {name: filter, in: query, schema: {type: string}}
-      x-answer: {$ref: "#/components/schemas/DurableSubscription"}
-  /api/v1/streams/{stream}/subscriptions/{share}/seek:
-    post:
-      operationId: seek
-      summary: Move the cursor
-      parameters:
-        - {name: filter, in: query, schema: {type: string}}
-      x-body:
-        type: object
-        required: [to]
-        properties:
-          to: {type: string, description: "earliest, latest, an offset, an age such as 1h, or a past time (UTC if it has no zone)"}
-          partition: {type: integer}
-          dry-run: {type: boolean, description: Only count}
-      x-answer: {$ref: "#/components/schemas/DurableSubscription"}
-  /api/v1/streams/{stream}/subscriptions/{share}/redrive:
-    post:
-      operationId: redrive
-      summary: Deliver dead letters again
-      parameters:
-        - {name: filter, in: query, schema: {type: string}}
-      requestBody:
-        content:
-          application/json:
-            schema:
-              type: object
-              properties:
-                limit: {type: integer}
-      x-answer:
-        type: object
-        required: [sent, examined, remaining]
-        properties:
-          sent: {type: integer}
-          examined: {type: integer}
-          remaining: {type: integer}
-  /api/v1/streams/{stream}/subscriptions/{share}/dead-letters:
-    get:
-      operationId: listSubscriptionDeadLetters
-      summary: List the dead letters that await a decision
-      parameters:
-        - {name: filter, in: query, schema: {type: string}}
-        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
-        - {$ref: "#/components/parameters/cursor"}
-        - $ref: "#/components/parameters/letter-order"
-        - $ref: "#/components/parameters/letter-search"
-        - $ref: "#/components/parameters/letter-error"
-        - $ref: "#/components/parameters/letter-id"
-      x-answer: {$ref: "#/components/schemas/DeadLetterPage"}
-  /api/v1/streams/{stream}/subscriptions/{share}/dead-letters/redrive:
-    post:
-      operationId: redriveSubscriptionDeadLetters
-      summary: Deliver some or all dead letters again
-      parameters:
-        - {name: filter, in: query, schema: {type: string}}
-      x-body: {$ref: "#/components/schemas/DeadLetterSelection"}
-      x-answer: {$ref: "#/components/schemas/DeadLettersDecided"}
-  /api/v1/streams/{stream}/subscriptions/{share}/dead-letters/discard:
-    post:
-      operationId: discardSubscriptionDeadLetters
-      summary: Give up some or all dead letters
-      parameters:
-        - {name: filter, in: query, schema: {type: string}}
-      x-body: {$ref: "#/components/schemas/DeadLetterSelection"}
-      x-answer: {$ref: "#/components/schemas/DeadLettersDecided"}
 components:
   schemas:
     # StreamOption declares the properties of these four.

@@ -18,8 +18,9 @@ class AdminRefusalLogTest {
             admin.tryRule("pool", "*", "\"strategy\":\"unknown\"");
 
             log.awaitLine(
-                    "admin_request_refused reason=413 address=\"127.0.0.1\"", "POST /publish");
-            log.awaitLine("admin_request_refused reason=400", "/sharing/rules");
+                    "admin_request_refused reason=413 address=\"127.0.0.1\"",
+                    "POST /api/v1/publish");
+            log.awaitLine("admin_request_refused reason=400", "/api/v1/sharing/rules");
             assertThat(log.lines()).noneMatch(line -> line.contains("reason=200"));
         }
     }

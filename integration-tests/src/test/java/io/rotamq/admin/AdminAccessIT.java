@@ -247,7 +247,7 @@ class AdminAccessIT {
                     .isEqualTo(200);
             api.send(
                     "POST",
-                    "/publish",
+                    "/api/v1/publish",
                     "{'topic':'audited','payload':'secret'}",
                     "Authorization",
                     bearer);
@@ -267,8 +267,8 @@ class AdminAccessIT {
                                 assertThat(line)
                                         .isEqualTo(
                                                 "admin_change token=\"ops\" address=\"127.0.0.1\""
-                                                    + " request=\"POST /publish\" detail=\"topic"
-                                                    + " audited\" status=\"200\""),
+                                                    + " request=\"POST /api/v1/publish\""
+                                                    + " detail=\"topic audited\" status=\"200\""),
                         line ->
                                 assertThat(line)
                                         .contains("DELETE /api/v1/sharing", "u000ab")

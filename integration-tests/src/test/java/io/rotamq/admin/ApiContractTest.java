@@ -89,9 +89,9 @@ class ApiContractTest {
                             "/whoami",
                             "/cluster")
                     .forEach(stored::get);
-            Stream.of("/pause", "/resume", "/redrive")
-                    .forEach(action -> stored.call("POST", subscription + action, ""));
-            stored.call("POST", subscription + "/seek", "{'to':'earliest'}");
+            Stream.of("/pause", "/resume")
+                    .forEach(action -> stored.call("POST", "/group" + action + "?share=g", ""));
+            stored.call("POST", "/group/seek?share=g", "{'to':'earliest'}");
             stored.call("POST", "/backup", "{'directory':'" + data.resolve("backup") + "'}");
             stored.call("POST", "/backup/saved", "{'time':'2026-01-01T00:00:00Z'}");
             Stream.of(subscription, "/streams/s", "/sharing/rules?share=x")

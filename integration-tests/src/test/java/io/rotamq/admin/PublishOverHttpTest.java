@@ -209,7 +209,7 @@ class PublishOverHttpTest {
     }
 
     private HttpRequest.Builder request() {
-        return HttpRequest.newBuilder(URI.create(admin.url() + "/publish"))
+        return HttpRequest.newBuilder(URI.create(admin.url() + "/api/v1/publish"))
                 .header("Content-Type", "application/json");
     }
 

@@ -20,11 +20,11 @@ class ApiCommandsIT {
     @Test
     void operateOnGroupsAndClients() {
         api.worker("w", "$share/g/jobs/+");
-        assertThat(run("sharing set $share/g/jobs/+ --strategy sticky"))
-                .containsPattern("strategy +sticky");
-        assertThat(run("sharing show")).contains("round_robin_per_group");
-        assertThat(run("groups show g jobs/+ --all-nodes")).contains("sticky", "0/1");
-        assertThat(run("sharing reset g jobs/+")).contains("round_robin_per_group");
+        assertThat(run("groups set $share/g/jobs/+ --strategy sticky")).contains("sticky");
+        assertThat(run("groups rules")).contains("round_robin_per_group");
+        assertThat(run("groups show g jobs/+")).contains("sticky", "0/1");
+        run("groups reset g jobs/+");
+        assertThat(run("groups show g jobs/+")).contains("round_robin_per_group");
         assertThat(run("clients show w")).contains("$share/g/jobs/+", "5.0");
         run("clients disconnect w");
         run("publish jobs/1 x");

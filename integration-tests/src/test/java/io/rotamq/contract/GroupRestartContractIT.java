@@ -85,7 +85,7 @@ class GroupRestartContractIT {
             brokers.call(
                     0,
                     "PATCH",
-                    "/sharing/rules",
+                    "/api/v1/sharing/rules",
                     Map.of("share", "mailer", "strategy", "least_inflight"));
 
             assertThat(mailer(brokers)).containsExactly("least_inflight", "5", "30s", "dead/mail");
@@ -101,12 +101,12 @@ class GroupRestartContractIT {
             brokers.call(
                     0,
                     "PATCH",
-                    "/sharing/rules",
+                    "/api/v1/sharing/rules",
                     Map.of("share", "mailer", "max-attempts", 6, "ack-timeout", "6s"));
             brokers.call(
                     0,
                     "PATCH",
-                    "/sharing/rules",
+                    "/api/v1/sharing/rules",
                     Map.of(
                             "share",
                             "mailer",
@@ -116,10 +116,17 @@ class GroupRestartContractIT {
                             7,
                             "strategy",
                             "sticky"));
-            brokers.call(0, "PATCH", "/sharing/rules", Map.of("share", "m*", "ack-timeout", "8s"));
+            brokers.call(
+                    0,
+                    "PATCH",
+                    "/api/v1/sharing/rules",
+                    Map.of("share", "m*", "ack-timeout", "8s"));
 
             brokers.call(
-                    0, "PATCH", "/sharing/rules", Map.of("share", "mailer", "strategy", "random"));
+                    0,
+                    "PATCH",
+                    "/api/v1/sharing/rules",
+                    Map.of("share", "mailer", "strategy", "random"));
 
             assertThat(mailer(brokers)).containsExactly("random", "7", "8s", "dead/mail");
             brokers.restart();

@@ -101,9 +101,9 @@ final class TestGroup implements AutoCloseable {
             brokers.call(0, "POST", "/api/v1/streams", stream);
         } else {
             group.putAll(Map.of("strategy", type.strategy(), "key", "topic"));
-            brokers.call(0, "PUT", "/sharing/rules", group);
+            brokers.call(0, "PUT", "/api/v1/sharing/rules", group);
         }
-        String declared = type.isDurable() ? "/api/v1/streams/" + name : "/sharing/rules";
+        String declared = type.isDurable() ? "/api/v1/streams/" + name : "/api/v1/sharing/rules";
         for (int i = 0; i < brokers.size(); i++) {
             int node = i;
             await().until(
@@ -251,7 +251,7 @@ final class TestGroup implements AutoCloseable {
 
     private void awaitMember(String share, String filter, String clientId) {
         awaitOnEveryNode(
-                "/groups?share=" + share + "&filter=" + filter,
+                "/api/v1/group?share=" + share + "&filter=" + filter,
                 view ->
                         view.path("members")
                                 .valueStream()

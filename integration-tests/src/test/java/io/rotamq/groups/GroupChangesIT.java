@@ -37,11 +37,9 @@ class GroupChangesIT {
     @CsvSource({
         "plain, groups set NAME --strategy key_shared",
         "plain, groups set --share NAME --filter NAME/# --type key_shared",
-        "plain, sharing set NAME --strategy key_shared",
         "durable, groups set NAME --type key_shared",
         "durable, groups set --share NAME --strategy key_shared",
         "durable, groups set --share NAME* --strategy key_shared",
-        "durable, sharing set NAME NAME/# --strategy key_shared"
     })
     void aNewStrategyTakesEffectAndKeepsTheOtherOptions(String kind, String command) {
         TestGroup group = new TestGroup(api, kind, "shared");
@@ -221,7 +219,7 @@ class GroupChangesIT {
         assertThat(group.cli("groups show mailr").err()).contains("did you mean mailer?");
         assertThat(group.cli("groups show mailer mail/+").err())
                 .contains("did you mean '$share/mailer/mail/#'?");
-        assertThat(group.cli("sharing set mailr --strategy sticky").status()).isOne();
+        assertThat(group.cli("groups set mailr --strategy sticky").status()).isOne();
         assertThat(group.cli("groups set mailer --strategy sticky").err()).isEmpty();
         assertThat(group.output("groups reset mailer")).contains("filter mail/#; 1 group matches");
     }
@@ -231,7 +229,7 @@ class GroupChangesIT {
         TestGroup group = new TestGroup(api, "plain", "random");
         api.client("invoices").subscribe("$share/invoices/t", 1);
 
-        Cli result = group.cli("sharing set invoises t --strategy sticky");
+        Cli result = group.cli("groups set --share invoises --filter t --strategy sticky");
 
         assertThat(result.status()).isZero();
         assertThat(result.err())

@@ -60,7 +60,6 @@ class GroupViewsIT {
                 .containsPattern(group.name + "/# +key_shared +[01] +0 +437 ")
                 .contains("437 messages wait");
         assertThat(group.output("groups list --json")).contains(group.name);
-        assertThat(group.output("sharing show NAME")).containsPattern("strategy +key_shared");
         assertThat(group.output("groups show NAME"))
                 .contains(kind, "437 messages", "0 connected, 7 could be busy", "Start a worker");
         assertThat(group.metric("backlog_messages")).isEqualTo("437.0");

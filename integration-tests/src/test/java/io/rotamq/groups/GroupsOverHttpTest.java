@@ -65,7 +65,7 @@ class GroupsOverHttpTest {
             publisher.publish("t/1", "y", 1);
             member.delivery();
 
-            JsonNode groups = get("/groups").path("groups");
+            JsonNode groups = get("/api/v1/groups").path("items");
 
             assertThat(groups.values())
                     .extracting(group -> group.path("share").asString(""))
@@ -89,7 +89,7 @@ class GroupsOverHttpTest {
             publisher.publish("a b/1", "x", 1);
             member.delivery();
 
-            JsonNode group = get("/groups?share=g&filter=a%20b/%2B");
+            JsonNode group = get("/api/v1/group?share=g&filter=a%20b/%2B");
 
             assertThat(group.path("settings").path("backlog").path("max-messages").asInt(-1))
                     .isEqualTo(7);
@@ -118,7 +118,7 @@ class GroupsOverHttpTest {
             publisher.publish("t/other", "y", 1);
             member.delivery();
 
-            JsonNode group = get("/groups?share=g&filter=t/%2B");
+            JsonNode group = get("/api/v1/group?share=g&filter=t/%2B");
 
             assertThat(group.path("members").path(0).path("key-filters").toString())
                     .isEqualTo("[\"ship*\",\"eu-?\"]");
@@ -158,7 +158,7 @@ class GroupsOverHttpTest {
             member.send(new byte[] {0x40, 3, (byte) (packetId >> 8), (byte) packetId, (byte) 0x80});
             member.ping();
 
-            JsonNode group = get("/groups?share=g&filter=t");
+            JsonNode group = get("/api/v1/group?share=g&filter=t");
 
             assertThat(group.path("refused").asInt(-1)).isEqualTo(1);
             assertThat(group.path("acknowledged").asInt(-1)).isZero();
@@ -177,7 +177,7 @@ class GroupsOverHttpTest {
             publisher.publish("t", "second", 1);
             publisher.publish("t", "third", 1);
 
-            JsonNode group = get("/groups?share=g&filter=t");
+            JsonNode group = get("/api/v1/group?share=g&filter=t");
 
             assertThat(group.path("waiting").path("messages").asInt(-1)).isEqualTo(2);
             assertThat(group.path("waiting").path("bytes").asInt(-1)).isPositive();
@@ -189,7 +189,7 @@ class GroupsOverHttpTest {
             member.acknowledge(member.delivery());
             member.acknowledge(member.delivery());
             member.ping();
-            group = get("/groups?share=g&filter=t");
+            group = get("/api/v1/group?share=g&filter=t");
             assertThat(group.path("waiting").path("messages").asInt(-1)).isZero();
             assertThat(group.path("acknowledged").asInt(-1)).isEqualTo(3);
         }
@@ -208,7 +208,7 @@ class GroupsOverHttpTest {
             other.acknowledge(other.delivery());
             other.ping();
 
-            JsonNode group = get("/groups?share=g&filter=t");
+            JsonNode group = get("/api/v1/group?share=g&filter=t");
 
             assertThat(group.path("connected").asInt(-1)).isEqualTo(1);
             JsonNode away = group.path("members").path(0);
@@ -224,24 +224,25 @@ class GroupsOverHttpTest {
     }
 
     private int redispatched() throws Exception {
-        return get("/groups?share=g&filter=t").path("redispatched").asInt(-1);
+        return get("/api/v1/group?share=g&filter=t").path("redispatched").asInt(-1);
     }
 
     @Test
     void answersHeadLikeGetWithoutABody() throws Exception {
-        for (String path : List.of("/groups", "/sharing/rules")) {
+        for (String path : List.of("/health/ready", "/metrics")) {
             HttpResponse<String> head = send("HEAD", path, null);
             assertThat(head.statusCode()).isEqualTo(200);
             assertThat(head.body()).isEmpty();
-            get(path); // on the same connection: nothing was left on it
+            get("/api/v1/groups"); // on the same connection: nothing was left on it
         }
     }
 
     @Test
-    void saysWhenAGroupIsUnknownOrHalfNamed() throws Exception {
-        assertThat(send("GET", "/groups?share=g&filter=t", null).statusCode()).isEqualTo(404);
-        assertThat(send("GET", "/groups?share=g&filter=a%23", null).statusCode()).isEqualTo(404);
-        assertThat(send("GET", "/groups?share=g", null).statusCode()).isEqualTo(400);
+    void saysWhenAGroupIsUnknownOrNotNamed() throws Exception {
+        assertThat(send("GET", "/api/v1/group?share=g&filter=t", null).statusCode()).isEqualTo(404);
+        assertThat(send("GET", "/api/v1/group?share=g&filter=a%23", null).statusCode())
+                .isEqualTo(400);
+        assertThat(send("GET", "/api/v1/group?filter=t", null).statusCode()).isEqualTo(400);
     }
 
     @Test
@@ -251,12 +252,12 @@ class GroupsOverHttpTest {
             member.subscribe("$share/g/" + filter, 1);
             String query = "filter=" + URLEncoder.encode(filter, StandardCharsets.UTF_8);
 
-            assertThat(get("/groups?share=g&" + query).path("members").size()).isEqualTo(1);
+            assertThat(get("/api/v1/group?share=g&" + query).path("members").size()).isEqualTo(1);
 
             String pattern = "x".repeat(60_000);
             assertThat(put("{\"share\":\"" + pattern + "\",\"strategy\":\"random\"}").statusCode())
                     .isEqualTo(200);
-            assertThat(send("DELETE", "/sharing/rules?share=" + pattern, null).statusCode())
+            assertThat(send("DELETE", "/api/v1/sharing/rules?share=" + pattern, null).statusCode())
                     .isEqualTo(200);
         }
     }
@@ -271,9 +272,9 @@ class GroupsOverHttpTest {
                 .asString()
                 .startsWith("{\"share\":\"b\",\"filter\":\"*\",\"groups\":0,\"warnings\":")
                 .contains("matches no group now");
-        send("PATCH", "/sharing/rules", "{\"share\":\"a*\",\"initial-pick\":\"local\"}");
+        send("PATCH", "/api/v1/sharing/rules", "{\"share\":\"a*\",\"initial-pick\":\"local\"}");
 
-        JsonNode rules = get("/sharing/rules").path("rules");
+        JsonNode rules = get("/api/v1/sharing/rules").path("rules");
 
         assertThat(rules.path(0).toString())
                 .isEqualTo(
@@ -283,11 +284,12 @@ class GroupsOverHttpTest {
         assertThat(rules.path(1).path("backlog").path("overflow").asString(""))
                 .isEqualTo("drop_oldest");
         put("{\"share\":\"a*\",\"max-members\":4}");
-        assertThat(get("/sharing/rules").path("rules").path(0).has("strategy")).isFalse();
+        assertThat(get("/api/v1/sharing/rules").path("rules").path(0).has("strategy")).isFalse();
         admin.reset("a*", "*");
         admin.reset("b", "*");
-        assertThat(get("/sharing/rules").path("rules").isEmpty()).isTrue();
-        assertThat(send("DELETE", "/sharing/rules?share=b", null).statusCode()).isEqualTo(404);
+        assertThat(get("/api/v1/sharing/rules").path("rules").isEmpty()).isTrue();
+        assertThat(send("DELETE", "/api/v1/sharing/rules?share=b", null).statusCode())
+                .isEqualTo(404);
     }
 
     @Test
@@ -295,20 +297,20 @@ class GroupsOverHttpTest {
         put("{\"share\":\"a\",\"max-members\":3}");
         put("{\"strategy\":\"random\"}");
 
-        JsonNode standard = get("/sharing/rules").path("default");
+        JsonNode standard = get("/api/v1/sharing/rules").path("default");
 
         assertThat(standard.path("strategy").asString("")).isEqualTo("random");
         assertThat(standard.path("rule").asString("")).isEqualTo("default, changed while running");
         try (RawClient member = broker.v5()) {
             member.subscribe("$share/a/t", 1);
             member.subscribe("$share/b/t", 1);
-            JsonNode a = get("/groups?share=a&filter=t");
+            JsonNode a = get("/api/v1/group?share=a&filter=t");
             assertThat(a.path("rule").asString(""))
                     .isEqualTo("set while running (share a, filter *)");
             assertThat(a.path("strategy").asString("")).isEqualTo("random");
             assertThat(a.path("settings").path("max-members").asInt(-1)).isEqualTo(3);
             admin.reset("*", "*");
-            assertThat(get("/groups?share=b&filter=t").path("strategy").asString(""))
+            assertThat(get("/api/v1/group?share=b&filter=t").path("strategy").asString(""))
                     .isEqualTo("round_robin_per_group");
         }
     }
@@ -356,7 +358,7 @@ class GroupsOverHttpTest {
         assertThat(answer.statusCode()).isEqualTo(400);
         assertThat(ApiJson.MAPPER.readTree(answer.body()).path("error").asString(""))
                 .isEqualTo(problem);
-        assertThat(get("/sharing/rules").path("rules").isEmpty()).isTrue();
+        assertThat(get("/api/v1/sharing/rules").path("rules").isEmpty()).isTrue();
     }
 
     @ParameterizedTest
@@ -369,16 +371,16 @@ class GroupsOverHttpTest {
 
     @Test
     void refusesBodiesWithoutEndAndWithoutBottom() throws Exception {
-        assertThat(put("{\"share\":\"" + "a".repeat(100_000) + "\"}").statusCode()).isEqualTo(400);
+        assertThat(put("{\"share\":\"" + "a".repeat(100_000) + "\"}").statusCode()).isEqualTo(413);
         assertThat(put("{\"a\":".repeat(10_000)).statusCode()).isEqualTo(400);
     }
 
     @Test
     void takesOtherMethodsAndMediaTypesForMistakes() throws Exception {
-        assertThat(send("POST", "/sharing/rules", "{}").statusCode()).isEqualTo(405);
-        assertThat(send("PUT", "/groups", "{}").statusCode()).isEqualTo(405);
+        assertThat(send("POST", "/api/v1/sharing/rules", "{}").statusCode()).isEqualTo(405);
+        assertThat(send("PUT", "/api/v1/groups", "{}").statusCode()).isEqualTo(405);
         HttpRequest form =
-                HttpRequest.newBuilder(URI.create(admin.url() + "/sharing/rules"))
+                HttpRequest.newBuilder(URI.create(admin.url() + "/api/v1/sharing/rules"))
                         .header("Content-Type", "text/plain")
                         .PUT(BodyPublishers.ofString("{\"strategy\":\"random\"}"))
                         .build();
@@ -404,7 +406,7 @@ class GroupsOverHttpTest {
         String port = Integer.toString(URI.create(admin.url()).getPort());
         String body = "{\"strategy\":\"random\"}";
         String head =
-                "PUT /sharing/rules HTTP/1.1\r\nHost: "
+                "PUT /api/v1/sharing/rules HTTP/1.1\r\nHost: "
                         + host
                         + ":"
                         + port
@@ -416,7 +418,7 @@ class GroupsOverHttpTest {
                                 : "Origin: " + origin.replace("PORT", port) + "\r\n");
 
         assertThat(statusLine(head + "\r\n" + body)).startsWith("HTTP/1.1 " + status + " ");
-        assertThat(get("/sharing/rules").path("default").path("strategy").asString(""))
+        assertThat(get("/api/v1/sharing/rules").path("default").path("strategy").asString(""))
                 .isEqualTo(status == 200 ? "random" : "round_robin_per_group");
     }
 
@@ -425,7 +427,7 @@ class GroupsOverHttpTest {
         "GET /health/live, '', 200, live",
         "GET /metrics, '', 200, rotamq_",
         "GET /api/v1/nothing, '', 404, no such route",
-        "PUT /sharing/rules, '{\"strategy\": \"random\"}', 200, groups"
+        "PUT /api/v1/sharing/rules, '{\"strategy\": \"random\"}', 200, groups"
     })
     void closesAfterTheWholeResponseWhenAskedTo(String line, String body, int status, String text)
             throws IOException {
@@ -473,7 +475,7 @@ class GroupsOverHttpTest {
     }
 
     private HttpResponse<String> put(String body) throws Exception {
-        return send("PUT", "/sharing/rules", body);
+        return send("PUT", "/api/v1/sharing/rules", body);
     }
 
     private HttpResponse<String> send(String method, String path, String body) throws Exception {

@@ -17,7 +17,9 @@ import tools.jackson.databind.JsonNode;
 /** Listing, redriving and discarding the dead letters of a durable group. */
 class DeadLettersTest {
     private static final String GROUP = "/streams/s/subscriptions/g";
-    private static final String LETTERS = GROUP + "/dead-letters";
+    private static final String LETTERS = "/group/dead-letters?share=g";
+    private static final String REDRIVE = "/group/dead-letters/redrive?share=g";
+    private static final String DISCARD = "/group/dead-letters/discard?share=g";
 
     @TempDir Path data;
 
@@ -55,7 +57,7 @@ class DeadLettersTest {
             reject(api, 5);
             JsonNode letter = api.get(LETTERS).at("/items/1");
 
-            assertThat(api.all(LETTERS + "?limit=2", "payload"))
+            assertThat(api.all(LETTERS + "&limit=2", "payload"))
                     .containsExactly("0", "1", "2", "3", "4");
             assertThat(
                             List.of(
@@ -82,34 +84,26 @@ class DeadLettersTest {
             RawClient worker = reject(api, 5);
 
             JsonNode redriven =
-                    api.call(
-                            "POST",
-                            LETTERS + "/redrive",
-                            "{'ids':['s-dead:0:3','s-dead:0:1','s-dead:0:9']}");
-            JsonNode discarded = api.call("POST", LETTERS + "/discard", "{'ids':['s-dead:0:0']}");
+                    api.call("POST", REDRIVE, "{'ids':['s-dead:0:3','s-dead:0:1','s-dead:0:9']}");
+            JsonNode discarded = api.call("POST", DISCARD, "{'ids':['s-dead:0:0']}");
 
             assertThat(redriven.toString())
                     .isEqualTo("{\"redriven\":2,\"remaining\":3,\"unknown\":[\"s-dead:0:9\"]}");
             assertThat(discarded.path("remaining").asInt()).isEqualTo(2);
             assertThat(worker.receive(2)).extracting(Received::text).containsExactly("1", "3");
-            assertThat(
-                            api.send(
-                                            "POST",
-                                            Route.API + LETTERS + "/redrive",
-                                            "{'ids':['s-dead:0:1']}")
-                                    .statusCode())
+            assertThat(api.send("POST", Route.API + REDRIVE, "{'ids':['s-dead:0:1']}").statusCode())
                     .isEqualTo(404);
         }
         try (ApiBroker api = start()) {
             assertThat(api.get(GROUP).path("dead-letters").asInt()).isEqualTo(2);
-            assertThat(api.all(LETTERS + "?limit=9", "payload")).containsExactly("2", "4");
+            assertThat(api.all(LETTERS + "&limit=9", "payload")).containsExactly("2", "4");
 
             assertThat(
-                            api.call("POST", LETTERS + "/discard", "{'all':true,'limit':1}")
+                            api.call("POST", DISCARD, "{'all':true,'limit':1}")
                                     .path("remaining")
                                     .asInt())
                     .isOne();
-            assertThat(api.call("POST", GROUP + "/redrive", "").path("sent").asInt()).isOne();
+            assertThat(api.call("POST", REDRIVE, "{'all':true}").path("redriven").asInt()).isOne();
             assertThat(api.get("/streams").at("/streams/0/subscriptions/0/dead-letters").asInt(-1))
                     .isZero();
         }
@@ -119,14 +113,14 @@ class DeadLettersTest {
     void aRedrivenJobIsMarkedOnceAlsoAfterASeek() {
         try (ApiBroker api = start()) {
             RawClient worker = reject(api, 1);
-            api.call("POST", LETTERS + "/redrive", "{'all':true}");
+            api.call("POST", REDRIVE, "{'all':true}");
             worker.send(AckPacket.puback(worker.delivery().packetId()).code(0x80));
             api.awaitValue(LETTERS, "/items/0/id", "s-dead:0:1");
-            api.call("POST", LETTERS + "/redrive", "{'all':true}");
+            api.call("POST", REDRIVE, "{'all':true}");
             worker.receive();
             api.awaitValue(GROUP, "/lag", 0);
 
-            api.call("POST", GROUP + "/seek", "{'to':'earliest'}");
+            api.call("POST", "/group/seek?share=g", "{'to':'earliest'}");
 
             assertThat(worker.receive(3))
                     .allMatch(each -> properties(each, "unit").equals(List.of("kWh")))
@@ -142,12 +136,12 @@ class DeadLettersTest {
             api.call("PATCH", "/streams/s-dead", "{'retention':{'max-messages':2}}");
             api.awaitValue(GROUP, "/dead-letters", 2);
 
-            api.call("PATCH", GROUP, "{'dead-letter-topic':'failed'}");
+            api.call("PATCH", "/group?share=g", "{'dead-letter-topic':'failed'}");
             api.client("other").publish("s/b", "new", 1);
             worker.send(AckPacket.puback(worker.delivery().packetId()).code(0x80));
 
             api.awaitValue(GROUP, "/dead-letters", 3);
-            assertThat(api.all(LETTERS + "?limit=1", "payload")).containsExactly("1", "2", "new");
+            assertThat(api.all(LETTERS + "&limit=1", "payload")).containsExactly("1", "2", "new");
         }
     }
 
@@ -165,12 +159,12 @@ class DeadLettersTest {
                             "{'ids':['s-dead:0:0'],'all':true}",
                             "{'all':true,'limit':0}",
                             "{'al':true}")) {
-                assertThat(api.send("POST", Route.API + LETTERS + "/discard", body).statusCode())
+                assertThat(api.send("POST", Route.API + DISCARD, body).statusCode())
                         .as(body)
                         .isEqualTo(400);
             }
 
-            assertThat(api.status("GET", LETTERS + "?cursor=x")).isEqualTo(400);
+            assertThat(api.status("GET", LETTERS + "&cursor=x")).isEqualTo(400);
             assertThat(api.get(LETTERS).path("total").asInt()).isOne();
         }
     }

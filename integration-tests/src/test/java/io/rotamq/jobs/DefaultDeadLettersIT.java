@@ -32,7 +32,8 @@ class DefaultDeadLettersIT {
             group.output("streams update rotamq-dead-letters --max-messages 8");
 
             eventually(() -> assertThat(group.problems()).contains("dead_letters_expiring"));
-            assertThat(group.output("streams redrive NAME NAME")).contains("sent back: 7");
+            assertThat(group.output("groups dead-letters NAME --redrive all"))
+                    .contains("edriven: 7");
             assertThat(worker.receive(7)).hasSize(7);
             eventually(() -> assertThat(group.problems()).isEmpty());
         }

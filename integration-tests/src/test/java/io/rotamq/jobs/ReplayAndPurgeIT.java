@@ -186,7 +186,7 @@ class ReplayAndPurgeIT {
                 "groups delete NAME --discard",
                 "streams unsubscribe NAME NAME",
                 "streams delete NAME",
-                "streams seek NAME NAME latest"
+                "groups seek NAME latest"
             })
     void everyCommandThatGivesJobsUpSaysHowManyAndCountsThem(String command) {
         TestGroup group = TestGroup.pool(api, "--key topic --partitions 2");

@@ -68,7 +68,7 @@ class StreamDiskSpaceIT {
             assertThat(dataBytes(node)).isGreaterThan(150 * MIB);
         }
 
-        operator.streams("seek jobs g latest");
+        operator.groups("seek g latest");
 
         await().atMost(Duration.ofMinutes(1))
                 .pollInterval(Duration.ofSeconds(1))

@@ -49,6 +49,10 @@ class StreamEditingTest {
         return "/streams/" + name + "/subscriptions/g";
     }
 
+    private static String query(String stream) {
+        return "?share=g&filter=" + stream + "/%23";
+    }
+
     /** The fields of the second whose values differ. */
     private static List<String> changed(JsonNode before, JsonNode after) {
         return after.propertyNames().stream()
@@ -73,7 +77,7 @@ class StreamEditingTest {
                         "'unmatched-keys':'skip'")) {
             JsonNode before = api.get(path);
             JsonNode patch = ApiBroker.json("{" + option.replace('\'', '"') + "}");
-            api.call("PATCH", path, patch.toString());
+            api.call("PATCH", "/group" + query("each"), patch.toString());
 
             assertThat(changed(before, api.get(path)))
                     .containsExactlyElementsOf(patch.propertyNames());
@@ -84,7 +88,7 @@ class StreamEditingTest {
     @Test
     void aStreamsUpdateResetsNothingThatItDoesNotName() {
         String path = create("partial");
-        api.call("POST", path + "/pause", "");
+        api.call("POST", "/group/pause" + query("partial"), "");
         JsonNode stream = api.get("/streams/partial");
         JsonNode subscription = api.get(path);
 
@@ -114,7 +118,9 @@ class StreamEditingTest {
         RawClient publisher = api.client("publisher");
 
         api.call(
-                "PATCH", path, "{'strategy':'least_inflight','max-attempts':1,'ack-timeout':null}");
+                "PATCH",
+                "/group" + query("live"),
+                "{'strategy':'least_inflight','max-attempts':1,'ack-timeout':0}");
         publisher.publish("live/a", "1", 1);
         publisher.publish("live/a", "2", 1);
         Received first = active.delivery();
@@ -128,11 +134,11 @@ class StreamEditingTest {
 
     @Test
     void keySharedIsRefusedWhileAMemberCannotAcknowledge() {
-        String path = create("qos");
+        create("qos");
         api.client("careless").subscribe("$share/g/qos/#", 0);
 
         HttpResponse<String> response =
-                api.send("PATCH", Route.API + path, "{'type':'key_shared'}");
+                api.send("PATCH", Route.API + "/group" + query("qos"), "{'type':'key_shared'}");
 
         assertThat(response.statusCode()).isEqualTo(409);
         assertThat(response.body()).contains("careless has subscribed with QoS 0");
@@ -144,23 +150,20 @@ class StreamEditingTest {
             quoteCharacter = '`',
             textBlock =
                     """
-                    ``               | {'partitions':2}             | lose their order
-                    ``               | {'key':'client-id'}          | lose their order
-                    ``               | {'name':'x'}                 | cannot be renamed
-                    ``               | {'topics':['fixed/a']}       | would miss messages
-                    /subscriptions/g | {'key':'client-id'}          | belongs to stream fixed
-                    /subscriptions/g | {'strategy':'hash_clientid'} | has the key topic
-                    /subscriptions/g | {'strategy':'fastest'}       | key_shared
-                    /subscriptions/g | {'backlog':{'max-bytes':1}}  | retention of its stream
-                    /subscriptions/g | {'offline-members':'keep'}   | only to connected workers
-                    /subscriptions/g | {'start':'latest'}           | seek
-                    /subscriptions/g | {'filter':'fixed/a'}         | cannot be changed
+                    stream | {'partitions':2}             | lose their order
+                    stream | {'key':'client-id'}          | lose their order
+                    stream | {'name':'x'}                 | cannot be renamed
+                    stream | {'topics':['fixed/a']}       | would miss messages
+                    group  | {'strategy':'fastest'}       | key_shared
+                    group  | {'backlog':{'max-bytes':1}}  | retention of its stream
+                    group  | {'offline-members':'keep'}   | only to connected workers
+                    group  | {'start':'latest'}           | seek
                     """)
-    void whatCannotChangeIsRefusedWithTheReason(String path, String body, String reason) {
+    void whatCannotChangeIsRefusedWithTheReason(String of, String body, String reason) {
+        String path = of.equals("stream") ? "/streams/fixed" : "/group" + query("fixed");
         JsonNode before = api.get("/streams/fixed");
 
-        HttpResponse<String> response =
-                api.send("PATCH", Route.API + "/streams/fixed" + path, body);
+        HttpResponse<String> response = api.send("PATCH", Route.API + path, body);
 
         assertThat(response.statusCode()).isIn(400, 409);
         assertThat(response.body()).contains(reason);

@@ -45,6 +45,18 @@ public record StreamOperator(String url) {
         return answer.text();
     }
 
+    /** Runs a {@code rotamq groups} command. */
+    public Answer attemptOnGroups(String arguments) {
+        return rotamq(("groups " + arguments + " --admin " + url).split(" "));
+    }
+
+    /** The output of a {@code rotamq groups} command, which must succeed. */
+    public String groups(String arguments) {
+        Answer answer = attemptOnGroups(arguments);
+        assertThat(answer.status()).as(answer.text()).isZero();
+        return answer.text();
+    }
+
     /** Single quotes in the body stand for double ones. */
     public Answer http(String method, String path, String body)
             throws IOException, InterruptedException {

@@ -77,11 +77,11 @@ class StreamQueryIT {
         assertThat(
                         api.send(
                                         "POST",
-                                        Route.API + subscription + "/seek?partition=1",
+                                        Route.API
+                                                + "/group/seek?share=a1&filter=b1/%23&partition=1",
                                         "{'to':'latest'}")
                                 .body())
                 .contains("partition: unknown query parameter");
-        assertThat(api.call("POST", subscription + "/pause?filter=b1/%23", "").path("lag").asInt())
-                .isOne();
+        assertThat(api.get(subscription + "?filter=b1/%23").path("lag").asInt()).isOne();
     }
 }

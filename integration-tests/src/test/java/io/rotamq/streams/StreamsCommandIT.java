@@ -73,7 +73,7 @@ class StreamsCommandIT {
         operator.streams(
                 "subscribe jobs g --type key_shared --on-reject dead_letter --dead-letter-topic"
                         + " dead/jobs");
-        assertThat(operator.streams("pause jobs g")).contains("paused");
+        assertThat(operator.groups("pause g jobs")).contains("paused");
         RawClient consumer = broker.v5();
         consumer.subscribe("$share/g/jobs", 1);
         RawClient publisher = broker.v5();
@@ -81,7 +81,7 @@ class StreamsCommandIT {
             publisher.publish(PublishPacket.of("jobs", payload).qos(1, 1).user("key", "k7"));
         }
         consumer.expectNothingFrom(publisher);
-        operator.streams("resume jobs g");
+        operator.groups("resume g jobs");
         Received first = consumer.delivery();
 
         assertThat(first.properties().users())
@@ -102,7 +102,7 @@ class StreamsCommandIT {
         consumer.send(AckPacket.puback(first.packetId()).code(0x80));
         assertThat(consumer.receive().text()).isEqualTo("second");
         assertThat(operator.streams("read jobs-dead --json")).contains("first", "rejected");
-        assertThat(operator.streams("redrive jobs g")).contains("sent back: 1");
+        assertThat(operator.groups("dead-letters g jobs --redrive all")).contains("edriven: 1");
         assertThat(consumer.receive().text()).isEqualTo("first");
     }
 
@@ -121,15 +121,13 @@ class StreamsCommandIT {
         assertThat(operator.attempt("subscribe timed g --start 2020-02-03").text())
                 .contains("2020-02-03 is 2020-02-03T00:00:00Z (UTC)", "backlog 1");
         assertThat(operator.streams("read timed --from 1h")).contains("recent");
-        assertThat(operator.streams("seek timed g 2020-02-03T09:02+0100")).contains("backlog 1");
-        assertThat(
-                        operator.http(
-                                        "POST",
-                                        "/timed/subscriptions/g/seek",
-                                        "{'to': '2020-02-03 09:02'}")
-                                .text())
-                .contains("\"to\":\"2020-02-03T09:02:00Z\"");
-        assertThat(operator.attempt("seek timed g 2999-01-01").text()).contains("in the future");
+        assertThat(operator.groups("seek g timed 2020-02-03T09:02+0100"))
+                .contains("Moved to 2020-02-03T08:02:00Z", "backlog 1");
+        assertThat(operator.attemptOnGroups("seek g timed 5").text()).contains("allows 0 to 1");
+        assertThat(operator.attemptOnGroups("seek g timed yesterday").text())
+                .contains("yesterday", "allowed");
+        assertThat(operator.attemptOnGroups("seek g timed 2999-01-01").text())
+                .contains("in the future");
         assertThat(operator.attempt("subscribe timed later --start 2999-01-01").text())
                 .contains("2999-01-01T00:00:00Z is in the future");
     }
@@ -165,10 +163,11 @@ class StreamsCommandIT {
         operator.streams("subscribe fixed " + share + " --filter fixed/+");
         operator.streams("subscribe fixed " + share + " --filter fixed/a");
 
-        assertThat(operator.attempt("pause fixed " + share).text()).contains("give the filter");
+        assertThat(operator.attempt("unsubscribe fixed " + share).text())
+                .contains("give the filter");
         operator.streams("unsubscribe fixed " + share + " --filter fixed/+");
-        assertThat(operator.streams("update-subscription fixed " + share + " --type failover"))
-                .contains(share + "/fixed/a: failover");
+        assertThat(operator.groups("set " + share + " fixed/a --type failover"))
+                .contains("failover");
     }
 
     @ParameterizedTest
@@ -191,8 +190,6 @@ class StreamsCommandIT {
                     subscribe fixed x --dead-letter-topic fixed/dead | 2 | dead-letter loop
                     subscribe fixed-dead x --dead-letter-topic fixed/a | 2 | dead-letter loop
                     unsubscribe fixed .. | 2 | not a name
-                    seek fixed g 5 | 2 | allows 0 to 0
-                    seek fixed g yesterday | 2 | not a position
                     """)
     void refusesABadCommandAndChangesNothing(String command, int status, String cause) {
         String before = operator.streams("show fixed");
@@ -216,8 +213,7 @@ class StreamsCommandIT {
                     PATCH | /fixed | { | 400 | not valid JSON
                     PUT | /fixed | {} | 405 | PATCH
                     GET | /fixed/messages?limit | "" | 400 | limit
-                    POST | /fixed/subscriptions/g/seek | {'to': 0, 'part': 1} | 400 | unknown
-                    POST | /fixed/subscriptions/nobody/pause | "" | 404 | no durable group
+                    GET | /fixed/subscriptions/nobody | "" | 404 | no durable group
                     """)
     void refusesABadRequest(String method, String path, String body, int status, String cause)
             throws Exception {
@@ -251,7 +247,7 @@ class StreamsCommandIT {
         operator.streams("create saved --topic saved");
         List.of("0", "1", "2").forEach(each -> broker.v5().publish("saved", each, 1));
         operator.streams("subscribe saved g");
-        operator.streams("seek saved g 1");
+        operator.groups("seek g saved 1");
         assertThat(StreamOperator.rotamq("backup", backup, "--admin", operator.url()).status())
                 .isZero();
 

@@ -85,7 +85,7 @@ class StreamsFileIT {
             client.publish("orders/a", "kept", 1);
         }
         operator.streams("subscribe orders audit");
-        operator.streams("pause orders billing");
+        operator.groups("pause billing");
         assertThat(operator.attempt("delete orders").text())
                 .contains("declared in the configuration file");
 

@@ -67,7 +67,7 @@ class StreamsInClusterIT {
             operator.streams("create archive --topic archive/# --partitions 3 --key topic");
             operator.streams("subscribe archive g");
             archive(broker.port(), 0);
-            operator.streams("seek archive g latest");
+            operator.groups("seek g archive/# latest");
             archive(broker.port(), 15);
             await().atMost(PATIENCE).until(() -> admin.metric(SEGMENTS) == 27);
         }
@@ -197,7 +197,7 @@ class StreamsInClusterIT {
         assertThat(regions.got).extracting(Seen::key).containsExactly("eu-west-1");
         assertThat(subscription(1).at("/counts/skipped").asInt()).isEqualTo(3);
 
-        nodes.operator(2).streams("update-subscription " + name + " g --unmatched-keys hold");
+        nodes.operator(2).groups("set g " + name + "/# --unmatched-keys hold");
         kill(shipping, "b");
         publish(20, "shipping");
         join("b", 2, 10, "shipp*");
@@ -221,7 +221,7 @@ class StreamsInClusterIT {
             assertThat(nodes.operator(node).streams("read " + name + "-dead"))
                     .contains("k:1")
                     .hasLineCount(1);
-            nodes.operator(node).streams("redrive " + name + " g");
+            nodes.operator(node).groups("dead-letters g " + name + "/# --redrive all");
         }
         workers.awaitAcknowledged(3);
         assertThat(status(0).path("messages").asInt()).isEqualTo(4);
@@ -242,9 +242,13 @@ class StreamsInClusterIT {
 
         for (int node : range(0, 3)) {
             StreamOperator operator = nodes.operator(node);
-            String letters = "/" + name + "/subscriptions/g/dead-letters";
-            String id = operator.http("GET", letters, "").json().at("/items/0/id").asString();
-            operator.http("POST", letters + "/discard", "{'ids':['" + id + "']}");
+            String letters = "dead-letters g " + name + "/#";
+            String id =
+                    operator.attemptOnGroups(letters + " --json")
+                            .json()
+                            .at("/items/0/id")
+                            .asString();
+            operator.groups(letters + " --discard " + id);
 
             assertThat(subscription((node + 1) % 3).path("dead-letters").asInt())
                     .isEqualTo(11 - node);
@@ -275,10 +279,10 @@ class StreamsInClusterIT {
         workers.await(() -> subscription(0).path("lag").asInt() == 0);
         assertThat(nodes.sum("rotamq_stream_messages{stream=\"" + name + "\"}")).isEqualTo(30);
         assertThat(nodes.operator(0).streams("show " + name)).contains("LEADER", "n0", "n1", "n2");
-        assertThat(nodes.operator(1).attempt("seek " + name + " g 99").text())
+        assertThat(nodes.operator(1).attemptOnGroups("seek g " + name + "/# 99").text())
                 .contains("out of range");
 
-        nodes.operator(2).streams("seek " + name + " g earliest");
+        nodes.operator(2).groups("seek g " + name + "/# earliest");
         workers.await(() -> workers.seen.size() == 60);
         workers.await(() -> subscription(0).path("lag").asInt() == 0);
         assertThat(nodes.operator(0).streams("purge " + name + " --key k7"))
@@ -369,7 +373,7 @@ class StreamsInClusterIT {
                 .contains(15, 29)
                 .hasSameElementsAs(range(15, stored));
 
-        nodes.operator(0).streams("seek archive g earliest");
+        nodes.operator(0).groups("seek g archive/# earliest");
         workers.awaitAcknowledged(stored);
     }
 

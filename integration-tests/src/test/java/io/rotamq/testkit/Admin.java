@@ -45,7 +45,8 @@ public final class Admin implements AutoCloseable {
     /** The same, whatever becomes of it. */
     public Answer tryRule(String share, String filter, String options) {
         String json = "{\"share\":\"%s\",\"filter\":\"%s\",%s}".formatted(share, filter, options);
-        HttpResponse<String> answer = send("PUT", "/sharing/rules", BodyPublishers.ofString(json));
+        HttpResponse<String> answer =
+                send("PUT", "/api/v1/sharing/rules", BodyPublishers.ofString(json));
         return new Answer(answer.statusCode(), answer.body());
     }
 
@@ -58,7 +59,8 @@ public final class Admin implements AutoCloseable {
 
     /** Publishes the message of a JSON object. */
     public Answer publish(String json) {
-        HttpResponse<String> answer = send("POST", "/publish", BodyPublishers.ofString(json));
+        HttpResponse<String> answer =
+                send("POST", "/api/v1/publish", BodyPublishers.ofString(json));
         return new Answer(answer.statusCode(), answer.body());
     }
 
@@ -79,7 +81,7 @@ public final class Admin implements AutoCloseable {
 
     /** All rules, as JSON. */
     public String rules() {
-        HttpResponse<String> answer = send("GET", "/sharing/rules", BodyPublishers.noBody());
+        HttpResponse<String> answer = send("GET", "/api/v1/sharing/rules", BodyPublishers.noBody());
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
         return answer.body();
     }
@@ -88,14 +90,14 @@ public final class Admin implements AutoCloseable {
     public void reset(String share, String filter) {
         String query = "?share=%s&filter=%s".formatted(encoded(share), encoded(filter));
         HttpResponse<String> answer =
-                send("DELETE", "/sharing/rules" + query, BodyPublishers.noBody());
+                send("DELETE", "/api/v1/sharing/rules" + query, BodyPublishers.noBody());
         assertThat(answer.statusCode()).as(answer.body()).isBetween(200, 299);
     }
 
     /** What the broker says of a group, as JSON. */
     public String group(String share, String filter) {
         String query = "?share=%s&filter=%s".formatted(encoded(share), encoded(filter));
-        HttpResponse<String> answer = send("GET", "/groups" + query, BodyPublishers.noBody());
+        HttpResponse<String> answer = send("GET", "/api/v1/group" + query, BodyPublishers.noBody());
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
         return answer.body();
     }
@@ -134,13 +136,13 @@ public final class Admin implements AutoCloseable {
     /** Has the broker copy its store; returns when that is done. */
     public void backup(Path directory) {
         String json = "{\"directory\":\"%s\"}".formatted(directory);
-        HttpResponse<String> answer = send("POST", "/backup", BodyPublishers.ofString(json));
+        HttpResponse<String> answer = send("POST", "/api/v1/backup", BodyPublishers.ofString(json));
         assertThat(answer.statusCode()).as(answer.body()).isBetween(200, 299);
     }
 
     /** What the broker says of the cluster that it is in, as JSON. */
     public String cluster() {
-        HttpResponse<String> answer = send("GET", "/cluster", BodyPublishers.noBody());
+        HttpResponse<String> answer = send("GET", "/api/v1/cluster", BodyPublishers.noBody());
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
         return answer.body();
     }

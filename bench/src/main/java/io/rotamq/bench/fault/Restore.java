@@ -53,7 +53,7 @@ record Restore(Testbed testbed, boolean emptyEtcd) {
             clients.note("BACKUP of " + node.name() + " for " + target.name());
             node.text(
                     "POST",
-                    "/backup",
+                    "/api/v1/backup",
                     JsonMapper.shared().writeValueAsString(Map.of("directory", backup.toString())));
             backups.put(target, backup);
         }

@@ -377,8 +377,8 @@ final class Testbed {
             for (String path :
                     List.of(
                             "/health/ready",
-                            "/cluster",
-                            "/groups",
+                            "/api/v1/cluster",
+                            "/api/v1/groups",
                             "/api/v1/streams/stream",
                             "/metrics")) {
                 try {

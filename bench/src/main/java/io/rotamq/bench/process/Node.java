@@ -209,7 +209,7 @@ public final class Node implements Target {
 
     /** Its view of the cluster. */
     public JsonNode clusterStatus() throws IOException {
-        return request("GET", "/cluster", null);
+        return request("GET", "/api/v1/cluster", null);
     }
 
     @Override

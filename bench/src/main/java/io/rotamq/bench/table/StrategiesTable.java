@@ -38,7 +38,7 @@ final class StrategiesTable implements Table {
         for (String strategy : STRATEGIES.stream().filter(harness::wants).toList()) {
             node.request(
                     "PUT",
-                    "/sharing/rules",
+                    "/api/v1/sharing/rules",
                     "{\"strategy\": \"" + strategy + "\", \"key\": \"topic\"}");
             boolean exclusive = strategy.equals("exclusive");
             String members = exclusive ? " --subscribers 1" : "";

@@ -17,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,7 +33,7 @@ import tools.jackson.databind.node.ObjectNode;
         description = "Shows and changes the plain and durable groups of a running broker.",
         addMethodSubcommands = false)
 public final class GroupsCommand extends RemoteCommand.WithUsage {
-    static final String RULES = "/sharing/rules";
+    static final String RULES = "/api/v1/sharing/rules";
     static final String GROUP = "/api/v1/group";
 
     private GroupsCommand(CommandContext context) {
@@ -116,43 +115,20 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
                 .applyTo(OptionFlags.add(new SetGroupCommand(context), GroupOption.ALL, null));
     }
 
-    /** Reads the figures of all nodes, or of the one that is asked. */
+    /** Reads the figures of all nodes, page by page. */
     abstract static class Reading extends JsonApiCommand {
         @Mixin ListOptions list = new ListOptions();
         @Mixin WidthOption width = new WidthOption();
-
-        @Option(
-                names = "--all-nodes",
-                description =
-                        "With --json, add up the figures of all nodes, as tables do; implied by the"
-                                + " options that search, sort or limit.")
-        private boolean allNodes;
 
         Reading(CommandContext context) {
             super(context);
         }
 
-        abstract JsonNode ofAllNodes(AdminClient broker) throws AdminClient.Failed;
-
-        /** The query for one node's figures; null if that route cannot answer. */
-        abstract @Nullable Map<String, String> localQuery() throws AdminClient.Failed;
+        abstract JsonNode fetch(AdminClient broker) throws AdminClient.Failed;
 
         @Override
         protected void execute(AdminClient broker) throws AdminClient.Failed {
-            Map<String, String> local = allNodes || list.isSet() ? null : localQuery();
-            if (local != null && printsJson()) {
-                print(broker.get("/groups", local));
-                return;
-            }
-            try {
-                print(ofAllNodes(broker));
-            } catch (AdminClient.Failed e) {
-                // A broker without tokens serves only this route to other machines.
-                if (local == null || !e.isForbidden()) {
-                    throw e;
-                }
-                print(broker.get("/groups", local));
-            }
+            print(fetch(broker));
         }
     }
 
@@ -169,15 +145,10 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
         }
 
         @Override
-        JsonNode ofAllNodes(AdminClient broker) throws AdminClient.Failed {
+        JsonNode fetch(AdminClient broker) throws AdminClient.Failed {
             Map<String, String> query =
                     problems ? Map.of("sort", sort, "problems", "true") : Map.of("sort", sort);
             return list.fetch(broker, "/api/v1/groups", query, "items");
-        }
-
-        @Override
-        @Nullable Map<String, String> localQuery() {
-            return sort.isEmpty() && !problems ? Map.of() : null;
         }
 
         @Override
@@ -204,13 +175,8 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
         }
 
         @Override
-        JsonNode ofAllNodes(AdminClient broker) throws AdminClient.Failed {
+        JsonNode fetch(AdminClient broker) throws AdminClient.Failed {
             return list.fetch(broker, GROUP, group.query(), "members");
-        }
-
-        @Override
-        @Nullable Map<String, String> localQuery() throws AdminClient.Failed {
-            return group.query().containsKey("filter") ? group.query() : null;
         }
 
         @Override

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
-/** The options and the request of {@code groups seek} and {@code streams seek}. */
+/** The options and the request of {@code groups seek}. */
 public final class SeekOptions {
     @Option(names = "--partition", paramLabel = "N", description = "Default: all.")
     private @Nullable String partition;

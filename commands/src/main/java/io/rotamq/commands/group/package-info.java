@@ -1,4 +1,4 @@
-/** {@code rotamq groups} and {@code rotamq sharing}. */
+/** {@code rotamq groups}. */
 @NullMarked
 package io.rotamq.commands.group;
 

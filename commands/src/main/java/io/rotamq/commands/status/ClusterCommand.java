@@ -57,20 +57,16 @@ public final class ClusterCommand extends RemoteCommand.WithUsage {
     }
 
     private static JsonNode statusWithDrains(AdminClient broker) throws AdminClient.Failed {
-        ObjectNode status = (ObjectNode) broker.get("/cluster", Map.of());
-        try {
-            for (JsonNode node : broker.get("/api/v1/cluster", Map.of()).path("nodes")) {
-                if (node.at("/drain/draining").asBoolean(false)) {
-                    status.withObjectProperty("draining")
-                            .set(node.path("node").asString(), node.path("drain"));
-                }
-                if (node.at("/rebalance/left").asInt(0) > 0) {
-                    status.withObjectProperty("rebalancing")
-                            .set(node.path("node").asString(), node.path("rebalance"));
-                }
+        ObjectNode status = (ObjectNode) broker.get("/api/v1/cluster", Map.of());
+        for (JsonNode node : status.path("nodes")) {
+            if (node.at("/drain/draining").asBoolean(false)) {
+                status.withObjectProperty("draining")
+                        .set(node.path("node").asString(), node.path("drain"));
             }
-        } catch (AdminClient.Failed e) {
-            // Without tokens, only /cluster is open to other machines, and the rest still holds.
+            if (node.at("/rebalance/left").asInt(0) > 0) {
+                status.withObjectProperty("rebalancing")
+                        .set(node.path("node").asString(), node.path("rebalance"));
+            }
         }
         return status;
     }
@@ -148,14 +144,14 @@ public final class ClusterCommand extends RemoteCommand.WithUsage {
                             node
                                     + " is removed. If it still runs, stop it: its sessions then"
                                     + " move too.");
-            if (broker.get("/cluster", Map.of()).path("etcd").has("members")) {
+            if (broker.get("/api/v1/cluster", Map.of()).path("etcd").has("members")) {
                 context.out().println("If cluster.peers lists it, delete it there on every node.");
             }
         }
 
         /** Empty once its replicas have moved. */
         private String progress(AdminClient broker) throws AdminClient.Failed {
-            JsonNode replication = broker.get("/cluster", Map.of()).path("replication");
+            JsonNode replication = broker.get("/api/v1/cluster", Map.of()).path("replication");
             String stalled =
                     replication.path("leaderless").asInt(0) > 0
                             ? "; some groups have no leader"

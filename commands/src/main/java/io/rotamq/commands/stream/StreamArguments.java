@@ -45,11 +45,10 @@ class StreamArguments {
                 description = "The group's topic filter; needed only if there is a choice.")
         @Nullable String filter;
 
-        String path(String action) throws AdminClient.Failed {
+        String groupPath() throws AdminClient.Failed {
             return path()
                     + "/subscriptions"
                     + segment("SHARE", share)
-                    + action
                     + (filter == null ? "" : "?filter=" + encoded(filter));
         }
     }

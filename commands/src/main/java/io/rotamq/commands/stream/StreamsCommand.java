@@ -1,6 +1,5 @@
 package io.rotamq.commands.stream;
 
-import io.rotamq.commands.group.SeekOptions;
 import io.rotamq.commands.remote.AdminClient;
 import io.rotamq.commands.remote.JsonApiCommand;
 import io.rotamq.commands.remote.ListOptions;
@@ -16,7 +15,6 @@ import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.stream.model.Position;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
@@ -28,7 +26,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
@@ -78,18 +75,7 @@ public final class StreamsCommand extends RemoteCommand.WithUsage {
                                 command.method("subscribe"),
                                 GroupOption.OF_SUBSCRIPTIONS,
                                 GroupOptions.DEFAULTS));
-        all.put(
-                "update-subscription",
-                () ->
-                        OptionFlags.add(
-                                command.method("updateSubscription"),
-                                GroupOption.OF_SUBSCRIPTIONS,
-                                null));
         all.put("unsubscribe", () -> "unsubscribe");
-        all.put("seek", () -> "seek");
-        all.put("pause", () -> "pause");
-        all.put("resume", () -> "resume");
-        all.put("redrive", () -> new SendBack(context));
         return command.withNeeded(all, asked);
     }
 
@@ -339,18 +325,6 @@ public final class StreamsCommand extends RemoteCommand.WithUsage {
     }
 
     @Command(
-            name = "update-subscription",
-            hidden = true,
-            description = "Changes the given options of a durable group, as groups set does.")
-    int updateSubscription(
-            @Mixin JsonOptions api, @Mixin StreamArguments.OfSubscription subscription) {
-        return run(
-                api,
-                broker -> broker.patch(subscription.path(""), api.groupOptions()),
-                this::printSummary);
-    }
-
-    @Command(
             name = "unsubscribe",
             description =
                     "Removes a durable group from a stream, even with a backlog, and keeps the"
@@ -358,7 +332,7 @@ public final class StreamsCommand extends RemoteCommand.WithUsage {
     int unsubscribe(@Mixin JsonOptions api, @Mixin StreamArguments.OfSubscription subscription) {
         return run(
                 api,
-                broker -> broker.delete(subscription.path(""), Map.of()),
+                broker -> broker.delete(subscription.groupPath(), Map.of()),
                 answer ->
                         printLine(
                                 "Deleted the durable group "
@@ -367,96 +341,7 @@ public final class StreamsCommand extends RemoteCommand.WithUsage {
                                         + JobCounts.ofDeletion(answer)));
     }
 
-    @Command(
-            name = "seek",
-            hidden = true,
-            description = "Moves a durable group, as groups seek does.")
-    int seek(
-            @Mixin JsonOptions api,
-            @Mixin StreamArguments.OfSubscription subscription,
-            @Parameters(index = "2", paramLabel = "POSITION", description = Position.ALLOWED + ".")
-                    String position,
-            @Mixin SeekOptions seek) {
-        return run(
-                api,
-                broker -> {
-                    explainTime(context, position);
-                    return seek.send(broker, subscription.path("/seek"), position);
-                },
-                answer -> {
-                    printSummary(answer);
-                    JobCounts.ofSeek(answer).forEach(this::printLine);
-                });
-    }
-
-    @Command(
-            name = "pause",
-            hidden = true,
-            description = "Stops a durable group's deliveries, as groups pause does.")
-    int pause(@Mixin JsonOptions api, @Mixin StreamArguments.OfSubscription subscription) {
-        return run(
-                api,
-                broker -> broker.post(subscription.path("/pause"), Map.of()),
-                this::printSummary);
-    }
-
-    @Command(
-            name = "resume",
-            hidden = true,
-            description = "Lets a paused durable group deliver again, as groups resume does.")
-    int resume(@Mixin JsonOptions api, @Mixin StreamArguments.OfSubscription subscription) {
-        return run(
-                api,
-                broker -> broker.post(subscription.path("/resume"), Map.of()),
-                this::printSummary);
-    }
-
     private void printSummary(JsonNode answer) {
         printLine(StreamTables.summary(answer));
-    }
-
-    @Command(
-            name = "redrive",
-            hidden = true,
-            description =
-                    "Redrives a durable group's dead letters, as groups dead-letters --redrive all"
-                            + " does.")
-    static final class SendBack extends JsonApiCommand {
-        private static final int MAX_LIMIT = 10_000;
-
-        @Mixin
-        private StreamArguments.OfSubscription subscription = new StreamArguments.OfSubscription();
-
-        private long sent;
-        private long left = Long.MAX_VALUE;
-
-        SendBack(CommandContext context) {
-            super(context);
-        }
-
-        /**
-         * Examines no more letters than there were at the start, though some may fail again
-         * meanwhile.
-         */
-        @Override
-        protected void execute(AdminClient broker) throws AdminClient.Failed {
-            Map<String, Object> request = new HashMap<>();
-            while (left > 0) {
-                JsonNode answer = broker.post(subscription.path("/redrive"), request);
-                long examined = answer.path("examined").asLong();
-                sent += answer.path("sent").asLong();
-                left = Math.min(left - examined, answer.path("remaining").asLong());
-                request.put("limit", Math.clamp(left, 1, MAX_LIMIT));
-                print(answer);
-            }
-        }
-
-        @Override
-        protected void table(JsonNode answer) {
-            printLine(
-                    "Dead letters sent back: "
-                            + sent
-                            + (left > 0 ? " (" + left + " left to examine)" : ""));
-        }
     }
 }

@@ -194,16 +194,6 @@ final class DryRunBackend implements StreamBackend {
     }
 
     @Override
-    public void redrive(
-            StreamDefinition origin,
-            SubscriptionDefinition subscription,
-            StreamDefinition letters,
-            int limit,
-            Callback<Redrive.Result> then) {
-        then.failed(onlyDefinitions());
-    }
-
-    @Override
     public void deadLetters(
             StreamDefinition stream,
             int partition,

@@ -348,15 +348,6 @@ public final class OwnedPartitions {
                                 then));
     }
 
-    /** Redrives a subscription's dead letters in these partitions, which share the limit. */
-    public void redrive(
-            SubscriptionDefinition subscription,
-            List<Partition> chosen,
-            int limit,
-            Callback<Redrive.Result> then) {
-        Redrive.run(deadLetters, subscription.group().toString(), chosen, limit, then);
-    }
-
     public void read(
             Partition partition, Position from, int max, Callback<List<StreamRecord>> then) {
         loop.execute(

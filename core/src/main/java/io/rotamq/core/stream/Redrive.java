@@ -6,14 +6,10 @@ import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.strategy.RoutingKeys;
 import io.rotamq.core.stream.deadletter.DeadLetterQueue;
-import io.rotamq.core.stream.deadletter.DeadLetterQueues;
-import io.rotamq.core.stream.deadletter.DeadLetterReply;
-import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.deadletter.StoredDeadLetter;
 import io.rotamq.core.stream.dispatch.DeadLetters;
 import io.rotamq.core.stream.failure.JobId;
 import io.rotamq.core.stream.failure.RedrivenJob;
-import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -37,58 +33,9 @@ public final class Redrive implements DeadLetterQueue.Groups {
     private final Streams streams;
     private final int shard;
 
-    /**
-     * What one run did.
-     *
-     * @param examined the subscription's dead letters that it looked at
-     * @param remaining those left for another run
-     */
-    public record Result(long sent, long examined, long remaining) {
-        public static final Result NONE = new Result(0, 0, 0);
-
-        /** Adds the run in another partition. */
-        public Result plus(Result other) {
-            return new Result(
-                    sent + other.sent, examined + other.examined, remaining + other.remaining);
-        }
-
-        static Result of(DeadLetterReply reply, String group) {
-            return new Result(
-                    reply.decided().size(),
-                    reply.decided().size(),
-                    reply.count(group) + reply.unscanned());
-        }
-    }
-
     Redrive(Streams streams, int shard) {
         this.streams = streams;
         this.shard = shard;
-    }
-
-    /** Redrives a group's dead letters in these partitions, which share the limit. */
-    static void run(
-            DeadLetterQueues queues,
-            String group,
-            List<Partition> chosen,
-            int limit,
-            Callback<Result> then) {
-        if (chosen.isEmpty()) {
-            then.done(Result.NONE);
-            return;
-        }
-        queues.handle(
-                chosen.getFirst(),
-                new DeadLetterRequest(DeadLetterRequest.Action.REDRIVE, group, List.of(), 0, limit),
-                then.after(
-                        reply -> {
-                            Result own = Result.of(reply, group);
-                            run(
-                                    queues,
-                                    group,
-                                    chosen.subList(1, chosen.size()),
-                                    limit - reply.decided().size(),
-                                    then.after(rest -> then.done(rest.plus(own))));
-                        }));
     }
 
     /** The cursor in the dead-letter stream in which earlier releases recorded their redrives. */

@@ -260,17 +260,6 @@ final class StandaloneStreams implements StreamBackend {
     }
 
     @Override
-    public void redrive(
-            StreamDefinition origin,
-            SubscriptionDefinition subscription,
-            StreamDefinition letters,
-            int limit,
-            Callback<Redrive.Result> then) {
-        OwnedPartitions owned = stream(letters).owned();
-        owned.redrive(subscription, owned.partitions(), limit, then);
-    }
-
-    @Override
     public void deadLetters(
             StreamDefinition stream,
             int partition,

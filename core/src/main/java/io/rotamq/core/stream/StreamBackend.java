@@ -60,14 +60,6 @@ public interface StreamBackend {
             Callback<List<StreamRecord>> then)
             throws StreamException;
 
-    void redrive(
-            StreamDefinition origin,
-            SubscriptionDefinition subscription,
-            StreamDefinition letters,
-            int limit,
-            Callback<Redrive.Result> then)
-            throws StreamException;
-
     void deadLetters(
             StreamDefinition stream,
             int partition,

@@ -20,7 +20,6 @@ import io.rotamq.core.stream.log.RecordCache;
 import io.rotamq.core.stream.memory.DispatchBudget;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
-import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.SlotStatus;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -36,7 +35,6 @@ import io.rotamq.core.stream.seek.SeekRequest;
 import io.rotamq.core.stream.seek.SeekResult;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
-import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -277,25 +275,6 @@ public final class Streams {
                         Position.absolute(from, wallMillis()),
                         max,
                         then);
-    }
-
-    /** Sends dead letters back to their subscription, examining up to {@code limit} of them. */
-    public synchronized void redrive(
-            String name, SubscriptionFilter group, int limit, Callback<Redrive.Result> then)
-            throws StreamException {
-        SubscriptionDefinition subscription = subscription(name, group);
-        TopicName topic =
-                Objects.requireNonNullElse(
-                        subscription.retry().deadLetterTopic(), DefaultDeadLetters.TOPIC);
-        StreamDefinition letters =
-                catalog.capturing(topic)
-                        .orElseThrow(
-                                () ->
-                                        StreamException.conflict(
-                                                group
-                                                        + " has no dead-letter-topic, and has given"
-                                                        + " no job up"));
-        backend().redrive(catalog.get(name), subscription, letters, limit, then);
     }
 
     /** Lists, counts or decides the dead letters in one partition, at its leader. */

@@ -222,11 +222,7 @@ class DeduplicateTest {
         device.publish("orders/a", "{\"id\":1,\"seq\":1}", 1, -1);
         world.pass(500);
 
-        world.<Redrive.Result>call(
-                then ->
-                        world.node
-                                .streams()
-                                .redrive(StreamWorld.STREAM, StreamWorld.group(), 1, then));
+        Redrives.run(world, 1);
         world.pass(500);
 
         assertThat(worker.seen).hasSize(2);

@@ -293,7 +293,7 @@ class FailingJobsSimulationTest {
                             Callback.of(_ -> confirmed.run(), _ -> {}));
                 } else if (lot < 8) {
                     poison.removeIf(_ -> random.nextInt(4) == 0);
-                    streams.redrive(StreamWorld.STREAM, StreamWorld.group(), 3, ignored());
+                    Redrives.start(streams, 3, ignored());
                 } else if (lot < 10 && world instanceof StreamCluster) {
                     int slots = 1 + random.nextInt(partitions);
                     streams.change(MovingCluster.spread(StreamWorld.STREAM, slots), ignored());
@@ -430,17 +430,7 @@ class FailingJobsSimulationTest {
             }
             do {
                 work();
-            } while (world.<Redrive.Result>call(
-                                    then ->
-                                            world.node
-                                                    .streams()
-                                                    .redrive(
-                                                            StreamWorld.STREAM,
-                                                            StreamWorld.group(),
-                                                            1_000,
-                                                            then))
-                            .sent()
-                    > 0);
+            } while (!Redrives.run(world, 1_000).decided().isEmpty());
             world.pass(500);
         }
 

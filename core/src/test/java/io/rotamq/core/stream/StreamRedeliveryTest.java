@@ -201,11 +201,13 @@ class StreamRedeliveryTest {
         world.publish(3, "k");
         billing.work().seen.clear();
 
-        assertThat(redrive(2).remaining()).as("of this subscription").isEqualTo(1);
-        redrive(100);
+        assertThat(Redrives.run(world, 2).count(StreamWorld.group().toString()))
+                .as("of this subscription")
+                .isEqualTo(1);
+        Redrives.run(world, 100);
         world.crash();
 
-        assertThat(redrive(100).sent()).isZero();
+        assertThat(Redrives.run(world, 100).decided()).isEmpty();
         assertThat(billing.payloads()).containsExactly("k:0", "k:1", "k:2");
         assertThat(UserProperties.decode(billing.seen.getFirst().publish().properties()))
                 .extracting(UserProperty::name)
@@ -225,13 +227,5 @@ class StreamRedeliveryTest {
         assertThat(world.worker("a").seen)
                 .hasSize(3_334)
                 .allMatch(seen -> seen.sequence() % 3 == 0 && seen.offset() == seen.sequence());
-    }
-
-    private Redrive.Result redrive(int limit) {
-        return world.call(
-                then ->
-                        world.node
-                                .streams()
-                                .redrive(StreamWorld.STREAM, StreamWorld.group(), limit, then));
     }
 }

@@ -135,7 +135,7 @@ class DurableGroupWorkerIT {
         try (Worker worker = worker(adapter).start(gate)) {
             assertThat(worker.settlesExplicitly()).isTrue();
             awaitNoLag();
-            brokers.streams("seek", stream, "workers", "earliest");
+            brokers.groups("seek", stream, "earliest");
             eventually(() -> assertThat(gate.count(Outcome.DUPLICATE)).isEqualTo(3));
         }
         brokers.streams("delete", stream);

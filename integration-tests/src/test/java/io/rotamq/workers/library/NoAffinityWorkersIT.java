@@ -162,7 +162,7 @@ class NoAffinityWorkersIT {
         awaitEffects(numbers(1, 25));
         assertDevicesHaveChangedTheirWorker();
 
-        brokers.streams("seek", stream, "workers", "earliest");
+        brokers.groups("seek", stream, "earliest");
         publish(numbers(26, 30));
 
         awaitEffects(numbers(1, 30));

@@ -280,7 +280,7 @@ class DurableGroupIT {
     @Test
     void runsKeysConcurrentlyAndEachInOrderWhileASlowJobDelaysNoOther() throws IOException {
         declare();
-        brokers.streams("update-subscription", stream, "workers", "--type", "failover");
+        brokers.groups("set", stream, "--type", "failover");
         publish("slow", "slow");
         IntStream.range(0, 60).forEach(i -> publish("k" + i % 3, String.valueOf(i)));
         Set<String> busy = ConcurrentHashMap.newKeySet();

@@ -84,7 +84,7 @@ class EndpointConnectionIT {
     void aSurplusAnswerDoesNotSettleTheNextJob() throws IOException {
 
         List.of("first$", "second$").forEach(this::publish);
-        brokers.streams("update-subscription", stream, "workers", "--type", "failover");
+        brokers.groups("set", stream, "--type", "failover");
         try (ServerSocket server = new ServerSocket(0, 2, InetAddress.getLoopbackAddress());
                 var work = work("--http=http://127.0.0.1:" + server.getLocalPort())) {
             server.setSoTimeout(90_000);

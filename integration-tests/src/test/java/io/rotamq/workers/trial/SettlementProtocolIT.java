@@ -87,7 +87,7 @@ class SettlementProtocolIT {
         String group = brokers.declare("jobs");
         RawClient earlier = brokers.broker().v4();
         earlier.subscribe(group, 1);
-        brokers.streams("update-subscription", "jobs", "workers", "--settle", "explicit");
+        brokers.groups("set", "jobs", "--settle", "explicit");
         RawClient device = brokers.broker().v5();
         device.publish("jobs/a", "x", 1);
 

@@ -90,6 +90,19 @@ public final class TrialBrokers extends TestCluster {
                         .toArray(String[]::new));
     }
 
+    /** Runs a {@code rotamq groups} command on the group that {@link #declare} made. */
+    public void groups(String command, String name, String... arguments) {
+        Cli.output(
+                Commands.of(
+                                "groups",
+                                command,
+                                "$share/workers/" + name + "/#",
+                                List.of(arguments),
+                                "--admin",
+                                adminUrl())
+                        .toArray(String[]::new));
+    }
+
     /** The group that {@link #declare} made, as the API shows it. */
     public JsonNode group(String name) throws IOException {
         URI uri = URI.create(adminUrl() + "/api/v1/streams/" + name + "/subscriptions/workers");
@@ -114,7 +127,8 @@ public final class TrialBrokers extends TestCluster {
     /** Whether {@link #broker} itself knows a member of the plain group. */
     boolean routesTo(String share, String filter) throws IOException {
         String query = "?share=" + share + "&filter=" + URLEncoder.encode(filter, UTF_8);
-        try (InputStream in = URI.create(adminUrl() + "/groups" + query).toURL().openStream()) {
+        try (InputStream in =
+                URI.create(adminUrl() + "/api/v1/group" + query).toURL().openStream()) {
             return !JsonMapper.shared().readTree(in).path("members").isEmpty();
         }
     }

@@ -7,7 +7,6 @@ import io.rotamq.api.Role;
 import io.rotamq.api.Route;
 import io.rotamq.server.api.publish.HttpPublishHandler;
 import io.rotamq.server.api.resource.BackupHandler;
-import io.rotamq.server.api.resource.ClusterHandler;
 import io.rotamq.server.backup.ArchiveHandler;
 import io.rotamq.server.metrics.MetricsHandler;
 import io.rotamq.server.status.Phase;
@@ -15,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The unversioned routes, and those of them that {@code /api/v1} offers unchanged. */
+/** The routes for health, metrics, publishing and backups. */
 record BaseRoutes(Supplier<Phase> phase, List<MetricsSource> sources, AdminServer.Services services)
         implements ApiModule {
 
@@ -29,16 +28,13 @@ record BaseRoutes(Supplier<Phase> phase, List<MetricsSource> sources, AdminServe
         routes.add(open("/health/ready", ready).requiring(null));
         routes.add(open("/health/caught-up", new CaughtUpHandler(ready)).requiring(null));
         routes.add(open("/metrics", new MetricsHandler(sources)));
-        routes.add(open("/cluster", new ClusterHandler(services.membership())));
 
-        Route backup = Route.post("/backup", new BackupHandler(services.durability()));
-        Route publish = Route.post("/publish", new HttpPublishHandler(services.publisher(), phase));
-        for (Route route : List.of(backup, publish.requiring(Role.PUBLISHER))) {
-            routes.add(route.exposedTo(Route.Exposure.SAME_SITE));
-            routes.add(
-                    Route.of(route.method(), Route.API + route.path(), route.handler())
-                            .requiring(route.role()));
-        }
+        routes.add(
+                Route.post(
+                                Route.API + "/publish",
+                                new HttpPublishHandler(services.publisher(), phase))
+                        .requiring(Role.PUBLISHER));
+        routes.add(Route.post(Route.API + "/backup", new BackupHandler(services.durability())));
         ArchiveHandler archives = new ArchiveHandler(services.durability());
         routes.add(Route.post(Route.API + "/backup/archive", archives));
         routes.add(Route.post(Route.API + "/backup/saved", archives::saved));

@@ -161,7 +161,8 @@ final class Router {
         // Applications publish at high rates, with a token of their own or without any.
         boolean traffic =
                 request.caller().role() == Role.PUBLISHER
-                        || (route.path().equals("/publish") && !request.caller().hasToken());
+                        || (route.path().equals(Route.API + "/publish")
+                                && !request.caller().hasToken());
         if (route.method().equals("GET") || traffic) {
             return;
         }

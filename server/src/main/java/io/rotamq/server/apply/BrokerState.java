@@ -100,7 +100,7 @@ public final class BrokerState {
                     "this version of rotamq cannot read the broker's streams: " + e.getMessage(),
                     ExitStatus.FAILED);
         }
-        for (JsonNode rule : broker.get("/sharing/rules", Map.of()).path("rules")) {
+        for (JsonNode rule : broker.get("/api/v1/sharing/rules", Map.of()).path("rules")) {
             if (rule.path("origin").asString("").equals("running")) {
                 state.rules.put(
                         rule.path("share").asString("") + "/" + rule.path("filter").asString(""),

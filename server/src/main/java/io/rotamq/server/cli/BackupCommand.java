@@ -58,7 +58,7 @@ final class BackupCommand extends JsonApiCommand {
     protected void execute(AdminClient broker) throws AdminClient.Failed {
         Path path = target.toAbsolutePath().normalize();
         if (!download) {
-            print(broker.post("/backup", Map.of("directory", path.toString()), PATIENCE));
+            print(broker.post("/api/v1/backup", Map.of("directory", path.toString()), PATIENCE));
             return;
         }
         if (Files.exists(path)) {

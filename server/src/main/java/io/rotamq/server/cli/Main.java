@@ -11,7 +11,6 @@ import io.rotamq.commands.connection.RunnerContext;
 import io.rotamq.commands.connection.RunnerFile;
 import io.rotamq.commands.delayed.DelayedCommand;
 import io.rotamq.commands.group.GroupsCommand;
-import io.rotamq.commands.group.SharingCommand;
 import io.rotamq.commands.inspect.ExplainCommand;
 import io.rotamq.commands.inspect.OpenApiCommand;
 import io.rotamq.commands.inspect.TraceCommand;
@@ -210,7 +209,6 @@ public final class Main implements Callable<Integer> {
         commands.put("groups", () -> GroupsCommand.commandLine(context, subcommand));
         commands.put("apply", () -> new ApplyCommand(context));
         commands.put("export", () -> new ExportCommand(context));
-        commands.put("sharing", () -> SharingCommand.commandLine(context));
         commands.put("clients", () -> ClientsCommand.commandLine(context));
         commands.put("retained", () -> RetainedCommand.commandLine(context));
         commands.put("publish", () -> new PublishCommand(context));

@@ -55,15 +55,13 @@ final class Overview {
               qualify     Test how any MQTT 5 broker handles shared subscriptions.
               gate        List and resume the devices that a Java worker has stopped.
               openapi     List the routes of the admin API.
+              version     Show the version.
               help        Show the help of a command.
 
             A first group, with the broker running:
               rotamq groups create billing 'orders/#' --key topic-level:2
               rotamq work --group billing -- ./handle-job.sh
             """;
-
-    /** Commands that work but are not listed, because a listed command or option does the same. */
-    static final List<String> UNLISTED = List.of("sharing", "version");
 
     private Overview() {}
 

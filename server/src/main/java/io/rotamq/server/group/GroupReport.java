@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -27,10 +26,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/**
- * Builds the views of groups of either kind for one request, from this node or from all. One
- * thread.
- */
+/** Builds the views of groups of either kind for one request. One thread. */
 final class GroupReport {
     private final GroupDirectory groups;
     private final String localNode;
@@ -45,27 +41,12 @@ final class GroupReport {
         Answers<JsonNode> describe(LocalGroups.Selection selection) throws ApiException;
     }
 
-    private GroupReport(LocalGroups local, Source source, boolean localOnly) {
+    GroupReport(LocalGroups local, Source source) {
         this.groups = local.groups();
         this.localNode = local.nodeName();
         this.source = source;
-        this.statuses = new DurableStatuses(groups, localOnly);
-        DeadLetterService letters = groups.streams().deadLetters();
-        this.deadLetters = localOnly ? letters.localCounts() : letters.counts();
-    }
-
-    static GroupReport ofAllNodes(LocalGroups local, Source source) {
-        return new GroupReport(local, source, false);
-    }
-
-    static GroupReport ofThisNode(LocalGroups local) {
-        return new GroupReport(
-                local,
-                selection ->
-                        new Answers<>(
-                                new TreeMap<>(Map.of(local.nodeName(), local.describe(selection))),
-                                List.of()),
-                true);
+        this.statuses = new DurableStatuses(groups, false);
+        this.deadLetters = groups.streams().deadLetters().counts();
     }
 
     Set<GroupName> names() {

@@ -87,7 +87,6 @@ public final class GroupRoutes implements ApiModule {
     public List<Route> routes() {
         DeadLetterRequests letters = new DeadLetterRequests(groups.streams().deadLetters());
         return List.of(
-                Route.get("/groups", new GroupsHandler(local)).exposedTo(Route.Exposure.ANYONE),
                 Route.get("/api/v1/groups", this::list),
                 on("GET", GROUP, this::details),
                 on("PATCH", GROUP, (name, request) -> set(name, request, request.flatBody())),
@@ -139,7 +138,7 @@ public final class GroupRoutes implements ApiModule {
     }
 
     private GroupReport report() {
-        return GroupReport.ofAllNodes(local, describe::askAll);
+        return new GroupReport(local, describe::askAll);
     }
 
     private GroupList.Listed list(ApiRequest request) throws ApiException, IOException {

@@ -3,14 +3,12 @@ package io.rotamq.server.group;
 import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiModule;
 import io.rotamq.api.ApiRequest;
-import io.rotamq.api.Role;
 import io.rotamq.api.Route;
 import io.rotamq.config.parser.Glob;
 import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.config.sharing.SharingRules;
 import io.rotamq.core.port.GroupSettings;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,30 +18,20 @@ import org.jspecify.annotations.Nullable;
 /** The sharing rules, and the main settings of all groups or of one. */
 public record SharingRoutes(GroupDirectory groups) implements ApiModule {
     private static final String PATH = "/api/v1/sharing";
-    private static final String RULES = "/sharing/rules";
+    private static final String RULES = PATH + "/rules";
     private static final GroupName ALL = new GroupName("*", "*");
 
     @Override
     public List<Route> routes() {
-        List<Route> routes = new ArrayList<>();
-        routes.add(Route.get(PATH, request -> show(scope(request), List.of())));
-        routes.add(Route.patch(PATH, this::update));
-        routes.add(Route.delete(PATH, this::reset));
         RulesHandler rules = new RulesHandler(groups);
-        for (Route route :
-                List.of(
-                        Route.get(RULES, _ -> rules.show()),
-                        Route.put(RULES, request -> rules.set(request, false)),
-                        Route.patch(RULES, request -> rules.set(request, true)),
-                        Route.delete(RULES, rules::reset))) {
-            routes.add(
-                    route.exposedTo(
-                            route.role() == Role.VIEWER
-                                    ? Route.Exposure.ANYONE
-                                    : Route.Exposure.SAME_SITE));
-            routes.add(Route.of(route.method(), Route.API + route.path(), route.handler()));
-        }
-        return routes;
+        return List.of(
+                Route.get(PATH, request -> show(scope(request), List.of())),
+                Route.patch(PATH, this::update),
+                Route.delete(PATH, this::reset),
+                Route.get(RULES, _ -> rules.show()),
+                Route.put(RULES, request -> rules.set(request, false)),
+                Route.patch(RULES, request -> rules.set(request, true)),
+                Route.delete(RULES, rules::reset));
     }
 
     @Override

@@ -6,21 +6,18 @@ import io.rotamq.api.ApiModule;
 import io.rotamq.api.ApiRequest;
 import io.rotamq.api.Refusals;
 import io.rotamq.api.Route;
-import io.rotamq.api.deadletter.DeadLetterRequests;
 import io.rotamq.api.deadletter.DeadLetterService;
 import io.rotamq.api.paging.OptionalPaging;
 import io.rotamq.config.lint.DeadLetterProblems;
 import io.rotamq.config.lint.Problem;
 import io.rotamq.config.settings.StreamOption;
 import io.rotamq.config.settings.StreamOptionViews;
-import io.rotamq.core.stream.Redrive;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionStatus;
-import io.rotamq.core.stream.seek.SeekRequest;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.server.clock.SteadyClock;
@@ -75,25 +72,7 @@ public final class StreamRoutes implements ApiModule {
         on("GET", SUBSCRIPTIONS, this::listSubscriptions);
         on("POST", SUBSCRIPTIONS, r -> saved(name(r), streams.subscribe(name(r), body(r))));
         on("GET", SUBSCRIPTION, r -> view(name(r), streams.status(name(r), group(r))));
-        on(
-                "PATCH",
-                SUBSCRIPTION,
-                r -> saved(name(r), streams.updateSubscription(name(r), group(r), body(r))));
         on("DELETE", SUBSCRIPTION, this::unsubscribe);
-        on(
-                "POST",
-                SUBSCRIPTION + "/pause",
-                r -> view(name(r), streams.pause(name(r), group(r), true)));
-        on(
-                "POST",
-                SUBSCRIPTION + "/resume",
-                r -> view(name(r), streams.pause(name(r), group(r), false)));
-        on("POST", SUBSCRIPTION + "/seek", this::seek);
-        on("POST", SUBSCRIPTION + "/redrive", this::redrive);
-        DeadLetterRequests letters = new DeadLetterRequests(streams.deadLetters());
-        on("GET", SUBSCRIPTION + "/dead-letters", r -> letters.list(r, group(r)));
-        on("POST", SUBSCRIPTION + "/dead-letters/redrive", r -> letters.redrive(r, group(r)));
-        on("POST", SUBSCRIPTION + "/dead-letters/discard", r -> letters.discard(r, group(r)));
     }
 
     @Override
@@ -309,39 +288,6 @@ public final class StreamRoutes implements ApiModule {
             throw StreamException.invalid("topic: \"" + text + "\" is not a topic filter");
         }
         return filter;
-    }
-
-    private Map<String, ?> seek(ApiRequest request)
-            throws StreamException, ApiException, IOException {
-        Map<String, String> body = request.flatBody();
-        allowOnly(body, "to", "partition", "dry-run");
-        SubscriptionFilter group = group(request);
-        Position to = position("to", body.getOrDefault("to", ""));
-        SeekRequest seek = SeekRequest.seek(to).withDryRun(Seeks.isDryRun(body));
-        Seeks.Moved moved =
-                streams.seeks().move(name(request), group, partition(body).orElse(null), seek);
-        Map<String, Object> view = view(name(request), streams.status(name(request), group));
-        view.putAll(moved.fields());
-        view.put("to", to.toString());
-        return view;
-    }
-
-    private Map<String, ?> redrive(ApiRequest request)
-            throws StreamException, ApiException, IOException {
-        Map<String, String> body = request.hasBody() ? request.flatBody() : Map.of();
-        allowOnly(body, "limit");
-        Redrive.Result result =
-                streams.redrive(
-                        name(request),
-                        group(request),
-                        number(body, "limit", 1, MAX_LIMIT).orElse(MAX_LIMIT));
-        return Map.of(
-                "sent",
-                result.sent(),
-                "examined",
-                result.examined(),
-                "remaining",
-                result.remaining());
     }
 
     private static String name(ApiRequest request) {

@@ -11,7 +11,6 @@ import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.strategy.Roster;
-import io.rotamq.core.stream.Redrive;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.conversion.ImportProgress;
 import io.rotamq.core.stream.delay.DelayedReply;
@@ -403,12 +402,6 @@ public final class StreamService {
             throws StreamException {
         String known = definition(name).name();
         return BlockingCall.of(then -> streams.read(known, partition, from, max, then));
-    }
-
-    public Redrive.Result redrive(String name, SubscriptionFilter group, int limit)
-            throws StreamException {
-        String known = definition(name).name();
-        return BlockingCall.of(then -> streams.redrive(known, group, limit, then));
     }
 
     /** Such a member would work without order now, and be refused when it next subscribes. */

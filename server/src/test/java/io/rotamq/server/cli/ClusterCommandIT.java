@@ -3,6 +3,7 @@ package io.rotamq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.rotamq.api.Route;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.config.settings.AdminAccess;
 import io.rotamq.config.settings.Listener;
@@ -11,6 +12,7 @@ import io.rotamq.server.Broker;
 import io.rotamq.server.admin.AdminServer;
 import io.rotamq.server.admin.NoGroups;
 import io.rotamq.server.admin.NoPublisher;
+import io.rotamq.server.api.resource.ClusterViews;
 import io.rotamq.server.status.DrainStatus;
 import io.rotamq.server.status.Durability;
 import io.rotamq.server.status.Membership;
@@ -41,6 +43,7 @@ class ClusterCommandIT {
     private final StringWriter out = new StringWriter();
     private AdminServer server;
 
+    /** The admin port of a node that sees this cluster. */
     private void serve(Membership membership) throws IOException {
         server = AdminServer.listen(ANY_PORT, AdminAccess.NONE);
         server.serve(
@@ -54,7 +57,12 @@ class ClusterCommandIT {
                         null,
                         EventLog.NONE,
                         () -> DrainStatus.OFF),
-                List.of());
+                List.of(
+                        () ->
+                                List.of(
+                                        Route.get(
+                                                "/api/v1/cluster",
+                                                _ -> ClusterViews.of(membership)))));
     }
 
     @AfterEach
@@ -129,7 +137,7 @@ class ClusterCommandIT {
         HttpServer fake =
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         fake.createContext(
-                "/cluster",
+                "/api/v1/cluster",
                 exchange -> {
                     exchange.getResponseHeaders().add("Content-Type", "application/json");
                     exchange.sendResponseHeaders(200, answer.length);
@@ -153,7 +161,7 @@ class ClusterCommandIT {
         assertThat(get("/health/ready").statusCode()).isEqualTo(200);
         assertThat(get("/health/ready").body())
                 .isEqualTo("degraded: non-shared subscriptions at N66 get nothing\n");
-        assertThat(get("/cluster").body())
+        assertThat(get("/api/v1/cluster").body())
                 .containsOnlyOnce("\"beyond-limit\":true")
                 .containsOnlyOnce("\"beyond-limit\":false");
     }

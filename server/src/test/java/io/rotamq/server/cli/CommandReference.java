@@ -7,7 +7,6 @@ import java.io.Writer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
@@ -16,16 +15,6 @@ import picocli.CommandLine.Model.CommandSpec;
 /** Writes docs/reference/commands.md from the commands' own definitions. */
 final class CommandReference {
     private static final int WIDTH = 110;
-    private static final String UNLISTED =
-            """
-
-            ## Commands that the help does not list
-
-            Each of these does what another command does. They keep working, and answer `--help`.
-
-            | Command | What it does |
-            |---|---|
-            """;
 
     private final CommandContext context;
 
@@ -39,12 +28,11 @@ final class CommandReference {
     }
 
     private String page() {
-        List<CommandLine> all =
+        List<CommandLine> listed =
                 Overview.names().stream()
                         .map(this::command)
                         .flatMap(CommandReference::tree)
                         .toList();
-        List<CommandLine> listed = all.stream().filter(each -> !isHidden(each)).toList();
         List<SharedOptions> shared = SharedOptions.of(listed);
         List<Section> sections = listed.stream().map(each -> Section.of(each, shared)).toList();
         CommonArguments common =
@@ -53,13 +41,7 @@ final class CommandReference {
         page.append(common.section());
         shared.forEach(options -> page.append(options.section()));
         sections.forEach(each -> page.append(each.text(common)));
-        return page
-                + UNLISTED
-                + Stream.concat(
-                                Overview.UNLISTED.stream().map(this::command),
-                                all.stream().filter(CommandReference::isHidden))
-                        .map(CommandReference::row)
-                        .collect(Collectors.joining());
+        return page.toString();
     }
 
     private static String introduction(String overview) {
@@ -94,10 +76,6 @@ final class CommandReference {
                 command.getSubcommands().values().stream()
                         .distinct()
                         .flatMap(CommandReference::tree));
-    }
-
-    private static boolean isHidden(CommandLine command) {
-        return command.getCommandSpec().usageMessage().hidden();
     }
 
     /** A command's help, without the sets of options to which it links. */
@@ -135,7 +113,6 @@ final class CommandReference {
         private List<String> subcommands() {
             return spec.subcommands().values().stream()
                     .distinct()
-                    .filter(each -> !isHidden(each))
                     .map(CommandLine::getCommandSpec)
                     .map(each -> "[`%s`](#%s)".formatted(each.name(), each.qualifiedName("-")))
                     .toList();
@@ -149,12 +126,5 @@ final class CommandReference {
     private static String series(List<String> items) {
         String first = String.join(", ", items.subList(0, items.size() - 1));
         return first.isEmpty() ? items.getLast() : first + " and " + items.getLast();
-    }
-
-    private static String row(CommandLine command) {
-        CommandSpec spec = command.getCommandSpec();
-        return "| `%s` | %s |\n"
-                .formatted(
-                        spec.qualifiedName(), String.join(" ", spec.usageMessage().description()));
     }
 }

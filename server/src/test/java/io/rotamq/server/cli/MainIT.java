@@ -9,7 +9,6 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -221,11 +220,7 @@ class MainIT {
 
         assertThat(Overview.names())
                 .startsWith("start", "groups", "work")
-                .doesNotContainAnyElementsOf(Overview.UNLISTED);
-        assertThat(Stream.concat(Overview.names().stream(), Overview.UNLISTED.stream()))
                 .containsExactlyInAnyOrderElementsOf(new Main(broker).names(context));
-        assertThat(Cli.output("streams", "--help")).contains("subscribe").doesNotContain("redrive");
-        assertThat(Cli.output("streams", "redrive", "--help")).contains("groups dead-letters");
         assertThat(Cli.output("--help")).contains(Overview.TEXT);
         assertThat(Cli.output("groups", "--help")).contains("create").doesNotContain("qualify");
     }

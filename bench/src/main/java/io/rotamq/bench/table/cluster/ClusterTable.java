@@ -22,7 +22,7 @@ public final class ClusterTable implements Table {
                     .getFirst()
                     .request(
                             "PUT",
-                            "/sharing/rules",
+                            "/api/v1/sharing/rules",
                             "{\"share\": \"keyed\", \"strategy\": \"key_shared\", \"key\":"
                                     + " \"topic\"}");
         }

@@ -171,6 +171,7 @@ public final class DatabaseTable implements Table {
         final List<Turn> turns = new ArrayList<>();
 
         private final String path;
+        private final String query;
         private final Child runner;
 
         Pool(
@@ -184,6 +185,7 @@ public final class DatabaseTable implements Table {
             node = build.node();
             this.database = database;
             path = "/api/v1/streams/" + name + "/subscriptions/" + name;
+            query = "?share=" + name;
             var launcher = build.launcher().withJavaOptions(List.of("-Xmx128m"));
             String create =
                     "groups create %1$s %1$s/# --key topic-level:2 --type %2$s --max-inflight 1000"
@@ -211,11 +213,11 @@ public final class DatabaseTable implements Table {
 
         /** Builds a backlog, and returns the rows a second at which the runner empties it. */
         double drain(int rows) throws IOException, SQLException {
-            node.text("POST", path + "/pause", "{}");
+            node.text("POST", "/api/v1/group/pause" + query, "{}");
             meters.publish(rows);
             execute(database, "TRUNCATE reading; CHECKPOINT");
             long start = System.nanoTime();
-            node.text("POST", path + "/resume", "{}");
+            node.text("POST", "/api/v1/group/resume" + query, "{}");
             Wait.until(
                     "the backlog to drain",
                     Duration.ofHours(1),

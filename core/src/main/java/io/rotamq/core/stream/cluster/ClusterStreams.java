@@ -4,7 +4,6 @@ import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.replica.Slots;
 import io.rotamq.core.stream.OwnedPartitions;
-import io.rotamq.core.stream.Redrive;
 import io.rotamq.core.stream.StreamBackend;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.catalog.ClusterCatalog;
@@ -205,16 +204,6 @@ public final class ClusterStreams implements StreamBackend {
             int max,
             Callback<List<StreamRecord>> then) {
         operate(stream, each -> each.read(partition, from, max, then));
-    }
-
-    @Override
-    public void redrive(
-            StreamDefinition origin,
-            SubscriptionDefinition subscription,
-            StreamDefinition letters,
-            int limit,
-            Callback<Redrive.Result> then) {
-        operate(letters, each -> each.redrive(origin.id(), subscription.id(), limit, then));
     }
 
     @Override

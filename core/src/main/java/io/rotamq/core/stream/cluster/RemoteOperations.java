@@ -1,6 +1,5 @@
 package io.rotamq.core.stream.cluster;
 
-import io.rotamq.core.stream.Redrive;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.delay.DelayedReply;
@@ -179,39 +178,6 @@ final class RemoteOperations {
                 out,
                 then.after(
                         in -> then.done(in.list(() -> new StreamRecord(in.number(), in.bytes())))));
-    }
-
-    /**
-     * This stream holds the dead letters. Its partitions take turns, since they share the limit.
-     */
-    void redrive(long origin, long subscription, int limit, Callback<Redrive.Result> then) {
-        redrive(origin, subscription, limit, 0, Redrive.Result.NONE, then);
-    }
-
-    private void redrive(
-            long origin,
-            long subscription,
-            int limit,
-            int partition,
-            Redrive.Result sum,
-            Callback<Redrive.Result> then) {
-        if (partition == peers.partitions()) {
-            then.done(sum);
-            return;
-        }
-        Encoder out = request(RequestHandler.REDRIVE).number(origin).number(subscription);
-        out.integers(List.of(partition)).number(limit - sum.examined());
-        askLeader(
-                partition,
-                out,
-                then.after(
-                        in -> {
-                            Redrive.Result next =
-                                    sum.plus(
-                                            new Redrive.Result(
-                                                    in.number(), in.number(), in.number()));
-                            redrive(origin, subscription, limit, partition + 1, next, then);
-                        }));
     }
 
     /** A count is part of a status, so it waits for no election. */

@@ -31,7 +31,6 @@ final class RequestHandler {
     static final int STATUS = 1;
     static final int SEEK = 2;
     static final int READ = 3;
-    static final int REDRIVE = 4;
     static final int DEAD_LETTERS = 5;
     static final int CUTOVER = 6;
     static final int IMPORT = 7;
@@ -85,7 +84,6 @@ final class RequestHandler {
                                 PurgeRequest.read(in),
                                 reply.after(result -> reply.done(result.writeTo(new Encoder()))));
                 case READ -> read(in, reply);
-                case REDRIVE -> redrive(in, reply);
                 case DEAD_LETTERS ->
                         owned.deadLetters(
                                 partitions(in).getFirst(),
@@ -153,24 +151,6 @@ final class RequestHandler {
                         partitions(in).getFirst(),
                         IdQuery.read(in),
                         reply.after(found -> reply.done(new Encoder().integers(found))));
-    }
-
-    private void redrive(Decoder in, Callback<Encoder> reply) throws StreamException {
-        ClusterStream origin = streams.get(in.number());
-        if (origin == null) {
-            throw StreamException.notFound("the stream has been deleted");
-        }
-        owned.redrive(
-                subscription(origin.definition(), in),
-                partitions(in),
-                in.integer(),
-                reply.after(
-                        run ->
-                                reply.done(
-                                        new Encoder()
-                                                .number(run.sent())
-                                                .number(run.examined())
-                                                .number(run.remaining()))));
     }
 
     private List<Partition> partitions(Decoder in) throws StreamException {

@@ -156,12 +156,8 @@ public final class OverviewRoutes implements ApiModule {
 
     private Map<String, Object> cluster() throws ApiException {
         Map<String, Object> view = new LinkedHashMap<>();
-        view.put("enabled", false);
         view.put("node", local);
-        membership
-                .status()
-                .map(status -> ClusterHandler.view(status, membership))
-                .ifPresent(view::putAll);
+        view.putAll(ClusterViews.of(membership));
         Answers<NodeStatus> answers = statuses();
         view.put("nodes", answers.byNode().values());
         view.put("file-problems", monitor.files().problems());

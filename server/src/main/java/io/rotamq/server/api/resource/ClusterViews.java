@@ -1,30 +1,25 @@
 package io.rotamq.server.api.resource;
 
-import io.rotamq.api.Responder;
-import io.rotamq.api.Responses;
-import io.rotamq.api.http.Exchange;
 import io.rotamq.cluster.supervisor.SupervisorStatus;
 import io.rotamq.formats.address.Peer;
 import io.rotamq.replication.ReplicationStatus;
 import io.rotamq.server.status.Membership;
-import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** {@code GET /cluster}: the nodes as this one sees them. */
-public record ClusterHandler(Membership membership) implements Responder {
-    @Override
-    public void respond(Exchange exchange) throws IOException {
-        Map<String, Object> view =
-                membership
-                        .status()
-                        .map(status -> view(status, membership))
-                        .orElseGet(() -> Map.of("enabled", false));
-        Responses.json(view).respond(exchange);
+/** The cluster as this node sees it. */
+public final class ClusterViews {
+    private ClusterViews() {}
+
+    public static Map<String, Object> of(Membership membership) {
+        return membership
+                .status()
+                .map(status -> view(status, membership))
+                .orElseGet(() -> Map.of("enabled", false));
     }
 
-    public static Map<String, Object> view(Membership.Status status, Membership membership) {
+    private static Map<String, Object> view(Membership.Status status, Membership membership) {
         Map<String, Object> view = new LinkedHashMap<>();
         view.put("enabled", true);
         view.put("node", status.node());
@@ -47,11 +42,11 @@ public record ClusterHandler(Membership membership) implements Responder {
                         own -> {
                             registry.put(
                                     "members",
-                                    own.members().stream().map(ClusterHandler::member).toList());
+                                    own.members().stream().map(ClusterViews::member).toList());
                             registry.put("leader", own.leader());
                         });
         view.put("etcd", registry);
-        view.put("peers", status.peers().stream().map(ClusterHandler::peer).toList());
+        view.put("peers", status.peers().stream().map(ClusterViews::peer).toList());
         membership.replicationStatus().ifPresent(now -> view.put("replication", replication(now)));
         return view;
     }
@@ -90,8 +85,8 @@ public record ClusterHandler(Membership membership) implements Responder {
         view.put("under-replicated", status.underReplicated().size());
         view.put("leaderless", status.leaderless().size());
         view.put("set-aside", status.setAside());
-        view.put("nodes", status.nodes().stream().map(ClusterHandler::node).toList());
-        view.put("groups", status.groups().stream().map(ClusterHandler::group).toList());
+        view.put("nodes", status.nodes().stream().map(ClusterViews::node).toList());
+        view.put("groups", status.groups().stream().map(ClusterViews::group).toList());
         return view;
     }
 
@@ -111,7 +106,7 @@ public record ClusterHandler(Membership membership) implements Responder {
         view.put("leader", group.leader());
         view.put("term", group.term());
         view.put("under-replicated", group.underReplicated());
-        view.put("replicas", group.replicas().stream().map(ClusterHandler::replica).toList());
+        view.put("replicas", group.replicas().stream().map(ClusterViews::replica).toList());
         return view;
     }
 
