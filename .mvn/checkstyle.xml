@@ -29,7 +29,7 @@
     <property name="checks" value="ParameterNumber"/>
   </module>
 
-  <!-- The record has grown, and its released constructor must stay. -->
+  <!-- A definition has more components than the limit, and most are made without a gate and slots. -->
   <module name="SuppressionSingleFilter">
     <property name="files" value="[/\\]StreamDefinition\.java$"/>
     <property name="checks" value="ParameterNumber"/>

@@ -28,7 +28,6 @@ import io.rotamq.core.publish.SysTopics;
 import io.rotamq.core.recovery.BacklogRecovery;
 import io.rotamq.core.recovery.Recovery;
 import io.rotamq.core.rule.RuleStore;
-import io.rotamq.core.rule.Rulebook;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.trace.Tracer;
@@ -220,14 +219,6 @@ public final class Node {
     /** The cluster-wide rules of groups; null for a standalone node. */
     public @Nullable RuleStore ruleStore() {
         return ruleStore;
-    }
-
-    /**
-     * @deprecated use {@link #ruleStore}
-     */
-    @Deprecated
-    public @Nullable Rulebook rulebook() {
-        return ruleStore == null ? null : new Rulebook(ruleStore);
     }
 
     /** The cluster components; null for a standalone node. */

@@ -118,7 +118,7 @@ final class ShardPort implements LocalShard, GroupPort {
 
     @Override
     public boolean streamsKeepReceipts() {
-        return node.streams().keepsReceipts();
+        return node.streams().hasStreams();
     }
 
     @Override

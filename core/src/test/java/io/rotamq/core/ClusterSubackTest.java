@@ -165,16 +165,6 @@ class ClusterSubackTest {
     }
 
     @Test
-    void aNodeOfTheEarlierReleaseIsNotAwaited() {
-        world.box("n3").registry.registerOlderNode(4);
-        ClusterClient subscriber = client("n2", "subscriber");
-
-        workUntilAnswered(subscriber.subscribe("t", 1), "SUBACK 1");
-
-        assertThat(late()).isZero();
-    }
-
-    @Test
     void aLostReportIsRepeatedOnTheNewStream() {
         ClusterClient subscriber = client("n2", "subscriber");
         world.links.hold("n1", "n2");

@@ -202,7 +202,7 @@ class ConsistentBackupIT {
                     backUp("b"); // which waits until its replicas have every commit
                     assertThatCode(() -> DurableFiles.delete(backup)).doesNotThrowAnyException();
                     nodes.get("b").store.backup(backup);
-                    nodes.get("b").replication.backupSlots(backup);
+                    ReplicaCopies.write(nodes.get("b").replication, backup);
                 });
 
         assertRestoresOnA();

@@ -102,8 +102,6 @@ class DamagedReplicasIT {
         assertThat(a.problem()).contains("is damaged at byte 8", "as soon as a majority");
         assertThat(directory.resolve("a/replication/damaged")).doesNotExist();
         assertThat(c.status().behindOn("a")).contains("slot-0");
-        assertThatThrownBy(() -> a.backupSlots(directory.resolve("incomplete")))
-                .hasMessageContaining("slot-0 on a is damaged");
 
         nodes.start("b");
         nodes.awaitSettled();
@@ -165,7 +163,7 @@ class DamagedReplicasIT {
 
     private void assertSlotReplicasHold(String node, String... expected) throws IOException {
         Path backup = directory.resolve("backup");
-        nodes.get(node).replication.backupSlots(backup);
+        ReplicaCopies.write(nodes.get(node).replication, backup);
         List<Path> slots =
                 DurableFiles.list(backup.resolve(Backup.SLOTS)).stream()
                         .filter(copy -> copy.toString().matches(".*/\\d+-of-\\d+"))

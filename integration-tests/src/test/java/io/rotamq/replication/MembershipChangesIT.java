@@ -357,7 +357,7 @@ class MembershipChangesIT {
     private Path backUp(String node) {
         Path backup = directory.resolve("backup");
         nodes.get(node).store.backup(backup);
-        nodes.get(node).replication.backupSlots(backup);
+        ReplicaCopies.write(nodes.get(node).replication, backup);
         return backup;
     }
 

@@ -17,7 +17,6 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -119,14 +118,6 @@ public final class DataDirectory implements AutoCloseable {
 
     void markCleanStop() throws IOException {
         DurableFiles.write(root.resolve(CLEAN_STOP), "");
-    }
-
-    /** As {@link DirectoryRestore#run}, but fails if a replica is left out. */
-    public static void restoreFromReplicas(Path store, Path target) {
-        List<String> skipped = DirectoryRestore.run(store, target);
-        if (!skipped.isEmpty()) {
-            throw new StoreException(String.join("; ", skipped));
-        }
     }
 
     static Path replicaStore(Path root, UUID group) {

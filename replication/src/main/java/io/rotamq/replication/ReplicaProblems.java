@@ -1,6 +1,5 @@
 package io.rotamq.replication;
 
-import io.rotamq.core.port.StoreException;
 import io.rotamq.replication.placement.GroupRecord;
 import io.rotamq.replication.placement.PeerRecord;
 import io.rotamq.replication.raft.ReplicaFault;
@@ -60,14 +59,6 @@ final class ReplicaProblems {
                 ? "it will be rebuilt as soon as a majority of the replicas is running"
                 : "too few intact replicas are left to rebuild it. Run `rotamq cluster recover"
                         + " --force` on one node";
-    }
-
-    /** Keeps a backup from leaving out a replica that has stopped. */
-    static void requireRunning(LocalPeer local, GroupRecord group) {
-        ReplicaFault fault = local.host().fault(group.id());
-        if (fault != null && local.host().replica(group.id()) == null) {
-            throw new StoreException(describe(group, local.id(), fault));
-        }
     }
 
     /** Nothing could rebuild such a replica, so the node stops before it serves without it. */

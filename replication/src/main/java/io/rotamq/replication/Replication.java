@@ -1,6 +1,5 @@
 package io.rotamq.replication;
 
-import io.rotamq.core.port.StoreException;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.core.replica.NodeStores;
 import io.rotamq.core.replica.Slots;
@@ -12,7 +11,6 @@ import io.rotamq.replication.placement.PeerRecord;
 import io.rotamq.replication.placement.Topology;
 import io.rotamq.replication.raft.RaftHost;
 import io.rotamq.replication.raft.Replica;
-import io.rotamq.storage.Backup;
 import io.rotamq.storage.RocksDbStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -328,39 +326,6 @@ public final class Replication implements AutoCloseable {
     /** This node's copy of the cluster's records; empty until it has joined one. */
     public Optional<Path> recordsFile() {
         return clusterId().isEmpty() ? Optional.empty() : Optional.of(local.files().records());
-    }
-
-    /**
-     * Adds this node's replicas of slots and other nodes' stores, led or not, to a backup of its
-     * store. They are copied one after the other, so they agree only if nothing is written
-     * meanwhile.
-     */
-    public void backupSlots(Path backup) {
-        if (clusterId().isEmpty()) {
-            return;
-        }
-        Interval catchUp = new Interval(Duration.ofSeconds(5));
-        try {
-            ReplicaBackup.write(
-                    backup.resolve(Backup.SLOTS),
-                    local.files().records(),
-                    local.id(),
-                    System.currentTimeMillis(),
-                    (group, target) -> {
-                        ReplicaProblems.requireRunning(local, group);
-                        Replica replica = local.host().replica(group.id());
-                        if (replica != null
-                                && replica.configuration().voters().contains(local.id())) {
-                            // A follower learns of a commit after the publisher, or after an
-                            // election.
-                            long received = replica.lastIndex();
-                            catchUp.await(() -> replica.appliedIndex() >= received);
-                            replica.backup(target);
-                        }
-                    });
-        } catch (IOException e) {
-            throw new StoreException("cannot back up to " + backup + ": " + e.getMessage(), e);
-        }
     }
 
     /** While it is demoted, this node hands over its slots, and takes none back. */

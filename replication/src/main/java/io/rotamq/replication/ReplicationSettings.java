@@ -26,18 +26,6 @@ public record ReplicationSettings(
         StorageSettings storage,
         Duration bootstrapWait) {
 
-    /** Creates a cluster in an empty etcd without waiting for other nodes. */
-    public ReplicationSettings(
-            String node,
-            int replicas,
-            int slots,
-            Duration rebuildDelay,
-            RaftEndpoint endpoint,
-            IntFunction<String> advertise,
-            StorageSettings storage) {
-        this(node, replicas, slots, rebuildDelay, endpoint, advertise, storage, Duration.ZERO);
-    }
-
     GroupName ownStore() {
         return new GroupName.NodeStore(node);
     }

@@ -53,11 +53,6 @@ public final class DeadLetterSearch {
 
     DeadLetterSearch(Streams streams, SubscriptionFilter group, List<Place> places)
             throws StreamException {
-        if (!streams.allNodesHave(DeadLetterRequest.SEARCH_FEATURE_LEVEL)) {
-            throw StreamException.conflict(
-                    "searching, sorting and grouping dead letters needs a newer RotaMQ on every"
-                            + " node");
-        }
         this.streams = streams;
         this.group = group.toString();
         this.places = places;

@@ -28,11 +28,6 @@ final class GroupArguments {
         return share != null;
     }
 
-    /** Empty without arguments. An empty argument, as from an unset shell variable, is refused. */
-    Map<String, String> optionalQuery() throws AdminClient.Failed {
-        return isSet() ? query() : Map.of();
-    }
-
     Map<String, String> query() throws AdminClient.Failed {
         return query(Objects.requireNonNullElse(share, ""), filter);
     }

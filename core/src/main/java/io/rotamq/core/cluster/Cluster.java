@@ -41,11 +41,6 @@ public final class Cluster {
     /** The most peers whose non-shared subscribers a node can forward to. */
     public static final int MAXIMUM_PEERS = Peers.SLOTS;
 
-    /**
-     * @deprecated use {@link #MAXIMUM_PEERS}
-     */
-    @Deprecated public static final int MOST_PEERS = MAXIMUM_PEERS;
-
     private final ClusterPorts ports;
     private final Channels channels;
     private final LocalNode node;
@@ -294,24 +289,6 @@ public final class Cluster {
         return others;
     }
 
-    /**
-     * @deprecated use {@link #isViewComplete}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // kept only so that released modules link
-    public boolean hasHeard() {
-        return isViewComplete();
-    }
-
-    /**
-     * @deprecated use {@link #onSlotsExhausted}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // kept only so that released modules link
-    public void beyond(Consumer<String> listener) {
-        onSlotsExhausted(listener);
-    }
-
     ClusterShard shard(int shard) {
         return shards[shard];
     }
@@ -475,10 +452,4 @@ public final class Cluster {
         /** Periodic work, on the first shard; called for the rule listener only. */
         default void tick(long now) {}
     }
-
-    /**
-     * @deprecated use {@link RecordListener}
-     */
-    @Deprecated
-    public interface RuleFacts extends RecordListener {}
 }

@@ -27,8 +27,6 @@ import java.util.Queue;
  * <p>Any thread may call it; the state is confined to the first shard.
  */
 public final class RevisionBarrier {
-    /** The feature level from which nodes send and read reports. */
-    private static final int SINCE = 5;
 
     private static final long UNKNOWN = 0;
 
@@ -188,7 +186,7 @@ public final class RevisionBarrier {
     /** An adopted node has no publishers. */
     private static boolean takesPart(Peer peer) {
         NodeRecord record = peer.record();
-        return record != null && record.featureLevel() >= SINCE && !record.isAdopted();
+        return record != null && !record.isAdopted();
     }
 
     private Progress progress(String peer) {

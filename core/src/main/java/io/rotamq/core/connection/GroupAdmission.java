@@ -10,15 +10,12 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
-import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Roster;
-import io.rotamq.core.strategy.RoutingKeys;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
-import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -97,7 +94,7 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
             // A member from before consumers could choose repeats its request, now with effect.
             chooses = subscribed ? choice == null : first;
             ClientChoice wanted = chooses ? choose(asked, rules, choice, applicant) : choice;
-            String refusal = refusal(asked, rules, wanted, chooses);
+            String refusal = refusal(asked, rules, wanted);
             if (refusal != null) {
                 return new Refused(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, refusal);
             }
@@ -157,8 +154,7 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
             OperatorRules rules,
             @Nullable ClientChoice carried,
             Applicant applicant) {
-        if ((carried != null && asked.isMetBy(rules.settings(carried)))
-                || !olderNodes(asked).isEmpty()) {
+        if (carried != null && asked.isMetBy(rules.settings(carried))) {
             return carried;
         }
         long time =
@@ -168,10 +164,7 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
 
     /** Does not name the client that chose: members need not know each other. */
     private @Nullable String refusal(
-            ChoiceRequest.Asked asked,
-            OperatorRules rules,
-            @Nullable ClientChoice choice,
-            boolean chooses) {
+            ChoiceRequest.Asked asked, OperatorRules rules, @Nullable ClientChoice choice) {
         GroupSettings settings = rules.settings(choice);
         if (!settings.get(GroupOption.CLIENT_OPTIONS)) {
             return "clients may not choose this group's type or key (sharing.client-options)";
@@ -181,10 +174,6 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
         }
         boolean ofType = !asked.isTypeMetBy(settings);
         boolean named = rules.names(ofType ? GroupOption.STRATEGY : GroupOption.KEY);
-        if (chooses && !named) {
-            return "choosing a JSON key needs a newer RotaMQ on every node; upgrade "
-                    + String.join(", ", olderNodes(asked));
-        }
         String inForce =
                 ofType
                         ? "the group is %s, not %s"
@@ -197,12 +186,6 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
                         : "the group's key is " + RoutingKeyText.of(settings.choice().key());
         String why = choice == null ? "its workers joined it so" : "an earlier worker chose that";
         return inForce + ": " + (named ? "an operator's rule says so" : why);
-    }
-
-    private List<String> olderNodes(ChoiceRequest.Asked asked) {
-        return cluster != null && asked.key() instanceof RoutingKey.Json
-                ? cluster.nodesBelow(RoutingKeys.featureLevel(asked.key()))
-                : List.of();
     }
 
     private static boolean isExclusive(Kind kind, GroupSettings settings) {

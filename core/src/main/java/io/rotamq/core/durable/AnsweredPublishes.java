@@ -14,8 +14,6 @@ import java.util.List;
  * @param gaps left by failed appends and restarts, in ascending order
  */
 public record AnsweredPublishes(long session, long last, List<Gap> gaps, List<Refusal> refusals) {
-    /** An older node can read neither this record nor a stream's receipts. */
-    public static final int FEATURE_LEVEL = 4;
 
     private static final int MAX_ENTRIES = 256;
 

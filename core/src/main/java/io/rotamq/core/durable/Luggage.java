@@ -1,9 +1,6 @@
 package io.rotamq.core.durable;
 
-/**
- * The items in which a {@link SessionSnapshot} is sent to another node. Released modules link to
- * this class by name, so it is not part of that record.
- */
+/** The items in which a {@link SessionSnapshot} is sent to another node. */
 public final class Luggage {
     /** The value of {@link SessionSnapshot#SESSION}. */
     public static final long SESSION = 1;

@@ -15,9 +15,6 @@ public final class JsonPath {
     /** Of objects and arrays in a payload, and so of a path. */
     public static final int MAX_DEPTH = 32;
 
-    /** The feature level from which a node looks into arrays. */
-    public static final int INDEX_LEVEL = 4;
-
     static final int NO_INDEX = -1;
 
     private static final int MAX_LENGTH = 1_000;
@@ -59,12 +56,6 @@ public final class JsonPath {
 
     private static Step[] steps(List<String> names) {
         return names.stream().map(Step::of).toArray(Step[]::new);
-    }
-
-    /** Whether it can lead into an array. */
-    public boolean hasIndex() {
-        return indexed.length > 0
-                || Arrays.stream(literal).anyMatch(step -> step.index != NO_INDEX);
     }
 
     public static boolean isValid(String field) {

@@ -65,21 +65,6 @@ public record GroupSettings(
         this(rule, choice, offlineMembers, backlog, maximumMembers, RetryPolicy.IMMEDIATE);
     }
 
-    /**
-     * @deprecated use {@link #of}
-     */
-    @Deprecated
-    public GroupSettings(
-            String rule,
-            Choice choice,
-            OfflineMembers offlineMembers,
-            BacklogLimits backlog,
-            int maximumMembers,
-            RetryPolicy retry,
-            DeliveryOptions delivery) {
-        this(rule, choice, offlineMembers, backlog, maximumMembers, delivery.options().with(retry));
-    }
-
     public <T> T get(GroupOption<T> option) {
         return options.get(option);
     }
@@ -95,18 +80,6 @@ public record GroupSettings(
     /** Leaves the other components as they are. */
     public GroupSettings withOptions(GroupOptions changed) {
         return new GroupSettings(rule, choice, offlineMembers, backlog, maximumMembers, changed);
-    }
-
-    /**
-     * @deprecated use {@link #get}
-     */
-    @Deprecated
-    public DeliveryOptions delivery() {
-        return new DeliveryOptions(
-                get(GroupOption.MAX_INFLIGHT),
-                get(GroupOption.ON_REJECT),
-                get(GroupOption.RETRY_DELAY),
-                get(GroupOption.PAUSED));
     }
 
     /** What a negative acknowledgement does; MQTT asks for discarding [MQTT-4.8.2-6]. */
@@ -126,25 +99,6 @@ public record GroupSettings(
     public enum Settle {
         PUBACK,
         EXPLICIT
-    }
-
-    /**
-     * Kept so that released modules still link.
-     *
-     * @deprecated use {@link GroupOptions}
-     */
-    @Deprecated
-    public record DeliveryOptions(
-            int maximumInflight, OnReject onReject, long retryDelay, boolean paused) {
-        public static final DeliveryOptions DEFAULTS = GroupSettings.DEFAULTS.delivery();
-
-        private GroupOptions options() {
-            return GroupOptions.DEFAULTS
-                    .with(GroupOption.MAX_INFLIGHT, maximumInflight)
-                    .with(GroupOption.ON_REJECT, onReject)
-                    .with(GroupOption.RETRY_DELAY, retryDelay)
-                    .with(GroupOption.PAUSED, paused);
-        }
     }
 
     /** How the member for the next message is picked. */

@@ -34,8 +34,5 @@ public sealed interface RoutingKey {
      *
      * @param field with dots for nesting, and indexes into arrays
      */
-    record Json(String field) implements RoutingKey {
-        /** The feature level from which a node can read this rule. */
-        public static final int FEATURE_LEVEL = 3;
-    }
+    record Json(String field) implements RoutingKey {}
 }

@@ -100,7 +100,7 @@ public final class PublishPipeline {
 
     /** A persistent session's resent QoS 2 publish is rejected, although a stream may have it. */
     public void resendRejected(Publish publish, SessionCommits session) {
-        if (streams.matchAll(publish.topic()).length > 0 && streams.keepsReceipts()) {
+        if (streams.matchAll(publish.topic()).length > 0) {
             session.numbers(loop).refused(publish.packetId());
         }
     }
@@ -258,7 +258,7 @@ public final class PublishPipeline {
         long posted = fanOut.postedShards(match);
         PendingCommit commit = persistence.begin(match, message, posted, mustStore);
         PublishAttempt attempt =
-                session != null && captured && commit != null && streams.keepsReceipts()
+                session != null && captured && commit != null
                         ? commit.number(session.numbers(loop), publish)
                         : null;
         append(message, match, captures, watcher, commit, attempt);

@@ -22,7 +22,7 @@ public record NodeRecord(
     public static final int FEATURE_LEVEL = 6;
 
     /** That of the previous release, the oldest that a running cluster may mix with. */
-    private static final int OLDEST_PEER_LEVEL = 2;
+    private static final int OLDEST_PEER_LEVEL = 5;
 
     public NodeRecord(
             long incarnation, String address, int protocol, String software, String adopter) {

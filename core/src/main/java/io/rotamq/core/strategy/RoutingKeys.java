@@ -50,16 +50,6 @@ public final class RoutingKeys {
         return of(message).text();
     }
 
-    /** The feature level from which all nodes take the same keys by a rule; 0 for any. */
-    public static int featureLevel(@Nullable RoutingKey rule) {
-        if (rule instanceof RoutingKey.Json(String field)) {
-            return new JsonPath(field).hasIndex()
-                    ? JsonPath.INDEX_LEVEL
-                    : RoutingKey.Json.FEATURE_LEVEL;
-        }
-        return 0;
-    }
-
     /** Whether the rule finds no key in a message, which then goes by its publisher. */
     public boolean isMissingIn(TopicName topic, byte[] properties, byte[] payload) {
         return extract(topic, properties, payload) == null;

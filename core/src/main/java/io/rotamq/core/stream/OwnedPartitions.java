@@ -57,8 +57,6 @@ public final class OwnedPartitions {
     /** Bounds the acknowledgements that a crash can forget, and the precision of timeouts. */
     private static final long TICK_MILLIS = 150;
 
-    private static final int HAND_OVER_LEVEL = 5;
-
     private static final EventType STORAGE_FAILED = EventType.warning("stream_storage_failed");
 
     private final StreamShard home;
@@ -86,7 +84,7 @@ public final class OwnedPartitions {
         this.subject = LogSubject.of("stream", definition.name());
         this.keys = new KeySampler(definition);
         this.operations = new OperationQueue(loop);
-        this.purges = new Purges(loop, subscriptions.values(), home.streams()::allNodesHave);
+        this.purges = new Purges(loop, subscriptions.values());
         this.deadLetters =
                 new DeadLetterQueues(
                         definition.name(),
@@ -152,10 +150,6 @@ public final class OwnedPartitions {
         }
     }
 
-    public boolean hasInFlight(Partition partition) {
-        return subscriptions.values().stream().anyMatch(each -> each.hasInFlight(partition));
-    }
-
     /** Whether a delayed message is being released, which the next leader would repeat. */
     public boolean isReleasing() {
         return delayed != null && delayed.isReleasing();
@@ -164,11 +158,6 @@ public final class OwnedPartitions {
     /** Whether a dead letter is on its way, whose job the next leader would deliver again. */
     public boolean isGivingUp(Partition partition) {
         return subscriptions.values().stream().anyMatch(each -> each.isGivingUp(partition));
-    }
-
-    /** Whether every node can take part in {@link #handOver}. */
-    public boolean canHandOver() {
-        return home.streams().allNodesHave(HAND_OVER_LEVEL);
     }
 
     /** Leaves the jobs in flight to the next leader, by the cursors that are saved next. */

@@ -192,17 +192,11 @@ public final class Stream implements TargetStream {
     }
 
     /**
-     * Stores a published message.
+     * Stores a message, unless the partition has an earlier attempt of this publish.
      *
      * @param live its routes. A group among them that imports its backlog skips the record.
      * @param from the calling shard, on which the listener is called later
      */
-    public void append(
-            Message message, Routes.Match live, int from, @Nullable AppendListener listener) {
-        append(message, live, null, from, listener);
-    }
-
-    /** The same, unless the partition has an earlier attempt of this publish. */
     public void append(
             Message message,
             Routes.Match live,

@@ -39,10 +39,6 @@ public final class StreamMatcher {
         return all.length == 0 ? null : all[0];
     }
 
-    public boolean keepsReceipts() {
-        return streams.keepsReceipts();
-    }
-
     public DelayedStore delayed() {
         return streams.delayed();
     }

@@ -1,6 +1,5 @@
 package io.rotamq.core.stream;
 
-import io.rotamq.core.durable.AnsweredPublishes;
 import io.rotamq.core.index.TopicTrie;
 import io.rotamq.core.port.Logs;
 import io.rotamq.core.port.Store;
@@ -59,7 +58,7 @@ public final class Streams {
     private final PausedWorkers pausedWorkers = new PausedWorkers();
     private final RunningChanges changes;
     private final DelayedStore delayed = new DelayedStore(this);
-    private final ParkingPolicy parking = new ParkingPolicy(level -> backend().allNodesHave(level));
+    private final ParkingPolicy parking = new ParkingPolicy();
 
     /** Filled before {@link #index} is set. */
     private final List<StreamShard> shards = new ArrayList<>();
@@ -231,17 +230,13 @@ public final class Streams {
         if (request.replay()) {
             ChangePlan.checkReplay(subscription(name, group));
         }
-        boolean understood = allNodesHave(SeekRequest.FEATURE_LEVEL);
-        if (!understood && (request.replay() || request.dryRun())) {
-            throw StreamException.conflict("a replay needs a newer RotaMQ on every node");
-        }
         Position position = Position.forCursor(request.position(), wallMillis());
         backend()
                 .seek(
                         stream,
                         subscription(name, group),
                         stream.select(partition),
-                        new SeekRequest(position, request.replay(), request.dryRun(), understood),
+                        new SeekRequest(position, request.replay(), request.dryRun()),
                         then);
     }
 
@@ -250,14 +245,6 @@ public final class Streams {
             String name, int partition, PurgeRequest request, Callback<PurgeReply> then)
             throws StreamException {
         StreamDefinition stream = catalog.get(name);
-        if (!allNodesHave(PurgeRequest.FEATURE_LEVEL)) {
-            throw StreamException.conflict("a purge needs a newer RotaMQ on every node");
-        }
-        if (request.dryRun() && !allNodesHave(PurgeRequest.DRY_RUN_FEATURE_LEVEL)) {
-            throw StreamException.conflict(
-                    "counting before a purge needs a newer RotaMQ on every node; --yes purges"
-                            + " without it");
-        }
         backend().purge(stream, stream.select(partition).getFirst(), request, then);
     }
 
@@ -439,9 +426,8 @@ public final class Streams {
         return backend == null || backend.allNodesHave(featureLevel);
     }
 
-    /** Whether there are streams, and all nodes can keep receipts of QoS 2 publishes in them. */
-    public boolean keepsReceipts() {
-        return index != null && allNodesHave(AnsweredPublishes.FEATURE_LEVEL);
+    public boolean hasStreams() {
+        return index != null;
     }
 
     StreamBackend backend() {

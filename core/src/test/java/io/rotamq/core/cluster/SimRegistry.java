@@ -1,9 +1,7 @@
 package io.rotamq.core.cluster;
 
 import io.rotamq.core.cluster.SimRegistries.Result;
-import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.registry.Registry;
-import io.rotamq.core.registry.RegistryKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -375,13 +373,6 @@ public final class SimRegistry implements Registry {
 
     private Watcher watcher() {
         return Objects.requireNonNull(watcher);
-    }
-
-    /** Adds the record of a node that never links. */
-    public void registerOlderNode(int featureLevel) {
-        put(
-                new RegistryKey.OfNode("old").text(),
-                new NodeRecord(1, "old:1", 2, "test", "", featureLevel).toString());
     }
 
     /** Writes a record as another release would have. */

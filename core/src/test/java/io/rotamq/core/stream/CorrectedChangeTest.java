@@ -1,16 +1,10 @@
 package io.rotamq.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.StreamClient.Answer;
-import io.rotamq.core.stream.catalog.MixedCluster;
-import io.rotamq.core.stream.change.NewDefinition;
-import io.rotamq.core.stream.model.Catalog;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.ReasonCode;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -83,31 +77,5 @@ class CorrectedChangeTest {
         world.pass(100);
 
         assertThat(runner.granted()).isEqualTo(ReasonCode.UNSPECIFIED_ERROR);
-    }
-
-    @Test
-    void aSecondChangeNeedsThisReleaseOnEveryNode() {
-        declare(false);
-        world.publish(1, "a");
-        ChangingGroup.change(world, "orders/#", RoutingKey.BY_TOPIC, 1);
-        Catalog before = world.node.streams().catalog();
-        NewDefinition wanted =
-                new NewDefinition(
-                        StreamWorld.group().filter(),
-                        RoutingKey.BY_TOPIC,
-                        2,
-                        SubscriptionType.KEY_SHARED);
-        MixedCluster mixed = new MixedCluster(level -> level > 4 ? List.of("n2") : List.of());
-
-        assertThatThrownBy(
-                        () ->
-                                mixed.check(
-                                        world.node
-                                                .streams()
-                                                .changes()
-                                                .plan(before, StreamWorld.group(), wanted, false),
-                                        before))
-                .hasMessageContaining("a second change")
-                .hasMessageContaining("upgrade n2");
     }
 }

@@ -18,8 +18,6 @@ import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.parking.ParkingPolicy.Limits;
-import io.rotamq.core.stream.peer.Decoder;
-import io.rotamq.core.stream.peer.Encoder;
 import io.rotamq.core.stream.purge.LetterOrigin;
 import io.rotamq.core.stream.purge.PurgeReply;
 import io.rotamq.core.stream.purge.PurgeRequest;
@@ -220,15 +218,6 @@ class KeyPurgeTest {
                 .containsExactly(Map.entry(StreamWorld.group().toString(), 3L));
         assertThat(world.status().lag()).isEqualTo(6);
         assertThat(purge("gone")).isEqualTo(reply);
-    }
-
-    @Test
-    void readsThePurgeRequestOfAnEarlierRelease() {
-        Encoder out = new Encoder().text("m17");
-        out.list(List.of("line"), out::text).number(3).number(9).text("");
-
-        assertThat(PurgeRequest.read(new Decoder(out.toBytes())))
-                .isEqualTo(new PurgeRequest("m17", List.of(LetterOrigin.named("line")), 3, 9));
     }
 
     @Test

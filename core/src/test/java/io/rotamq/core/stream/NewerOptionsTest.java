@@ -7,21 +7,18 @@ import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.KeyAffinity;
 import io.rotamq.core.port.OptionType;
-import io.rotamq.core.stream.catalog.MixedCluster;
+import io.rotamq.core.stream.catalog.NewerOptions;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A node of an earlier release would ignore some options, and give jobs up early. */
 class NewerOptionsTest {
-    private static final MixedCluster MIXED =
-            new MixedCluster(level -> level > 2 ? List.of("old") : List.of());
 
     static List<Arguments> options() {
         GroupOptions base = GroupOptions.DEFAULTS;
@@ -41,22 +38,14 @@ class NewerOptionsTest {
         Catalog without = catalog(GroupOptions.DEFAULTS);
         Catalog with = catalog(options);
 
-        assertThatThrownBy(() -> MIXED.check(with, without))
+        assertThatThrownBy(() -> refuse(with, without))
                 .hasMessageContaining(key + " needs a newer RotaMQ on every node; upgrade old");
-        MIXED.check(catalog(options.with(GroupOption.MAX_ATTEMPTS, 3)), with);
-        MIXED.check(without, with);
+        refuse(catalog(options), with);
+        refuse(without, with);
     }
 
-    @Test
-    void aClusterRefusesAnAffinityWhileANodeOfThePreviousReleaseIsRegistered() {
-        StreamCluster cluster = new StreamCluster();
-        GroupOptions none = GroupOptions.DEFAULTS.with(GroupOption.AFFINITY, KeyAffinity.NONE);
-        cluster.declare(SubscriptionType.KEY_SHARED, 1);
-        cluster.instances.get("n3").registry.registerOlderNode(4);
-        cluster.pass(500);
-
-        assertThatThrownBy(() -> cluster.declare(SubscriptionType.KEY_SHARED, 1, none))
-                .hasMessageContaining("affinity needs a newer RotaMQ on every node; upgrade");
+    private static void refuse(Catalog after, Catalog before) throws StreamException {
+        NewerOptions.refuse(after, before, _ -> List.of("old"));
     }
 
     private static Catalog catalog(GroupOptions options) {

@@ -202,39 +202,6 @@ class OverlappingStreamsTest {
         assertThat(world.consumer("later", 1).granted().isError()).isFalse();
     }
 
-    @Test
-    void whatAnOlderNodeWouldMisreadIsRefusedWhileThereIsOne() {
-        StreamCluster cluster = new StreamCluster();
-        cluster.declare(SubscriptionType.SHARED, 1);
-        cluster.instances.get("n3").registry.registerOlderNode(2);
-        cluster.pass(500);
-
-        assertThatThrownBy(() -> cluster.declare(stream("archive", "#")))
-                .hasMessageContaining("sharing topics with stream")
-                .hasMessageContaining("upgrade");
-        assertThatThrownBy(
-                        () ->
-                                cluster.declare(
-                                        stream("meters", new RoutingKey.Json("id"), "meters/#")))
-                .hasMessageContaining("json:FIELD needs a newer RotaMQ");
-        assertThat(cluster.node.streams().catalog().streams())
-                .map(StreamDefinition::name)
-                .containsExactly("orders", "orders-dead");
-    }
-
-    @Test
-    void aKeyInAnArrayIsRefusedWhileANodeWouldNotFindIt() {
-        StreamCluster cluster = new StreamCluster();
-        cluster.instances.get("n3").registry.registerOlderNode(3);
-        cluster.pass(500);
-
-        assertThatThrownBy(
-                        () ->
-                                cluster.declare(
-                                        stream("meters", new RoutingKey.Json("a[0]"), "meters/#")))
-                .hasMessageContaining("an index into a JSON array needs a newer RotaMQ");
-    }
-
     private StreamDefinition definition(String name) {
         return world.node.streams().catalog().find(name).orElseThrow();
     }

@@ -1,6 +1,5 @@
 package io.rotamq.server.group;
 
-import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.stream.idle.IdleWorkers;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
@@ -13,9 +12,7 @@ record GroupAdvice(String kind, String text, String fix) {
         SubscriptionStatus status = group.status();
         StreamDefinition stream = group.stream();
         int seconds = status == null ? 0 : IdleWorkers.seconds(status.jobs().activity());
-        if (seconds == 0
-                || stream == null
-                || !groups.node().streams().allNodesHave(GroupOption.AFFINITY.featureLevel())) {
+        if (seconds == 0 || stream == null) {
             return List.of();
         }
         return List.of(

@@ -97,8 +97,7 @@ public record Pools(Streams streams, StreamService service) {
         }
         // An explicit max-attempts keeps its meaning.
         if (stated.containsKey(GroupOption.MAX_ATTEMPTS.key())
-                || given.test(GroupOption.MAX_ATTEMPTS)
-                || !streams.allNodesHave(GroupOption.RETRY_FOR.featureLevel())) {
+                || given.test(GroupOption.MAX_ATTEMPTS)) {
             request.remove(GroupOption.RETRY_FOR.key());
         }
 
@@ -309,7 +308,7 @@ public record Pools(Streams streams, StreamService service) {
                 };
         Catalog after = BlockingCall.of(then -> streams.change(change, then));
         if (after.find(name).flatMap(StreamDefinition::leaving).isPresent()
-                && !service.outlastsChanges(name)) {
+                && !service.isInFile(name)) {
             BlockingCall.<Catalog>of(then -> streams.changes().retireIfLeft(name, then));
         }
         service.log(LOG).info("Deleted {} with {} unfinished jobs", group, lag);

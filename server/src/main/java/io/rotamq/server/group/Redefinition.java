@@ -87,9 +87,6 @@ final class Redefinition {
             throw StreamException.invalid(wanted.type().refusalOfAffinity());
         }
         if (group.type() != SubscriptionType.KEY_SHARED) {
-            if (!streams.allNodesHave(GroupOption.AFFINITY.featureLevel())) {
-                throw StreamException.conflict(key + " needs a newer RotaMQ on every node");
-            }
             laterOptions.put(key, options.remove(key));
         }
     }
@@ -191,7 +188,7 @@ final class Redefinition {
                                 streams.catalog(),
                                 group.group(),
                                 wanted,
-                                service.outlastsChanges(stream.name()));
+                                service.isInFile(stream.name()));
         if (losesTopics()) {
             deadLetters =
                     service.deadLetters()
@@ -216,7 +213,7 @@ final class Redefinition {
                                 .begin(
                                         group.group(),
                                         wanted,
-                                        service.outlastsChanges(stream.name()),
+                                        service.isInFile(stream.name()),
                                         then));
         service.log(LOG)
                 .info(

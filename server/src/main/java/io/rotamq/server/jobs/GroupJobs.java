@@ -51,10 +51,6 @@ record GroupJobs(Streams streams, StreamDefinition stream, SubscriptionDefinitio
                                                         + " ids and cannot be listed; see rotamq"
                                                         + " groups show, or make it durable with"
                                                         + " rotamq groups make-durable"));
-        if (!streams.allNodesHave(JobRequest.FEATURE_LEVEL)) {
-            throw StreamException.conflict(
-                    "listing, retrying and skipping jobs needs a newer RotaMQ on every node");
-        }
         return new GroupJobs(streams, stream, stream.subscription(group).orElseThrow());
     }
 

@@ -26,9 +26,6 @@ import org.jspecify.annotations.Nullable;
 public record ReplicationRoutes(
         @Nullable ClusterReplication replication, Supplier<Optional<EtcdSupervisor>> etcd)
         implements ApiModule {
-    public ReplicationRoutes(@Nullable ClusterReplication replication) {
-        this(replication, Optional::empty);
-    }
 
     @Override
     public List<Route> routes() {

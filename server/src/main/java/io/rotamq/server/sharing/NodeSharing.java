@@ -211,8 +211,8 @@ public final class NodeSharing implements Sharing {
     private void refuseIfUnreadable(SharingRule rule) throws ConfigurationException {
         Cluster cluster = node.cluster();
         for (GroupOption<?> option : rule.declarations()) {
-            int level = RuleRecord.featureLevel(rule, option);
-            List<String> older = cluster == null ? List.of() : cluster.nodesBelow(level);
+            List<String> older =
+                    cluster == null ? List.of() : cluster.nodesBelow(option.featureLevel());
             if (!older.isEmpty()) {
                 throw ConfigurationException.at(
                         Origin.request(),

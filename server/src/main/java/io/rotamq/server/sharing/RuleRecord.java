@@ -3,13 +3,10 @@ package io.rotamq.server.sharing;
 import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.config.sharing.OptionSettings;
 import io.rotamq.config.sharing.SharingRule;
-import io.rotamq.core.choice.RoutingKeyText;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.OptionType;
 import io.rotamq.core.port.OrAuto;
-import io.rotamq.core.port.RoutingKey;
-import io.rotamq.core.strategy.RoutingKeys;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -18,12 +15,10 @@ import java.util.stream.Collectors;
  * The texts of a runtime rule in the store and in etcd.
  *
  * <p>Before feature level 3, {@code auto} was written as the value that it starts from. It is still
- * stored so, because an upgrade must not turn it into a limit that trims a backlog, and older nodes
- * must understand it. A limit of exactly that value is stored with a mark.
+ * stored so, because an upgrade must not turn it into a limit that trims a backlog. A limit of
+ * exactly that value is stored with a mark.
  */
 final class RuleRecord {
-    /** The feature level that reads the mark. */
-    private static final int MARK_LEVEL = 3;
 
     private static final String MARK = "fixed:";
 
@@ -64,18 +59,5 @@ final class RuleRecord {
             return OrAuto.AUTO;
         }
         return text.startsWith(MARK) ? text.substring(MARK.length()) : text;
-    }
-
-    /** The feature level that a node needs to read this option of the rule. */
-    static int featureLevel(SharingRule rule, GroupOption<?> option) {
-        if (option.equals(GroupOption.KEY)
-                && RoutingKeyText.parse(rule.texts().getOrDefault(option.key(), ""))
-                        instanceof RoutingKey.Json key) {
-            return RoutingKeys.featureLevel(key);
-        }
-        String auto = AUTO.get(option.key());
-        return auto != null && auto.equals(rule.texts().get(option.key()))
-                ? MARK_LEVEL
-                : option.featureLevel();
     }
 }

@@ -45,15 +45,6 @@ public record DrainStatus(
             List<String> obstacles,
             List<String> warnings) {}
 
-    public DrainStatus(
-            boolean draining,
-            @Nullable String rate,
-            int clients,
-            int finishing,
-            long disconnected) {
-        this(draining, rate, clients, finishing, disconnected, null);
-    }
-
     /** For the health of a draining node. */
     public String progress() {
         String left =

@@ -41,10 +41,6 @@ public record Seeks(Streams streams, StreamService service) {
             String name, SubscriptionFilter group, @Nullable Integer partition, SeekRequest request)
             throws StreamException {
         StreamDefinition stream = service.definition(name);
-        boolean counted = streams.allNodesHave(SeekRequest.FEATURE_LEVEL);
-        if (!counted && request.dryRun() && !request.replay()) {
-            return new Moved(service.status(name, group).lag(), 0, false, List.of());
-        }
         // First, because the seek may end the change.
         long later = LaterJobs.read(streams, service, group).count();
         SeekResult result =
@@ -59,9 +55,6 @@ public record Seeks(Streams streams, StreamService service) {
             warnings.add(
                     "the group is changing, and keeps the jobs from after the change (%d); to drop those too, repeat this when the change has ended"
                             .formatted(later));
-        }
-        if (!counted) {
-            warnings.add("the counts lack the partitions that an older RotaMQ leads");
         }
         return new Moved(result.dropped(), result.replayed(), isOwn(stream, group), warnings);
     }

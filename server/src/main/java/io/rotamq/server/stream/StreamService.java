@@ -95,17 +95,6 @@ public final class StreamService {
                 .map(SubscriptionDefinition::group);
     }
 
-    /** Whether a stream must stay when its groups leave it, whatever its options. */
-    public boolean outlastsChanges(String name) {
-        boolean shared =
-                streams.catalog()
-                        .find(name)
-                        .filter(each -> each.subscriptions().size() > 1)
-                        .isPresent();
-        return isInFile(name)
-                || (shared && !streams.allNodesHave(SubscriptionDefinition.Change.SEVERAL_LEVEL));
-    }
-
     /** Whether the configuration file declares the stream, so that it cannot be changed here. */
     public boolean isInFile(String name) {
         return file.find(name).isPresent();

@@ -14,7 +14,14 @@ public final class NewerOptions {
     private NewerOptions() {}
 
     /** Throws if the change sets such an option, given the nodes that lack a feature level. */
-    public static void refuse(
+    public static void refuse(Catalog after, Catalog before, IntFunction<List<String>> nodesBelow)
+            throws StreamException {
+        for (StreamDefinition next : after.streams()) {
+            refuse(next, before, nodesBelow);
+        }
+    }
+
+    private static void refuse(
             StreamDefinition next, Catalog before, IntFunction<List<String>> nodesBelow)
             throws StreamException {
         for (SubscriptionDefinition subscription : next.subscriptions()) {

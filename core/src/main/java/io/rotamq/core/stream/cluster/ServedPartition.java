@@ -86,24 +86,19 @@ final class ServedPartition {
 
     /**
      * Stops in order; the callback follows the commit of the cursors. Running jobs pass to the next
-     * leader. Beside a node of an earlier release they are awaited instead.
+     * leader.
      *
      * @param fence runs its argument once no node sends further results here
      */
     void resign(Consumer<Runnable> fence, Callback<List<Long>> then) {
         withdraw();
         owned.resign(partition);
-        boolean handsOver = owned.canHandOver();
-        if (handsOver) {
-            fence.accept(() -> fenced = true);
-        }
+        fence.accept(() -> fenced = true);
         waits.until(
-                () -> (handsOver ? fenced : !owned.hasInFlight(partition)) && !owned.isReleasing(),
+                () -> fenced && !owned.isReleasing(),
                 DRAIN_MILLIS,
                 () -> {
-                    if (handsOver) {
-                        owned.handOver(partition);
-                    }
+                    owned.handOver(partition);
                     owned.saveCursors(partition, then);
                     owned.detach(partition);
                 });

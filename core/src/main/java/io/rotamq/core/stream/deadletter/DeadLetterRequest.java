@@ -19,8 +19,6 @@ public record DeadLetterRequest(
         long from,
         int limit,
         DeadLetterFilter filter) {
-    /** What every node needs before it is asked to search. */
-    public static final int SEARCH_FEATURE_LEVEL = 3;
 
     /** Asks for the counts alone. */
     public static final DeadLetterRequest COUNT =

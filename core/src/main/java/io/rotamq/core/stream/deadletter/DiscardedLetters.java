@@ -56,7 +56,7 @@ final class DiscardedLetters {
      * @param undecided tells the letters whose discard has not been saved
      */
     void purge(LongPredicate undecided, Callback<Boolean> then) {
-        if (unpurged == NONE || !purges.isAllowed()) {
+        if (unpurged == NONE) {
             then.done(true);
             return;
         }

@@ -219,8 +219,7 @@ public final class DurableSubscription {
                     done.after(_ -> move.reader().dropped.removeFrom(next, done)));
         } else {
             context.drop(SubscriptionCounter.PURGED, DropReason.PURGED, result.dropped());
-            restart(move.reader(), move.offset())
-                    .save(request.remembered() ? done.after(_ -> move.remember(next, done)) : done);
+            restart(move.reader(), move.offset()).save(done.after(_ -> move.remember(next, done)));
         }
     }
 
@@ -383,11 +382,6 @@ public final class DurableSubscription {
     public long firstUnfinished(Partition partition) {
         PartitionDispatcher dispatcher = find(partition);
         return dispatcher == null ? 0 : dispatcher.reader.savedFirst();
-    }
-
-    public boolean hasInFlight(Partition partition) {
-        PartitionDispatcher dispatcher = find(partition);
-        return dispatcher != null && dispatcher.inFlight() > 0;
     }
 
     /** Whether a dead letter of that partition is on its way. */

@@ -45,7 +45,7 @@ final class RetryingKeys implements EvictedKeys.Owner {
                 && context.memory.addDelayedKey(
                         queue.key, context.parking.limits().residentKeys())) {
             dispatcher.setExempt(queue, true);
-        } else if (context.parking.isAllowed()) {
+        } else {
             evicted.store(queue.key, queue.head());
         }
     }

@@ -18,8 +18,6 @@ public record JobRequest(
         List<Long> offsets,
         long from,
         int limit) {
-    /** What every node needs before it is asked. */
-    public static final int FEATURE_LEVEL = 3;
 
     /** Sent between nodes by position, so constants may only be added at the end. */
     public enum Action {

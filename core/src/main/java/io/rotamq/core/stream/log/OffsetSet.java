@@ -86,18 +86,6 @@ public final class OffsetSet {
         return word != null && (word.bits & 1L << offset) != 0;
     }
 
-    /** The least offset that the other set lacks, or {@code none}. */
-    public long firstNotIn(OffsetSet other, long none) {
-        for (Word word : words.values()) {
-            Word excluded = other.words.get(word.base);
-            long bits = excluded == null ? word.bits : word.bits & ~excluded.bits;
-            if (bits != 0) {
-                return word.base + Long.numberOfTrailingZeros(bits);
-            }
-        }
-        return none;
-    }
-
     /** The 64 aligned offsets around this one, a bit each. */
     public long word(long offset) {
         Word word = find(offset);

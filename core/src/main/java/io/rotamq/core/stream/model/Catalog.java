@@ -67,11 +67,6 @@ public final class Catalog {
                 .toList();
     }
 
-    /** The first of {@link #allCovering}. */
-    public Optional<StreamDefinition> covering(TopicFilter filter) {
-        return allCovering(filter).stream().findFirst();
-    }
-
     /** The streams that a group with this filter can read. */
     public List<StreamDefinition> allCovering(TopicFilter filter) {
         Set<String> reserved = reservedStreams().keySet();

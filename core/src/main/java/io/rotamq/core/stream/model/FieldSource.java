@@ -35,11 +35,6 @@ public record FieldSource(Kind kind, String argument) {
         return Optional.empty();
     }
 
-    /** Whether it can lead into a JSON array. */
-    public boolean hasIndex() {
-        return kind == Kind.JSON && new JsonPath(argument).hasIndex();
-    }
-
     private boolean isValid() {
         if (argument.length() > MAX_LENGTH || argument.chars().anyMatch(Character::isISOControl)) {
             return false;

@@ -76,9 +76,6 @@ public record GateOptions(@Nullable Deduplicate deduplicate, @Nullable Sequence 
         /** Puts the reason in the topic, for consumers that cannot read user properties. */
         public static final String REASON_LEVEL = "/{reason}";
 
-        /** An older leader would reject every number after the first wrap. */
-        public static final int MODULUS_LEVEL = 3;
-
         /** For numbers that do not wrap. */
         public Sequence(
                 FieldSource number,
@@ -113,15 +110,6 @@ public record GateOptions(@Nullable Deduplicate deduplicate, @Nullable Sequence 
                     ? rejectedTopic.substring(0, rejectedTopic.lastIndexOf('/') + 1) + level
                     : rejectedTopic;
         }
-    }
-
-    /** Where its messages have their ids, numbers and generations. */
-    public Stream<FieldSource> sources() {
-        return Stream.of(
-                        deduplicate == null ? null : deduplicate.id(),
-                        sequence == null ? null : sequence.number(),
-                        sequence == null ? null : sequence.generation())
-                .filter(Objects::nonNull);
     }
 
     public boolean isOn() {

@@ -216,7 +216,7 @@ public record StreamDefinition(
                 .anyMatch(change -> change != null && change.retires());
     }
 
-    /** Whether its changes need {@link SubscriptionDefinition.Change#SEVERAL_LEVEL}. */
+    /** Whether a group changes twice, or several groups leave it. */
     public boolean hasSeveralChanges() {
         return (isRetiring() && subscriptions.size() > 1)
                 || subscriptions.stream().anyMatch(each -> each.changes().size() > 1);

@@ -59,11 +59,6 @@ public record SubscriptionDefinition(
             boolean retires,
             List<Long> ends,
             @Nullable Change next) {
-        /** What every node of a cluster needs. */
-        public static final int FEATURE_LEVEL = 4;
-
-        /** The same for a {@code next} change, and for several groups in a retiring stream. */
-        public static final int SEVERAL_LEVEL = 5;
 
         public Change {
             ends = List.copyOf(ends);
@@ -149,29 +144,6 @@ public record SubscriptionDefinition(
                 List.of(),
                 List.of(),
                 null);
-    }
-
-    /**
-     * @deprecated pass {@link GroupOptions}
-     */
-    @Deprecated
-    public SubscriptionDefinition(
-            long id,
-            String share,
-            TopicFilter filter,
-            SubscriptionType type,
-            Position start,
-            DeliveryPolicy policy,
-            boolean paused) {
-        this(id, share, filter, type, start, policy.options(), paused);
-    }
-
-    /**
-     * @deprecated use {@link #options}
-     */
-    @Deprecated
-    public DeliveryPolicy policy() {
-        return DeliveryPolicy.of(options);
     }
 
     public <T> T get(GroupOption<T> option) {

@@ -104,8 +104,7 @@ public final class JobParker {
                 || copying
                 || now < notBefore
                 || room <= 0
-                || (space == Log.Space.NEARLY_FULL && !freed)
-                || !policy.isAllowed()) {
+                || (space == Log.Space.NEARLY_FULL && !freed)) {
             return;
         }
         int cursorBytes = unfinished.encodedSize();

@@ -1,14 +1,10 @@
 package io.rotamq.core.stream.parking;
 
 import io.rotamq.core.stream.memory.DispatchBudget;
-import java.util.function.IntPredicate;
 
-/** Whether and when the subscriptions of a node park jobs. Any thread. */
+/** When the subscriptions of a node park jobs. Any thread. */
 public final class ParkingPolicy {
-    /** An older node would take a parked job for a finished one. */
-    private static final int FEATURE_LEVEL = 3;
 
-    private final IntPredicate allNodesHave;
     private volatile Limits limits = Limits.DEFAULTS;
     private volatile DispatchBudget budget = DispatchBudget.of(0);
 
@@ -24,17 +20,6 @@ public final class ParkingPolicy {
     public record Limits(long finishedBehind, int cursorBytes, int residentKeys, long parkedJobs) {
         /** In heap, the last three are at most some 10, 25 and 40 MB. */
         public static final Limits DEFAULTS = new Limits(10_000, 2 << 20, 100_000, 16_000_000);
-    }
-
-    /**
-     * @param allNodesHave tests a feature level
-     */
-    public ParkingPolicy(IntPredicate allNodesHave) {
-        this.allNodesHave = allNodesHave;
-    }
-
-    public boolean isAllowed() {
-        return allNodesHave.test(FEATURE_LEVEL);
     }
 
     public Limits limits() {

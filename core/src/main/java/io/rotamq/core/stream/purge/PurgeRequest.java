@@ -24,17 +24,11 @@ public record PurgeRequest(
         long end,
         @Nullable RoutingKey rule,
         boolean dryRun) {
-    /** An older node would deliver purged records. */
-    public static final int FEATURE_LEVEL = 4;
-
-    /** An older node would purge. */
-    public static final int DRY_RUN_FEATURE_LEVEL = 5;
 
     public PurgeRequest(String key, List<LetterOrigin> origins, long from, long end) {
         this(key, origins, from, end, null, false);
     }
 
-    /** An earlier release reads and writes it only as far as the rule. */
     public Encoder writeTo(Encoder out) {
         out.text(key)
                 .list(origins, each -> out.text(each.name()))
@@ -53,11 +47,8 @@ public record PurgeRequest(
         RoutingKey rule = RoutingKeyText.parse(in.text());
         List<LetterOrigin> origins = new ArrayList<>();
         for (String name : names) {
-            origins.add(
-                    in.hasMore()
-                            ? new LetterOrigin(name, in.number(), in.number())
-                            : LetterOrigin.named(name));
+            origins.add(new LetterOrigin(name, in.number(), in.number()));
         }
-        return new PurgeRequest(key, origins, from, end, rule, in.hasMore() && in.flag());
+        return new PurgeRequest(key, origins, from, end, rule, in.flag());
     }
 }

@@ -9,19 +9,13 @@ import io.rotamq.core.stream.model.StreamRecord;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.IntPredicate;
 
 /**
  * Purges records from this node's partitions of one stream. Owned by the stream's shard.
  *
  * @param subscriptions a view of those that are running
- * @param allNodesHave tests a feature level
  */
-public record Purges(
-        EventLoop loop, Collection<DurableSubscription> subscriptions, IntPredicate allNodesHave) {
-    public boolean isAllowed() {
-        return allNodesHave.test(PurgeRequest.FEATURE_LEVEL);
-    }
+public record Purges(EventLoop loop, Collection<DurableSubscription> subscriptions) {
 
     /** No seek may run meanwhile, since it would move jobs between the log and their rows. */
     public void purgeKey(Partition partition, PurgeRequest request, Callback<PurgeReply> then) {

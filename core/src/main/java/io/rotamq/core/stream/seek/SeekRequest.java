@@ -8,32 +8,28 @@ import io.rotamq.core.stream.peer.Encoder;
  * Moves a subscription, or only counts what that would do.
  *
  * @param replay it only goes back, and the unfinished jobs keep their attempts and delays
- * @param remembered the dropped jobs are stored as {@link DroppedJobs}
  */
-public record SeekRequest(Position position, boolean replay, boolean dryRun, boolean remembered) {
-    /** An older node would take any request for a plain seek, and carry it out. */
-    public static final int FEATURE_LEVEL = 4;
+public record SeekRequest(Position position, boolean replay, boolean dryRun) {
 
     public static SeekRequest seek(Position position) {
-        return new SeekRequest(position, false, false, false);
+        return new SeekRequest(position, false, false);
     }
 
     public static SeekRequest replay(Position position) {
-        return new SeekRequest(position, true, false, false);
+        return new SeekRequest(position, true, false);
     }
 
     public SeekRequest withDryRun(boolean value) {
-        return new SeekRequest(position, replay, value, remembered);
+        return new SeekRequest(position, replay, value);
     }
 
+    /** The last flag asks a leader of 1.2.0 to store the {@link DroppedJobs}. */
     public Encoder writeTo(Encoder out) {
-        return out.text(position.toString()).flag(replay).flag(dryRun).flag(remembered);
+        return out.text(position.toString()).flag(replay).flag(dryRun).flag(true);
     }
 
-    /** Reads what follows the position. Earlier releases send only that. */
+    /** Reads what follows the position. */
     public static SeekRequest read(Position position, Decoder in) {
-        return in.hasMore()
-                ? new SeekRequest(position, in.flag(), in.flag(), in.flag())
-                : seek(position);
+        return new SeekRequest(position, in.flag(), in.flag());
     }
 }

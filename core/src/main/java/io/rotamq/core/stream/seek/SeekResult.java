@@ -32,10 +32,7 @@ public record SeekResult(long dropped, long replayed, boolean truncated, long re
         return out.number(dropped).number(replayed).flag(truncated).number(reach);
     }
 
-    /** Earlier releases count nothing. */
     public static SeekResult read(Decoder in) {
-        return in.hasMore()
-                ? new SeekResult(in.number(), in.number(), in.flag(), in.number())
-                : NONE;
+        return new SeekResult(in.number(), in.number(), in.flag(), in.number());
     }
 }

@@ -48,15 +48,6 @@ public final class StreamLifecycle {
     }
 
     /**
-     * Finds the stored streams, before the node recovers.
-     *
-     * @param slots null on a standalone broker
-     */
-    public void open(Store store, Logs logs, @Nullable Slots slots) {
-        open(store, store, logs, slots, _ -> {});
-    }
-
-    /**
      * The same for a node that may bring standalone streams into its cluster.
      *
      * @param logStore holds the logs
