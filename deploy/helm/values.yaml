@@ -105,7 +105,7 @@ apply:
   discard: false
   force: false
 
-# Closes the ports between the nodes to other pods.
+# Closes the ports between the nodes, and the workers' port 9100 for metrics, to other pods.
 networkPolicy: true
 
 # A Secret whose key `token` is a viewer's token, for the ServiceMonitor and KEDA.

@@ -17,9 +17,10 @@ mqtt:
   # Detect dead MQTT 5 clients that ask for no keep alive; in seconds.
   max-keep-alive: 600
 
-# Listens on the same host as mqtt.
+# Pages of other sites that connect without a password must be in allowed-origins.
 websocket:
   enabled: false
+  host: 127.0.0.1
   port: 8083
 
 # The group rotamq must be able to read both files. Renewals are picked up automatically.
@@ -35,7 +36,8 @@ websocket:
 #    - {user: "worker*", action: subscribe, topic: "jobs/#"}
 #    - {action: publish, topic: "jobs/%u/#"}
 
-# Dashboard, API and metrics. Until tokens-file is set, every local user is an administrator.
+# Dashboard, API and metrics. Once there are users or access rules, the dashboard and the API need the
+# token in /var/lib/rotamq/data/admin.token, so run commands with sudo. Another host needs tokens-file.
 # Add a token with: rotamq token create NAME --role admin --file /etc/rotamq/tokens
 admin:
   host: 127.0.0.1

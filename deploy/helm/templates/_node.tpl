@@ -45,6 +45,7 @@ spec:
         - {name: ROTAMQ_TLS_CA_HOSTS, value: {{ include "rotamq.hosts" . | quote }}}
         {{- if .Values.plaintext }}
         - {name: ROTAMQ_MQTT_HOST, value: 0.0.0.0}
+        - {name: ROTAMQ_WEBSOCKET_HOST, value: 0.0.0.0}
         {{- end }}
         {{- if .Values.tls.secret }}
         - {name: ROTAMQ_TLS_CERTIFICATE, value: /etc/rotamq-tls/tls.crt}

@@ -121,6 +121,18 @@ spec:
         - {name: output, secret: {secretName: {{ quote . }}, defaultMode: 288}}
         {{- end }}
         - {name: tmp, emptyDir: {}}
+{{- if .Values.networkPolicy }}
+---
+# The port for metrics has no login. The kubelet's probe passes any policy.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ $name }}
+spec:
+  podSelector:
+    matchLabels: {app: {{ $name }}}
+  policyTypes: [Ingress]
+{{- end }}
 {{- if $workers.keda.enabled }}
 {{- $parts := splitn "/" 3 $group }}
 {{- $pair := (lookup "v1" "Secret" .Release.Namespace (print $name "-keda")).data }}

@@ -39,14 +39,16 @@
 
 #websocket:
 #  enabled: true
+#  host: 127.0.0.1
 #  port: 8083
 #  path: /mqtt
 #wss:
 #  enabled: false
 #  port: 8084
 
-# Health, metrics, the dashboard and the API. Without tokens-file, anyone who reaches the port can
-# publish and change rules. Add a token with: rotamq token create NAME --role admin --file tokens
+# Health, metrics, the dashboard and the API. With users or access rules, the last two need the token
+# in data/admin.token, which the commands find. A host beyond loopback needs tokens-file.
+# Add a token to that with: rotamq token create NAME --role admin --file tokens
 #admin:
 #  enabled: true
 #  host: 127.0.0.1

@@ -1,8 +1,22 @@
 // Started by ClusterDashboardIT. The browser talks to N1, and MQTT clients to N2.
 import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 import { api, connect } from "./support/broker.js";
-import { button, card, checkLayout, column, confirm, eventually, open, page, see, stat } from "./support/page.js";
+import {
+  button,
+  card,
+  checkLayout,
+  column,
+  confirm,
+  eventually,
+  field,
+  logIn,
+  open,
+  page,
+  see,
+  stat,
+} from "./support/page.js";
 
 const FORCE_USER = "Force: disconnect the clients that can no longer log in";
 const FORCE_RULE = "Force: drop the subscriptions and queued messages that it does not allow";
@@ -45,17 +59,30 @@ test("rebalances the clients, and ends that", async (t) => {
 // The first user closes the broker for good, so the tests with anonymous clients come before this one.
 test("a user and a rule added here reach the test client of N3, until the user is removed", async (t) => {
   await open("users");
-  await confirm("Add user", { Name: "pump", Password: "a long password", [FORCE_USER]: true });
+  await button("Add user").click();
+  await field("Name").fill("pump");
+  await field(FORCE_USER).check();
+  // The admin port needs a token from now on, but the secret stays until it is copied.
+  const refused = page.waitForResponse((response) => response.status() === 401);
+  await button("Add user", page.getByRole("dialog")).click();
+  const secret = page.getByRole("dialog", { name: "Generated secret" });
+  await refused;
+  const password = await secret.locator("pre").textContent();
+  await button("Close", secret).click();
+  await logIn(await readFile(process.env.N1_TOKEN_FILE, "utf8"));
+  await button("Log out").waitFor();
   await open("rules");
   await confirm("Add rule", { Topic: "devices/%u/#", [FORCE_RULE]: true });
   const other = await page.context().browser().newPage();
   t.after(() => other.close());
   await other.goto(`${process.env.N3_ADMIN_URL}/#/publish`);
+  await other.getByLabel("Access token").fill(await readFile(process.env.N3_TOKEN_FILE, "utf8"));
+  await other.keyboard.press("Enter");
   await other.getByLabel("Topic filter").fill("devices/#");
   await button("Subscribe", other).click();
   await button("Unsubscribe", other).waitFor();
 
-  const login = { username: "pump", password: "a long password" };
+  const login = { username: "pump", password };
   const pump = await connect(t, "pump", login);
   await assert.rejects(pump.publishAsync("devices/valve/state", "forged", { qos: 1 }), /not authorized/i);
   await pump.publishAsync("devices/pump/state", "running", { qos: 1 });

@@ -32,10 +32,19 @@ async function start() {
   }
 }
 
-onUnauthorized(() => {
+async function dialogsClosed() {
+  const dialog = document.querySelector("dialog[open]");
+  if (!dialog) return;
+  await new Promise((resolve) => dialog.addEventListener("close", resolve));
+  await dialogsClosed();
+}
+
+onUnauthorized(async () => {
   if (!shell) return;
   shell.close();
   shell = undefined;
+  // Adding the first user ends the access without a token, while its secret is still to be copied.
+  await dialogsClosed();
   showLogin("The broker requires a valid token. Log in again.");
 });
 restoreTheme();

@@ -195,4 +195,4 @@ components:
         application/problem+json:
           schema: {$ref: "#/components/schemas/Problem"}
   securitySchemes:
-    token: {type: http, scheme: bearer, description: Required once admin.tokens-file is set}
+    token: {type: http, scheme: bearer, description: 'Required once the broker has users, access rules or admin.tokens-file'}

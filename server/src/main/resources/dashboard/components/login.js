@@ -19,7 +19,14 @@ export function loginScreen(onLogin, reason) {
       h("h1", "Log in"),
       reason && notice("warn", reason),
       h("section.card", form({ label: "Log in", submit }, field("Access token", token))),
-      h("p.muted", "An administrator creates one with ", h("code", "rotamq token create"), "."),
+      h(
+        "p.muted",
+        "The broker's own is in the file ",
+        h("code", "admin.token"),
+        " in its data directory. If it has a tokens file, an administrator creates one with ",
+        h("code", "rotamq token create"),
+        ".",
+      ),
     ),
   );
 }

@@ -138,7 +138,7 @@ class ConfigurationReaderTest {
     }
 
     @Test
-    void letsAllListenersFollowTheHostOfTheFirst() throws Exception {
+    void letsTheTlsListenersFollowTheHostOfTheFirst() throws Exception {
         Listeners all = Configurations.of("mqtt.host=::1", "websocket.host=127.0.0.2").listeners();
 
         assertThat(all.tls().host()).isEqualTo("::1");

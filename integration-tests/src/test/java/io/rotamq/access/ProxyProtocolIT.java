@@ -43,7 +43,7 @@ class ProxyProtocolIT {
     static void start() {
         certificate = Certificate.make(directory, "localhost");
         List<String> settings = new ArrayList<>(certificate.settings());
-        settings.addAll(List.of("tls.enabled=true", "tls.port=0"));
+        settings.addAll(List.of("tls.enabled=true", "tls.port=0", "security.allow-anonymous=true"));
         for (String listener : List.of("mqtt", "tls", "websocket")) {
             settings.add(listener + ".proxy-protocol=true");
         }

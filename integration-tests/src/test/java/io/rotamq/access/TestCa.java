@@ -7,6 +7,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.rotamq.testkit.RawClient;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,6 +79,10 @@ public final class TestCa {
 
     /** Connects with the named certificate, or with none for "". A second call resumes TLS. */
     RawClient open(int port, String name) throws IOException {
+        return RawClient.on(socket(port, name));
+    }
+
+    Socket socket(int port, String name) throws IOException {
         if (!contexts.containsKey(name)) {
             SslContextBuilder tls =
                     SslContextBuilder.forClient()
@@ -90,7 +95,7 @@ public final class TestCa {
             }
             contexts.put(name, ((JdkSslContext) tls.build()).context());
         }
-        return RawClient.on(contexts.get(name).getSocketFactory().createSocket("127.0.0.1", port));
+        return contexts.get(name).getSocketFactory().createSocket("127.0.0.1", port);
     }
 
     private void openssl(String arguments) throws Exception {

@@ -11,7 +11,6 @@ import io.rotamq.api.Role;
 import io.rotamq.api.Route;
 import io.rotamq.clients.Certificate;
 import io.rotamq.server.Broker;
-import io.rotamq.server.api.access.AccessPolicy;
 import io.rotamq.server.api.access.TokensFile;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.server.logging.AuditLog;
@@ -19,7 +18,6 @@ import io.rotamq.storage.RocksDbStore;
 import io.rotamq.testkit.ApiBroker;
 import io.rotamq.testkit.process.FreePort;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -101,59 +99,33 @@ class AdminAccessIT {
     }
 
     @Test
-    void withoutTokensOnlyTheOldReadsIgnoreHostAndOrigin() {
+    void withoutTokensEveryRouteRefusesAnotherSitesHostAndOrigin() {
         try (ApiBroker api = new ApiBroker()) {
             assertThat(api.broker.adminRoutes())
+                    .hasSizeGreaterThan(40)
                     .allSatisfy(
                             route -> {
                                 String request = route.method() + " " + path(route);
-                                int expected =
-                                        request.matches(
-                                                        "GET /(health/.*|metrics|groups|cluster|sharing/rules)")
-                                                ? 200
-                                                : 403;
-                                assertThat(
-                                                api.send(
-                                                                route.method(),
-                                                                path(route),
-                                                                "",
-                                                                "Origin",
-                                                                "http://other.example")
-                                                        .statusCode())
-                                        .isEqualTo(expected);
+                                assertThat(statusFrom("http://other.example", api, route))
+                                        .isEqualTo(403);
                                 assertThat(
                                                 api.statusLine(
                                                         request + " HTTP/1.1\nHost: other.example"))
-                                        .endsWith(" " + expected);
-                                assertThat(
-                                                api.send(
-                                                                route.method(),
-                                                                path(route),
-                                                                "",
-                                                                "Origin",
-                                                                api.url())
-                                                        .statusCode())
+                                        .endsWith(" 403");
+                                assertThat(statusFrom(api.url(), api, route))
                                         .isNotIn(401, 403, 500);
                             });
         }
     }
 
+    private static int statusFrom(String origin, ApiBroker api, Route route) {
+        return api.send(route.method(), path(route), "", "Origin", origin).statusCode();
+    }
+
     @Test
-    void withoutTokensOnlyTheOldRoutesServeOtherMachines() throws Exception {
-        AccessPolicy policy = new AccessPolicy("0.0.0.0", false, null);
-        var remote =
-                new AccessPolicy.Source(InetAddress.ofLiteral("192.0.2.1"), "localhost", "", "");
+    void aProbeThatSendsNoHostIsAnswered() throws IOException {
         try (ApiBroker api = new ApiBroker()) {
-            for (Route route : api.broker.adminRoutes()) {
-                if (route.path()
-                        .matches(
-                                "/(health/.*|metrics|groups|cluster|sharing/rules|publish|backup|api/v1/streams.*)")) {
-                    assertThat(policy.authorize(route, remote).role()).isEqualTo(Role.ADMIN);
-                } else {
-                    assertThatThrownBy(() -> policy.authorize(route, remote))
-                            .hasMessageContaining("only on loopback");
-                }
-            }
+            assertThat(api.statusLine("GET /health/ready HTTP/1.0")).endsWith(" 200");
         }
     }
 

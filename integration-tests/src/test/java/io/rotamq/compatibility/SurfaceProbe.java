@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rotamq.server.cli.Cli;
+import io.rotamq.testkit.OwnerRequests;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -114,15 +115,15 @@ final class SurfaceProbe implements AutoCloseable {
 
     private HttpResponse<String> send(String request) throws Exception {
         String[] parts = request.split(" ", 3);
-        return http.send(
+        return OwnerRequests.send(
+                http,
                 HttpRequest.newBuilder(URI.create(url + expand(parts[1])))
                         .header("Content-Type", "application/json")
                         .method(
                                 parts[0],
                                 HttpRequest.BodyPublishers.ofString(
                                         parts.length > 2 ? expand(parts[2]) : ""))
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
+                        .build());
     }
 
     private String expand(String text) {

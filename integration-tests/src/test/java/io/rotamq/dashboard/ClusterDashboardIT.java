@@ -30,6 +30,10 @@ class ClusterDashboardIT {
                             "mqtt://127.0.0.1:" + nodes.n2.port(),
                             "N3_ADMIN_URL",
                             nodes.n3.admin().url(),
+                            "N1_TOKEN_FILE",
+                            directory.resolve("N1/admin.token").toString(),
+                            "N3_TOKEN_FILE",
+                            directory.resolve("N3/admin.token").toString(),
                             "N3_PID",
                             Long.toString(nodes.n3.pid())));
         }

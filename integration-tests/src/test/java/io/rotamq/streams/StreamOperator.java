@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.Admin;
+import io.rotamq.testkit.OwnerRequests;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -62,15 +63,15 @@ public record StreamOperator(String url) {
             throws IOException, InterruptedException {
         try (HttpClient client = HttpClient.newHttpClient()) {
             HttpResponse<String> response =
-                    client.send(
+                    OwnerRequests.send(
+                            client,
                             HttpRequest.newBuilder(URI.create(url + "/api/v1/streams" + path))
                                     .header("Content-Type", "application/json")
                                     .method(
                                             method,
                                             HttpRequest.BodyPublishers.ofString(
                                                     body.replace('\'', '"')))
-                                    .build(),
-                            HttpResponse.BodyHandlers.ofString());
+                                    .build());
             return new Answer(response.statusCode(), response.body());
         }
     }

@@ -125,7 +125,7 @@ public final class ApiBroker implements AutoCloseable {
         for (int i = 0; i < headers.length; i += 2) {
             request.setHeader(headers[i], headers[i + 1]);
         }
-        return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString()).join();
+        return OwnerRequests.send(http, request.build());
     }
 
     public int status(String method, String path) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.rotamq.formats.address.Hosts;
 import io.rotamq.tools.client.BrokerAddress;
 import io.rotamq.tools.client.OptionValues;
 import java.io.IOException;
@@ -39,7 +40,16 @@ final class MetricsServer implements AutoCloseable {
 
     private void answer(HttpExchange exchange) throws IOException {
         String problem = status.problem();
+        String host = Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Host"), "");
         try (exchange) {
+            // Any page in a local browser can reach loopback, under the name of its own site.
+            if (server.getAddress().getAddress().isLoopbackAddress() && Hosts.isForeign(host)) {
+                send(
+                        exchange,
+                        403,
+                        "the Host is not this runner; use its IP address or localhost\n");
+                return;
+            }
             switch (exchange.getRequestURI().getPath()) {
                 case "/metrics" -> send(exchange, 200, metrics());
                 case "/health" ->

@@ -4,7 +4,9 @@ import io.rotamq.api.ApiModule;
 import io.rotamq.api.MetricsSource;
 import io.rotamq.api.Nodes;
 import io.rotamq.config.settings.Configuration;
+import io.rotamq.config.settings.Listeners;
 import io.rotamq.config.settings.SecuritySettings;
+import io.rotamq.config.settings.TlsSettings.ClientCertificate;
 import io.rotamq.core.Node;
 import io.rotamq.core.Submissions;
 import io.rotamq.core.cluster.Cluster;
@@ -15,6 +17,7 @@ import io.rotamq.core.port.EventLog;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.server.admin.AdminServer;
 import io.rotamq.server.adoption.Adoptions;
+import io.rotamq.server.api.access.OwnerToken;
 import io.rotamq.server.api.publish.HttpPublisher;
 import io.rotamq.server.api.resource.ClientRoutes;
 import io.rotamq.server.api.resource.OverviewRoutes;
@@ -170,8 +173,29 @@ final class AdminWiring {
                         health);
         files.start();
         if (server != null) {
+            server.protect(ownerToken(security));
             server.serve(phase, sources, services, modules);
         }
+    }
+
+    /** It is made before the first user, who may be added at any time, unless nothing is stored. */
+    private OwnerToken ownerToken(Supplier<SecuritySettings> security) {
+        Listeners listeners = configuration.listeners();
+        boolean certificates =
+                (listeners.tls().enabled() || listeners.wss().enabled())
+                        && configuration.tls().clientCertificate() == ClientCertificate.REQUIRED;
+        OwnerToken token =
+                new OwnerToken(
+                        configuration.node().data(),
+                        () ->
+                                certificates
+                                        || security.get().restrictsClients()
+                                        || acl.get().denies());
+        if (configuration.node().adminAccess().tokensFile() == null
+                && (data != null || token.isRequired())) {
+            token.prepare();
+        }
+        return token;
     }
 
     /** Adds a module that the broker wires itself; before {@link #start}. */

@@ -45,6 +45,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -443,7 +444,8 @@ public final class Broker implements RunningBroker {
     private void listen(Configuration configuration, NodeSharing sharing, StreamService streams)
             throws IOException {
         List<Endpoint> bound = new ArrayList<>();
-        Endpoints opened = TransportConfiguration.bind(configuration, loops);
+        Supplier<SecuritySettings> security = () -> inForce(configuration.security());
+        Endpoints opened = TransportConfiguration.bind(configuration, loops, security);
         endpoints = opened;
         for (BoundEndpoint endpoint : opened.bound()) {
             bound.add(new Endpoint(endpoint.name(), endpoint.host(), endpoint.port()));
@@ -461,13 +463,7 @@ public final class Broker implements RunningBroker {
         adminWiring.addAll(new StorageWiring(configuration, data, membership)::backups);
         adminWiring.measure(new BridgeMetrics(running));
         adminWiring.compare(new FileWiring(configuration, access, admin, opened, () -> source));
-        adminWiring.start(
-                admin,
-                () -> phase,
-                sharing,
-                streams,
-                events,
-                () -> inForce(configuration.security()));
+        adminWiring.start(admin, () -> phase, sharing, streams, events, security);
         running.watchRemoved();
         if (admin != null) {
             bound.add(new Endpoint("admin", configuration.admin().host(), admin.port()));

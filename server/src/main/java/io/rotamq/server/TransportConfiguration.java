@@ -3,11 +3,13 @@ package io.rotamq.server;
 import io.rotamq.config.settings.Configuration;
 import io.rotamq.config.settings.LimitSettings;
 import io.rotamq.config.settings.Listener;
+import io.rotamq.config.settings.SecuritySettings;
 import io.rotamq.config.settings.TlsSettings;
 import io.rotamq.mqtt.codec.DecoderLimits;
 import io.rotamq.server.net.Endpoint;
 import io.rotamq.server.net.Endpoints;
 import io.rotamq.server.net.EventLoops;
+import io.rotamq.server.net.OriginPolicy;
 import io.rotamq.server.net.TlsFiles;
 import io.rotamq.server.net.TransportLimits;
 import io.rotamq.server.tuning.FileDescriptors;
@@ -16,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,14 +33,21 @@ final class TransportConfiguration {
 
     private TransportConfiguration() {}
 
-    static Endpoints bind(Configuration configuration, EventLoops loops) throws IOException {
+    static Endpoints bind(
+            Configuration configuration, EventLoops loops, Supplier<SecuritySettings> security)
+            throws IOException {
         var listeners = configuration.listeners();
-        String path = listeners.websocketPath();
+        var webSocket =
+                new Endpoint.WebSocket(
+                        listeners.websocketPath(),
+                        new OriginPolicy(
+                                listeners.allowedOrigins(),
+                                () -> security.get().acceptsAnonymous()));
         List<Endpoint> wanted = new ArrayList<>();
         add(wanted, "mqtt", listeners.mqtt(), false, null, listeners.dualStack());
         add(wanted, "tls", listeners.tls(), true, null, listeners.dualStack());
-        add(wanted, "websocket", listeners.websocket(), false, path, listeners.dualStack());
-        add(wanted, "wss", listeners.wss(), true, path, listeners.dualStack());
+        add(wanted, "websocket", listeners.websocket(), false, webSocket, listeners.dualStack());
+        add(wanted, "wss", listeners.wss(), true, webSocket, listeners.dualStack());
         loops.coalesceReads(configuration.node().pollInterval());
         return Endpoints.bind(wanted, tls(configuration.tls()), limits(configuration), loops);
     }
@@ -47,7 +57,7 @@ final class TransportConfiguration {
             String name,
             Listener listener,
             boolean tls,
-            @Nullable String path,
+            Endpoint.@Nullable WebSocket webSocket,
             boolean dualStack) {
         if (listener.enabled()) {
             wanted.add(
@@ -56,7 +66,7 @@ final class TransportConfiguration {
                             listener.host(),
                             listener.port(),
                             tls,
-                            path,
+                            webSocket,
                             listener.proxyProtocol(),
                             listener.proxyCertificate(),
                             !dualStack && listener.host().equals("0.0.0.0")));

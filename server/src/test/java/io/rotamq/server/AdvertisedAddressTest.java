@@ -1,6 +1,7 @@
 package io.rotamq.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.config.Assignment;
 import io.rotamq.config.ConfigurationReader;
@@ -49,12 +50,13 @@ class AdvertisedAddressTest {
     }
 
     @Test
-    void warnsOfALinkThatIsOpenToTheNetworkWithoutTls() throws ConfigurationException {
+    void refusesALinkBeyondLoopbackUnlessPlainTextIsAskedFor() throws ConfigurationException {
         assertThat(read().warnings()).isEmpty();
-        assertThat(read("cluster.link.host=0.0.0.0").warnings())
-                .singleElement()
-                .asString()
-                .contains("cluster.link.host", "without TLS", "inject messages");
+        assertThatThrownBy(() -> read("cluster.link.host=0.0.0.0"))
+                .hasMessageContainingAll(
+                        "cluster.link.host", "without TLS", "cluster.link.plaintext");
+        assertThat(read("cluster.link.host=0.0.0.0", "cluster.link.plaintext=true").warnings())
+                .isEmpty();
     }
 
     @Test

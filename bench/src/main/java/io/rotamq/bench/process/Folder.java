@@ -29,7 +29,7 @@ public record Folder(Path configuration, String token) {
         return new Folder(folder.resolve("rotamq.yaml"), token);
     }
 
-    /** Makes a node require {@link #token}, without which most routes serve only loopback. */
+    /** Makes a node require {@link #token}, without which its admin port stays on loopback. */
     public String tokensSetting() {
         return "admin.tokens-file=" + configuration.resolveSibling("tokens");
     }

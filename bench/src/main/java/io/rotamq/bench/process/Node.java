@@ -204,7 +204,13 @@ public final class Node implements Target {
 
     /** Like {@link #request}, for a response that is not JSON. */
     public String text(String method, String path, @Nullable String body) throws IOException {
-        return Http.send(method, admin().resolve(path), body, token);
+        return Http.send(method, admin().resolve(path), body, token == null ? ownToken() : token);
+    }
+
+    /** Null if the node has made none. */
+    private @Nullable String ownToken() throws IOException {
+        Path file = data.resolve("admin.token");
+        return Files.exists(file) ? Files.readString(file).strip() : null;
     }
 
     /** Its view of the cluster. */

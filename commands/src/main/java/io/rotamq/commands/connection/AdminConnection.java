@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -136,7 +137,7 @@ public final class AdminConnection implements AutoCloseable {
             for (int i = 0; i < addresses.size(); i++) {
                 URI base = addresses.get(i);
                 HttpResponse<InputStream> response =
-                        sendOnce(request.uri(URI.create(base + path)).build(), base, obstacles);
+                        sendAsOwner(request.copy().uri(URI.create(base + path)), base, obstacles);
                 if (response != null) {
                     Collections.rotate(addresses, -i);
                     return response;
@@ -156,6 +157,32 @@ public final class AdminConnection implements AutoCloseable {
             }
             LockSupport.parkNanos(PAUSE.toNanos());
         }
+    }
+
+    /**
+     * Without a token, repeats a refused request with that of the broker's owner. Each request has
+     * its own {@link OwnerProof}, as another program may have the port by the next one.
+     */
+    private @Nullable HttpResponse<InputStream> sendAsOwner(
+            HttpRequest.Builder request, URI base, List<Obstacle> obstacles)
+            throws IOException, InterruptedException {
+        if (hasToken()) {
+            return sendOnce(request.build(), base, obstacles);
+        }
+        String challenge = OwnerProof.newChallenge();
+        request.header(OwnerProof.CHALLENGE_HEADER, challenge);
+        HttpResponse<InputStream> response = sendOnce(request.build(), base, obstacles);
+        if (response == null || response.statusCode() != 401) {
+            return response;
+        }
+        String proof = response.headers().firstValue(OwnerProof.PROOF_HEADER).orElse("");
+        Optional<String> own = OwnerProof.verify(proof, challenge, base);
+        if (own.isEmpty()) {
+            return response;
+        }
+        var _ = errorOf(response); // frees the connection for the next request
+        return sendOnce(
+                request.header("Authorization", "Bearer " + own.get()).build(), base, obstacles);
     }
 
     /** Null if it adds an obstacle. */

@@ -45,7 +45,9 @@ public final class AdminOptions {
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "A file that holds the admin token (default: the variable ROTAMQ_TOKEN).")
+            description =
+                    "A file that holds the admin token (default: the variable ROTAMQ_TOKEN, or a"
+                        + " local broker's own token).")
     private @Nullable Path tokenFile;
 
     @Option(

@@ -31,6 +31,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks that settings agree with each other, and that the files they name are readable. */
 public final class ConsistencyCheck {
+    private static final String ADD_USERS =
+            "set security.users-file, or security.allow-anonymous: true if that is meant, or false"
+                    + " to admit only the users of rotamq users add";
+
     private final Configuration configuration;
     private final Values values;
 
@@ -47,6 +51,7 @@ public final class ConsistencyCheck {
         consistency.tlsIsComplete();
         consistency.adminFilesExist();
         consistency.anonymousAccessIsExplicit();
+        consistency.exposedAdminHasTokens();
         consistency.fileIsReadable(SecuritySettings.USERS_FILE);
         consistency.fileIsReadable(JwtSettings.JWKS_FILE);
     }
@@ -224,6 +229,13 @@ public final class ConsistencyCheck {
             if (!authenticated && !endpoint.listener().isLoopback()) {
                 throw unauthenticated(endpoint);
             }
+            if (!authenticated && endpoint.listener().proxyProtocol()) {
+                // A loopback address is no protection when a proxy forwards to it.
+                throw values.conflict(
+                        Listeners.proxyProtocolOf(endpoint.host()),
+                        "without users everybody who reaches the proxy could connect; "
+                                + ADD_USERS);
+            }
         }
     }
 
@@ -234,8 +246,21 @@ public final class ConsistencyCheck {
         return values.conflict(
                 reported,
                 endpoint.listener().host()
-                        + " is not a loopback address, and without users everybody could connect;"
-                        + " set security.users-file, or security.allow-anonymous: true if that is"
-                        + " meant, or false to admit only the users of rotamq users add");
+                        + " is not a loopback address, and without users everybody could connect; "
+                        + ADD_USERS);
+    }
+
+    private void exposedAdminHasTokens() throws ConfigurationException {
+        Listener admin = configuration.admin();
+        if (admin.enabled()
+                && !admin.isLoopback()
+                && values.get(AdminSettings.TOKENS_FILE).isEmpty()) {
+            throw values.conflict(
+                    AdminSettings.HOST,
+                    admin.host()
+                            + " is not a loopback address, and without tokens everybody could read"
+                            + " and delete messages; run rotamq token create NAME --role admin"
+                            + " --file tokens, and set admin.tokens-file to that file");
+        }
     }
 }

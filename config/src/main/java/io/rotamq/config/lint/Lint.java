@@ -270,22 +270,10 @@ public final class Lint {
     }
 
     private void exposedAdmin(Listener admin, AdminAccess access) {
-        if (!admin.enabled() || admin.isLoopback()) {
-            return;
-        }
-        if (access.tokensFile() != null && access.tls() == null) {
+        if (admin.enabled() && !admin.isLoopback() && access.tls() == null) {
             values.warn(
                     AdminSettings.HOST,
                     "admin tokens cross the network unencrypted; set admin.tls.enabled");
-        }
-        if (access.tokensFile() == null) {
-            values.warn(
-                    AdminSettings.HOST,
-                    admin.host()
-                            + " exposes the admin API without authentication or TLS: anyone who"
-                            + " reaches it can publish to any topic, change sharing rules and write"
-                            + " backups; set admin.tokens-file or restrict it to a trusted"
-                            + " network");
         }
     }
 }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * How the admin port is protected.
  *
- * @param tokensFile null if requests need no token
+ * @param tokensFile null for none, which keeps the port on loopback
  * @param tls null for plain HTTP
  */
 public record AdminAccess(@Nullable Path tokensFile, @Nullable TlsSettings tls) {

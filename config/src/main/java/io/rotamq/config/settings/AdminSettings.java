@@ -21,8 +21,8 @@ public final class AdminSettings {
                     "admin.host",
                     ValueTypes.host(),
                     "127.0.0.1",
-                    "The address to listen on. Without `admin.tokens-file`, anyone who reaches it"
-                            + " can publish and change groups and streams.");
+                    "The address to listen on. Beyond loopback, the broker refuses to start without"
+                        + " `admin.tokens-file`.");
     public static final Setting<Integer> PORT =
             Setting.of("admin.port", NumericTypes.port(), "8080", "The port; 0 picks a free one.");
 
@@ -33,7 +33,8 @@ public final class AdminSettings {
                     "",
                     "The file that `rotamq token create` writes. If set, everything but `/health`"
                         + " and the dashboard's files needs a token. Changes to the file apply to"
-                        + " the next request.");
+                        + " the next request. Otherwise a broker with users or access rules"
+                        + " requires [its own token](api.md#the-brokers-own-token).");
     public static final Setting<Boolean> TLS =
             Setting.of(
                             "admin.tls.enabled",

@@ -7,6 +7,7 @@ import io.rotamq.config.parser.Setting;
 import io.rotamq.config.parser.ValueTypes;
 import io.rotamq.config.parser.Values;
 import io.rotamq.config.settings.ClusterSettings.Link;
+import io.rotamq.formats.address.Hosts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -19,8 +20,8 @@ final class ClusterLinkOptions {
                     "cluster.link.host",
                     ValueTypes.host(),
                     "127.0.0.1",
-                    "The address that other nodes connect to. Beyond loopback, set the certificates"
-                            + " below or use a network that only the nodes can reach.");
+                    "The address that other nodes connect to. Beyond loopback, the node refuses to"
+                        + " start without the certificates below, or `cluster.link.plaintext`.");
     static final Setting<Integer> PORT =
             Setting.of(
                     "cluster.link.port",
@@ -62,6 +63,14 @@ final class ClusterLinkOptions {
                             "",
                             "The password of an encrypted key. Never shown.")
                     .with(Caveat.needs("cluster.link.private-key"));
+    static final Setting<Boolean> PLAINTEXT =
+            Setting.of(
+                    "cluster.link.plaintext",
+                    ValueTypes.flag(),
+                    "false",
+                    "Allow the ports for the link, replication and adoption beyond loopback without"
+                        + " certificates. Whoever reaches them can read messages and act as a"
+                        + " node.");
     static final Setting<Long> QUEUE =
             Setting.of(
                     "cluster.link.queue",
@@ -81,7 +90,17 @@ final class ClusterLinkOptions {
                             + " `cluster.etcd.lease-ttl` at least as high.");
 
     static final List<Setting<?>> SETTINGS =
-            List.of(HOST, PORT, ADVERTISE, CA, CERTIFICATE, KEY, KEY_PASSWORD, QUEUE, TIMEOUT);
+            List.of(
+                    HOST,
+                    PORT,
+                    ADVERTISE,
+                    CA,
+                    CERTIFICATE,
+                    KEY,
+                    KEY_PASSWORD,
+                    PLAINTEXT,
+                    QUEUE,
+                    TIMEOUT);
 
     private ClusterLinkOptions() {}
 
@@ -94,6 +113,7 @@ final class ClusterLinkOptions {
                 values.get(CERTIFICATE).orElse(null),
                 values.get(KEY).orElse(null),
                 values.get(KEY_PASSWORD).isEmpty() ? null : values.get(KEY_PASSWORD),
+                values.get(PLAINTEXT),
                 values.get(QUEUE),
                 values.get(TIMEOUT));
     }
@@ -108,13 +128,18 @@ final class ClusterLinkOptions {
                     "a node that stalls for so long loses its lease first, and counts as lost;"
                             + " raise cluster.etcd.lease-ttl too");
         }
-        if (link.ca() == null && !new Listener(true, link.host(), link.port()).isLoopback()) {
-            values.warn(
+        if (link.ca() == null && !link.plaintext() && !Hosts.isLoopback(link.host())) {
+            throw values.conflict(
                     HOST,
                     link.host()
-                            + " exposes the node link without TLS: anyone on the network can read"
-                            + " and inject messages and sessions; set cluster.link.ca,"
-                            + " cluster.link.certificate and cluster.link.private-key");
+                            + " is not a loopback address, and without TLS everybody on the network"
+                            + " could read and inject messages; use a folder of rotamq cluster"
+                            + " init, or set cluster.link.ca, cluster.link.certificate and"
+                            + " cluster.link.private-key, or cluster.link.plaintext: true if only"
+                            + " the nodes can reach that network");
+        }
+        if (link.ca() != null && link.plaintext()) {
+            values.warn(PLAINTEXT, "has no effect, since the link has certificates");
         }
     }
 }

@@ -82,6 +82,7 @@ public record ClusterSettings(
      *
      * @param advertise the address that peers connect to; empty for the listening address
      * @param ca the CA certificates; null for plain text
+     * @param plaintext whether it may do without certificates beyond loopback
      * @param queue the size of the send queue per peer, in bytes
      * @param timeout how long a peer may be silent before it is down
      */
@@ -93,6 +94,7 @@ public record ClusterSettings(
             @Nullable Path certificate,
             @Nullable Path privateKey,
             @Nullable String privateKeyPassword,
+            boolean plaintext,
             long queue,
             Duration timeout) {
         /** Omits the password, because records are logged. */
@@ -236,10 +238,11 @@ public record ClusterSettings(
         }
         ClusterEtcdOptions.check(settings.etcd(), values);
         ReplicationOptions.check(settings, values);
-        ClusterLinkOptions.check(settings.link(), values);
         if (settings.peers().supervisedEtcd()) {
             checkSupervisedEtcd(settings.link(), values);
-        } else if (settings.peers().listed().isEmpty() && settings.replication().replicas() > 1) {
+        }
+        ClusterLinkOptions.check(settings.link(), values);
+        if (settings.peers().listed().isEmpty() && settings.replication().replicas() > 1) {
             values.warn(
                     ReplicationOptions.REPLICAS,
                     "without cluster.peers, nodes that come back empty beside an empty etcd can"

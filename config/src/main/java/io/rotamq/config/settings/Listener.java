@@ -1,6 +1,6 @@
 package io.rotamq.config.settings;
 
-import java.net.InetAddress;
+import io.rotamq.formats.address.Hosts;
 
 /**
  * The address of one listener.
@@ -20,13 +20,6 @@ public record Listener(
      * their address can change, which would expose the broker.
      */
     public boolean isLoopback() {
-        if (host.equalsIgnoreCase("localhost")) {
-            return true;
-        }
-        try {
-            return InetAddress.ofLiteral(host).isLoopbackAddress();
-        } catch (IllegalArgumentException e) {
-            return false;
-        }
+        return Hosts.isLoopback(host);
     }
 }

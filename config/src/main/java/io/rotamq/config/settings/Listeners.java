@@ -8,6 +8,7 @@ import io.rotamq.config.parser.ValueType;
 import io.rotamq.config.parser.ValueTypes;
 import io.rotamq.config.parser.Values;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The listeners for MQTT clients.
@@ -17,6 +18,7 @@ import java.util.List;
  * @param websocket MQTT over WebSocket
  * @param wss MQTT over WebSocket over TLS
  * @param websocketPath the path of the HTTP request that opens a WebSocket, for both
+ * @param allowedOrigins the web pages of other sites that may open one without a login
  * @param dualStack whether a listener on {@code 0.0.0.0} accepts IPv6 too
  */
 public record Listeners(
@@ -25,6 +27,7 @@ public record Listeners(
         Listener websocket,
         Listener wss,
         String websocketPath,
+        List<String> allowedOrigins,
         boolean dualStack) {
 
     private static final ValueType<Boolean> FLAG = ValueTypes.flag();
@@ -36,8 +39,8 @@ public record Listeners(
                     "mqtt.host",
                     ValueTypes.host(),
                     "127.0.0.1",
-                    "The address to listen on. `0.0.0.0` is every IPv4 address of the machine, `::`"
-                            + " every address; read [Security](#security) first.");
+                    "The address to listen on. `0.0.0.0` and `::` are every address of the machine;"
+                            + " read [Security](#security) first.");
     private static final Setting<Boolean> DUAL_STACK =
             Setting.of(
                             "mqtt.dual-stack",
@@ -71,7 +74,11 @@ public record Listeners(
     static final Setting<Boolean> WEBSOCKET_ENABLED =
             Setting.of("websocket.enabled", FLAG, "true", "Listen for MQTT over WebSocket.");
     public static final Setting<String> WEBSOCKET_HOST =
-            Setting.withFallback(MQTT_HOST, "websocket.host", "The address to listen on.")
+            Setting.of(
+                            "websocket.host",
+                            ValueTypes.host(),
+                            "127.0.0.1",
+                            "The address to listen on. It does not follow `mqtt.host`.")
                     .with(Caveat.needs("websocket.enabled: true"));
     public static final Setting<Integer> WEBSOCKET_PORT =
             Setting.of(
@@ -86,6 +93,15 @@ public record Listeners(
                             ValueTypes.urlPath(),
                             "/mqtt",
                             "The path of the request that opens a WebSocket, with and without TLS.")
+                    .with(Caveat.needs("websocket.enabled: true", "wss.enabled: true"));
+    private static final Setting<List<String>> ALLOWED_ORIGINS =
+            Setting.of(
+                            "websocket.allowed-origins",
+                            new OriginsType(),
+                            "",
+                            "The [web pages](../operations/access.md#web-pages), besides local"
+                                + " ones, that may connect anonymously or by a client certificate,"
+                                + " with and without TLS.")
                     .with(Caveat.needs("websocket.enabled: true", "wss.enabled: true"));
 
     public static final Setting<Boolean> WSS_ENABLED =
@@ -129,6 +145,7 @@ public record Listeners(
                             WEBSOCKET_HOST,
                             WEBSOCKET_PORT,
                             WEBSOCKET_PATH,
+                            ALLOWED_ORIGINS,
                             WEBSOCKET_PROXY,
                             WEBSOCKET_PROXY_CERTIFICATE,
                             WSS_ENABLED,
@@ -154,19 +171,17 @@ public record Listeners(
                         WEBSOCKET_PROXY_CERTIFICATE),
                 listener(values, WSS_ENABLED, WSS_HOST, WSS_PORT, WSS_PROXY),
                 values.get(WEBSOCKET_PATH),
+                values.get(ALLOWED_ORIGINS),
                 values.get(DUAL_STACK));
     }
 
-    /** A loopback address is no protection when a proxy forwards to it. */
-    static void warnOfOpenProxies(Values values) {
-        for (Setting<Boolean> proxy : List.of(MQTT_PROXY, TLS_PROXY, WEBSOCKET_PROXY, WSS_PROXY)) {
-            if (values.get(proxy)) {
-                values.warn(
-                        proxy,
-                        "clients of the proxy need no password; set security.users-file, or"
-                                + " security.allow-anonymous: true if that is meant");
-            }
-        }
+    /** The {@code proxy-protocol} of the listener that has this {@code host} setting. */
+    public static Setting<Boolean> proxyProtocolOf(Setting<String> host) {
+        String key = host.key().replace(".host", ".proxy-protocol");
+        return Stream.of(MQTT_PROXY, TLS_PROXY, WEBSOCKET_PROXY, WSS_PROXY)
+                .filter(each -> each.key().equals(key))
+                .findFirst()
+                .orElseThrow();
     }
 
     static boolean trustsProxyCertificates(Values values) {

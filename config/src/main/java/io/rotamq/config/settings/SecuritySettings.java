@@ -137,6 +137,11 @@ public record SecuritySettings(
         };
     }
 
+    /** Whether a login or a service decides what a client may do. */
+    public boolean restrictsClients() {
+        return verifiesUsers() || !acceptsAnonymous() || http.authorize() != null;
+    }
+
     /** The start-up notice, if clients can connect without authentication. */
     public Optional<String> notice() {
         if (verifiesUsers() || !acceptsAnonymous()) {
@@ -156,10 +161,10 @@ public record SecuritySettings(
                     "loopback",
                     "Whether clients may connect without a user name. `loopback`: only if there is"
                         + " no users file, added user or JWT key; every listener must then be on a"
-                        + " loopback address or require client certificates, or the broker refuses"
-                        + " to start. `true`: always, from any address. `false`: never, which also"
-                        + " lets a broker whose users all come from `rotamq users add` listen on"
-                        + " any address.");
+                        + " loopback address without a proxy, or require client certificates, or"
+                        + " the broker refuses to start. `true`: always, from any address. `false`:"
+                        + " never, which also lets a broker whose users all come from `rotamq users"
+                        + " add` listen on any address.");
     public static final Setting<Optional<Path>> USERS_FILE =
             Setting.of(
                     "security.users-file",
@@ -293,9 +298,6 @@ public record SecuritySettings(
         boolean hasUsers = configuresUsers || runtimeUsers;
         if (!hasUsers) {
             identity.warnOfUnverifiedNames(values);
-        }
-        if (!hasUsers && values.get(ALLOW_ANONYMOUS) == AllowAnonymous.LOOPBACK) {
-            Listeners.warnOfOpenProxies(values);
         }
         List<AclRule> acl = new ArrayList<>();
         for (RawValue.Entry entry : values.get(ACL)) {

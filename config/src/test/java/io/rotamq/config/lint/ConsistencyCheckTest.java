@@ -107,6 +107,20 @@ class ConsistencyCheckTest {
     }
 
     @Test
+    void opensNoWebSocketPortBeyondLoopbackThatWasNotNamed() throws Exception {
+        Configuration configuration =
+                Configurations.of("mqtt.host=0.0.0.0", "security.allow-anonymous=true");
+
+        assertThat(configuration.listeners().websocket().isLoopback()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"app.example", "https://app.example/path", "https://*.example", "null"})
+    void refusesAnOriginThatNoBrowserSends(String origin) {
+        assertThat(error("websocket.allowed-origins=" + origin)).contains("is not an origin");
+    }
+
+    @Test
     void listensEverywhereWithUsersAndThenRefusesAnonymousClients() throws Exception {
         Path users = Files.createFile(directory.resolve("users"));
         Configuration configuration =

@@ -77,6 +77,7 @@ class SettingsTest {
                     entry("websocket.host", "::1"),
                     entry("websocket.port", "3"),
                     entry("websocket.path", "/ws"),
+                    entry("websocket.allowed-origins", "[https://app.example.com]"),
                     entry("wss.enabled", "true"),
                     entry("wss.host", "::1"),
                     entry("wss.port", "4"),
@@ -212,6 +213,7 @@ class SettingsTest {
                     entry("cluster.etcd.private-key", "some.pem"),
                     entry("cluster.etcd.lease-ttl", "5s"),
                     entry("cluster.link.host", "::1"),
+                    entry("cluster.link.plaintext", "true"),
                     entry("cluster.link.port", "6"),
                     entry("cluster.link.advertise", "\"one:7\""),
                     entry("cluster.link.ca", "some.pem"),
@@ -330,8 +332,11 @@ class SettingsTest {
 
     /** What a setting of admin TLS or of the cold tier needs and allows. */
     private static String prerequisites(String key) {
+        if (key.endsWith(".proxy-protocol")) {
+            return "security.allow-anonymous: true\n";
+        }
         if (key.equals("cluster.peers")) {
-            return "cluster.etcd.endpoints: external\n";
+            return "cluster.etcd.endpoints: external\ncluster.link.plaintext: true\n";
         }
         if (key.matches(".*\\.ca\\.(certificate|private-key)")) {
             String other =

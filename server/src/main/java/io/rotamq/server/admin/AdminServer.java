@@ -6,6 +6,7 @@ import io.rotamq.api.MetricsSource;
 import io.rotamq.api.Route;
 import io.rotamq.api.http.Exchange;
 import io.rotamq.api.http.HttpServer;
+import io.rotamq.commands.connection.OwnerProof;
 import io.rotamq.config.settings.AdminAccess;
 import io.rotamq.config.settings.Listener;
 import io.rotamq.core.port.EventLog;
@@ -13,6 +14,7 @@ import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.server.api.access.AccessPolicy;
 import io.rotamq.server.api.access.AdminTls;
+import io.rotamq.server.api.access.OwnerToken;
 import io.rotamq.server.api.publish.HttpPublisher;
 import io.rotamq.server.digest.FileInUse;
 import io.rotamq.server.sharing.Sharing;
@@ -28,6 +30,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,10 +39,10 @@ public final class AdminServer {
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
 
     private final HttpServer server;
-    private final int port;
-    private final Listener listener;
+    private final InetSocketAddress bound;
     private final @Nullable AdminTls tls;
     private volatile AccessPolicy access;
+    private volatile @Nullable OwnerToken owner;
     private volatile @Nullable Serving serving;
     private volatile Supplier<String> awaited = () -> "";
 
@@ -56,20 +59,23 @@ public final class AdminServer {
             Supplier<DrainStatus> drain) {}
 
     private AdminServer(Listener listener, AdminAccess settings) throws IOException {
-        this.listener = listener;
         this.tls = settings.tls() == null ? null : new AdminTls(settings.tls());
-        this.access = new AccessPolicy(listener.host(), tls != null, settings.tokensFile());
+        this.access = new AccessPolicy(tls != null, settings.tokensFile());
         this.server = new HttpServer(tls == null ? null : tls::newEngine, IDLE_TIMEOUT);
         InetSocketAddress address = new InetSocketAddress(listener.host(), listener.port());
         if (address.isUnresolved()) {
             throw new UnknownHostException(cannotListen(listener, "unknown host"));
+        }
+        if (settings.tokensFile() == null && !address.getAddress().isLoopbackAddress()) {
+            throw new IOException(
+                    cannotListen(listener, "beyond loopback it needs admin.tokens-file"));
         }
         try {
             server.start(address, this::handle);
         } catch (IOException e) {
             throw new IOException(cannotListen(listener, String.valueOf(e.getMessage())), e);
         }
-        this.port = server.port();
+        this.bound = new InetSocketAddress(address.getAddress(), server.port());
         if (tls != null) {
             tls.watch();
         }
@@ -87,6 +93,12 @@ public final class AdminServer {
     /** Until {@link #serve}, refusals say what the start waits for, unless that is empty. */
     public void whileStarting(Supplier<String> obstacle) {
         awaited = obstacle;
+    }
+
+    /** Sets the token that applies while there is no tokens file; before {@link #serve}. */
+    public void protect(OwnerToken token) {
+        owner = token;
+        access = access.with(token);
     }
 
     /** Serves the built-in routes and those of the given modules from now on. */
@@ -122,7 +134,7 @@ public final class AdminServer {
 
     /** Validates the tokens and the certificate; the result puts them in use. */
     public Runnable prepareReload(AdminAccess settings) throws IOException {
-        AccessPolicy policy = new AccessPolicy(listener.host(), tls != null, settings.tokensFile());
+        AccessPolicy policy = new AccessPolicy(tls != null, settings.tokensFile()).with(owner);
         Runnable renewal = tls == null ? () -> {} : tls.prepareReload();
         return () -> {
             access = policy;
@@ -133,8 +145,17 @@ public final class AdminServer {
     private void handle(Exchange http) throws IOException {
         Serving now = serving;
         if (now != null) {
+            boolean proved = answerChallenge(http);
             now.router().handle(http);
-            logRefusal(http, now.events());
+            if (!proved) { // otherwise the command comes again with the token
+                logRefusal(http, now.events());
+            }
+            return;
+        }
+        try {
+            access.refuseOtherSites(Router.source(http));
+        } catch (ApiException e) {
+            Router.refuse(http, e);
             return;
         }
         switch (http.target().path()) {
@@ -145,6 +166,16 @@ public final class AdminServer {
                             http.header("Retry-After", "1"),
                             ApiException.unavailable("the broker is " + starting()));
         }
+    }
+
+    private boolean answerChallenge(Exchange http) {
+        String challenge = http.requestHeader(OwnerProof.CHALLENGE_HEADER);
+        if (challenge.isEmpty() || !http.requestHeader("Authorization").isEmpty()) {
+            return false;
+        }
+        Optional<String> proof = access.proveOwner(challenge, bound);
+        proof.ifPresent(value -> http.header(OwnerProof.PROOF_HEADER, value));
+        return proof.isPresent();
     }
 
     /** Reads count only if they lack a valid token: health probes fail routinely. */
@@ -167,7 +198,7 @@ public final class AdminServer {
 
     /** The port that was bound. */
     public int port() {
-        return port;
+        return bound.getPort();
     }
 
     /** Stops listening and ends open requests. */

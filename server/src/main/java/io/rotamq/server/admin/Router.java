@@ -180,9 +180,8 @@ final class Router {
         AuditLog.change(fields);
     }
 
-    private static AccessPolicy.Source source(Exchange http) {
+    static AccessPolicy.Source source(Exchange http) {
         return new AccessPolicy.Source(
-                http.remoteAddress().getAddress(),
                 http.requestHeader("Host"),
                 http.requestHeader("Origin"),
                 http.requestHeader("Authorization"));

@@ -32,16 +32,16 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
         if (endpoint.proxyProtocol()) {
             pipeline.addLast(new ProxyHeaderDecoder(endpoint.proxyCertificate()));
         }
-        boolean plainTcp = tls == null && endpoint.webSocketPath() == null;
+        boolean plainTcp = tls == null && endpoint.webSocket() == null;
         ConnectionHandler handler =
                 new ConnectionHandler(
                         channel, loops.of(channel.eventLoop()), plainTcp, endpoint.name(), limits);
         if (tls != null) {
             pipeline.addLast(new TlsHandshake(channel, handler, tls));
         }
-        String path = endpoint.webSocketPath();
-        if (path != null) {
-            WebSocketUpgrade.addTo(pipeline, path, loops.counters());
+        Endpoint.WebSocket webSocket = endpoint.webSocket();
+        if (webSocket != null) {
+            WebSocketUpgrade.addTo(pipeline, webSocket, loops.counters());
         }
         pipeline.addLast(handler);
     }

@@ -2,12 +2,16 @@ package io.rotamq.server.net;
 
 import static io.netty.handler.codec.http.HttpHeaderNames.CONNECTION;
 import static io.netty.handler.codec.http.HttpHeaderNames.CONTENT_LENGTH;
+import static io.netty.handler.codec.http.HttpHeaderNames.HOST;
+import static io.netty.handler.codec.http.HttpHeaderNames.ORIGIN;
 import static io.netty.handler.codec.http.HttpHeaderNames.SEC_WEBSOCKET_ACCEPT;
 import static io.netty.handler.codec.http.HttpHeaderNames.SEC_WEBSOCKET_KEY;
 import static io.netty.handler.codec.http.HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL;
 import static io.netty.handler.codec.http.HttpHeaderNames.SEC_WEBSOCKET_VERSION;
 import static io.netty.handler.codec.http.HttpHeaderNames.UPGRADE;
+import static io.netty.handler.codec.http.HttpHeaderNames.USER_AGENT;
 
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -21,11 +25,14 @@ import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.ssl.SslHandler;
 import io.rotamq.core.port.EventType;
+import io.rotamq.formats.text.Tokens;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,23 +56,26 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest
     private static final int LONGEST_BODY = 1024;
 
     private final String path;
+    private final OriginPolicy origins;
     private final TransportCounters counters;
     private boolean refused;
 
-    private WebSocketUpgrade(String path, TransportCounters counters) {
-        this.path = path;
+    private WebSocketUpgrade(Endpoint.WebSocket settings, TransportCounters counters) {
+        this.path = settings.path();
+        this.origins = settings.origins();
         this.counters = counters;
     }
 
     /** Prepares a new connection for the request. */
-    static void addTo(ChannelPipeline pipeline, String path, TransportCounters counters) {
+    static void addTo(
+            ChannelPipeline pipeline, Endpoint.WebSocket settings, TransportCounters counters) {
         pipeline.addLast(
                 new HttpServerCodec(
                         new HttpDecoderConfig()
                                 .setMaxInitialLineLength(LONGEST_LINE)
                                 .setMaxHeaderSize(LONGEST_HEADERS)),
                 new HttpObjectAggregator(LONGEST_BODY, true),
-                new WebSocketUpgrade(path, counters));
+                new WebSocketUpgrade(settings, counters));
     }
 
     @Override
@@ -82,12 +92,37 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest
             refuse(context, HttpResponseStatus.BAD_REQUEST, "this is for WebSocket only");
         } else if (!headers.contains(SEC_WEBSOCKET_VERSION, VERSION, true)) {
             refuse(context, HttpResponseStatus.UPGRADE_REQUIRED, "WebSocket version must be 13");
+        } else if (!isFromAllowedPage(context.channel(), headers)) {
+            refuse(
+                    context,
+                    HttpResponseStatus.FORBIDDEN,
+                    "a page of %s could connect without a password; add it to websocket.allowed-origins if it may"
+                            .formatted(Tokens.abbreviate(headers.get(ORIGIN))));
         } else if (headers.containsValue(SEC_WEBSOCKET_PROTOCOL, SUBPROTOCOL, false)) {
             accept(context, headers.get(SEC_WEBSOCKET_KEY), SUBPROTOCOL);
         } else if (headers.containsValue(SEC_WEBSOCKET_PROTOCOL, LEGACY_SUBPROTOCOL, false)) {
             accept(context, headers.get(SEC_WEBSOCKET_KEY), LEGACY_SUBPROTOCOL);
         } else {
             refuse(context, HttpResponseStatus.BAD_REQUEST, "the subprotocol must be mqtt");
+        }
+    }
+
+    private boolean isFromAllowedPage(Channel channel, HttpHeaders headers) {
+        return origins.admits(
+                new OriginPolicy.Request(
+                        headers.get(ORIGIN, ""),
+                        headers.get(HOST, ""),
+                        headers.get(USER_AGENT, ""),
+                        hasCertificate(channel)));
+    }
+
+    private static boolean hasCertificate(Channel channel) {
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        try {
+            return ProxyHeaderDecoder.certificate(channel) != null
+                    || (tls != null && tls.engine().getSession().getPeerCertificates().length > 0);
+        } catch (SSLPeerUnverifiedException none) {
+            return false;
         }
     }
 

@@ -177,7 +177,6 @@ class ConfigInputIT {
                     node.data: ~/data                     | ~ is not expanded
                     node.data: $HOME/data                 | environment variables are not expanded
                     mqtt.response-information: ${SECRET}  | set ROTAMQ_MQTT_RESPONSE_INFORMATION
-                    admin.host: 0.0.0.0                   | anyone who reaches it can publish
                     """)
     void aValueThatProbablyMeansSomethingElseGetsAWarning(String typed, String cause)
             throws IOException {

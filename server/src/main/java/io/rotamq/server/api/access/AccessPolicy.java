@@ -4,35 +4,53 @@ import io.rotamq.api.ApiException;
 import io.rotamq.api.Caller;
 import io.rotamq.api.Role;
 import io.rotamq.api.Route;
+import io.rotamq.formats.address.Hosts;
+import io.rotamq.formats.text.Tokens;
 import io.rotamq.server.digest.FileInUse;
 import java.io.IOException;
-import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides who may call a route. Immutable.
  *
  * <p>With a tokens file, even an empty one, only the token counts: browsers never attach a bearer
- * token by themselves. Without one, any page in a local browser could reach the port, so DNS
- * rebinding is refused by its Host and a cross-site request by its Origin.
+ * token by themselves. Without one the port is on loopback, where any page in a local browser could
+ * reach it, so DNS rebinding is refused by its Host and a cross-site request by its Origin. Once
+ * the broker restricts its clients, all but health and metrics also need the {@link OwnerToken}.
  */
 public final class AccessPolicy {
-    private final String host;
+    private static final Caller OWNER = new Caller("owner", Role.ADMIN);
+    private static final Caller VISITOR = new Caller("", Role.VIEWER);
+
     private final String scheme;
     private final @Nullable AdminTokens tokens;
+    private final @Nullable OwnerToken owner;
 
-    /** A request's source address and headers; an absent header is empty. */
-    public record Source(InetAddress address, String host, String origin, String authorization) {}
+    /** A request's headers; an absent one is empty. */
+    public record Source(String host, String origin, String authorization) {}
 
     /**
-     * @param host the configured name or address of the admin port
      * @throws IOException if the tokens file is unusable
      */
-    public AccessPolicy(String host, boolean tls, @Nullable Path tokensFile) throws IOException {
-        this.host = host;
-        this.scheme = tls ? "https://" : "http://";
-        this.tokens = tokensFile == null ? null : new AdminTokens(tokensFile);
+    public AccessPolicy(boolean tls, @Nullable Path tokensFile) throws IOException {
+        this(
+                tls ? "https://" : "http://",
+                tokensFile == null ? null : new AdminTokens(tokensFile),
+                null);
+    }
+
+    private AccessPolicy(String scheme, @Nullable AdminTokens tokens, @Nullable OwnerToken owner) {
+        this.scheme = scheme;
+        this.tokens = tokens;
+        this.owner = owner;
+    }
+
+    /** The same, with the token that applies while there is no tokens file. */
+    public AccessPolicy with(@Nullable OwnerToken token) {
+        return new AccessPolicy(scheme, tokens, token);
     }
 
     public FileInUse tokensInUse() {
@@ -41,19 +59,59 @@ public final class AccessPolicy {
 
     /** Returns the caller, or refuses with 401 or 403. */
     public Caller authorize(Route route, Source source) throws ApiException {
-        if (tokens == null) {
-            guard(route.exposure(), source);
+        refuseOtherSites(source);
+        Role role = route.role();
+        if (tokens != null) {
+            return role == null ? VISITOR : listed(tokens, bearer(source), role);
+        }
+        if (owner == null || !owner.isRequired()) {
             return new Caller("", Role.ADMIN);
         }
-        Role role = route.role();
-        if (role == null) {
-            return new Caller("", Role.VIEWER);
+        if (role == null || route.path().equals("/metrics")) {
+            return VISITOR;
         }
-        String[] words = source.authorization().strip().split("\\s+", 2);
-        if (words.length < 2 || !words[0].equalsIgnoreCase("Bearer")) {
+        if (!owner.matches(bearer(source))) {
+            throw new ApiException(
+                    401,
+                    "this broker has users or access rules, so it needs the token in "
+                            + owner.file());
+        }
+        return OWNER;
+    }
+
+    /** What lets a command find the owner's token; empty if that is not the one to use. */
+    public Optional<String> proveOwner(String challenge, InetSocketAddress broker) {
+        return tokens == null && owner != null && owner.isRequired()
+                ? owner.prove(challenge, broker)
+                : Optional.empty();
+    }
+
+    /** Refuses with 403 what another site's page may have sent, unless tokens protect the port. */
+    public void refuseOtherSites(Source source) throws ApiException {
+        if (tokens != null) {
+            return;
+        }
+        if (Hosts.isForeign(source.host())) {
+            throw ApiException.forbidden(
+                    "Host: \""
+                            + Tokens.abbreviate(source.host())
+                            + "\" is not this broker; use its IP address or localhost, or set"
+                            + " admin.tokens-file");
+        }
+        if (!source.origin().isEmpty()
+                && !source.origin().equalsIgnoreCase(scheme + source.host())) {
+            throw ApiException.forbidden(
+                    "Origin: \""
+                            + Tokens.abbreviate(source.origin())
+                            + "\" is another site; its pages may not use this port");
+        }
+    }
+
+    private static Caller listed(AdminTokens tokens, String token, Role role) throws ApiException {
+        if (token.isEmpty()) {
             throw new ApiException(401, "a token is required, as Authorization: Bearer TOKEN");
         }
-        Caller caller = tokens.find(words[1]);
+        Caller caller = tokens.find(token);
         if (caller == null) {
             throw new ApiException(401, "the token is unknown or revoked");
         }
@@ -61,49 +119,9 @@ public final class AccessPolicy {
         return caller;
     }
 
-    private void guard(Route.Exposure exposure, Source source) throws ApiException {
-        if (exposure == Route.Exposure.ANYONE) {
-            return;
-        }
-        if (exposure == Route.Exposure.LOOPBACK && !source.address().isLoopbackAddress()) {
-            throw ApiException.forbidden(
-                    "without tokens this is served only on loopback; run rotamq token create and"
-                            + " set admin.tokens-file");
-        }
-        if (!isOurs(hostOf(source.host()))) {
-            throw ApiException.forbidden(
-                    "Host: \""
-                            + source.host()
-                            + "\" is not this broker; allowed: its IP address, localhost or the"
-                            + " name in admin.host");
-        }
-        if (!source.origin().isEmpty()
-                && !source.origin().equalsIgnoreCase(scheme + source.host())) {
-            throw ApiException.forbidden(
-                    "Origin: \"" + source.origin() + "\" may not change anything here");
-        }
-    }
-
-    private boolean isOurs(String name) {
-        return name.equalsIgnoreCase("localhost") || name.equalsIgnoreCase(host) || isAddress(name);
-    }
-
-    private static boolean isAddress(String name) {
-        try {
-            InetAddress.ofLiteral(name);
-            return true;
-        } catch (IllegalArgumentException e) {
-            return false;
-        }
-    }
-
-    /** Without the port, and without the brackets of an IPv6 address. */
-    private static String hostOf(String authority) {
-        if (authority.startsWith("[")) {
-            int end = authority.indexOf(']');
-            return end < 0 ? "" : authority.substring(1, end);
-        }
-        int colon = authority.indexOf(':');
-        return colon < 0 ? authority : authority.substring(0, colon);
+    /** Empty for none. */
+    private static String bearer(Source source) {
+        String[] words = source.authorization().strip().split("\\s+", 2);
+        return words.length == 2 && words[0].equalsIgnoreCase("Bearer") ? words[1] : "";
     }
 }

@@ -149,9 +149,7 @@ public final class TokensFile {
                 topics(role, filters, "").stream()
                         .map(TokensFile::field)
                         .collect(Collectors.joining());
-        byte[] random = new byte[32];
-        new SecureRandom().nextBytes(random);
-        String token = "rmq_" + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
+        String token = newToken();
         try (FileChannel lock = lockFile(file);
                 var _ = lock.lock()) {
             boolean exists = Files.exists(file);
@@ -167,6 +165,12 @@ public final class TokensFile {
             write(file, lines);
         }
         return token;
+    }
+
+    static String newToken() {
+        byte[] random = new byte[32];
+        new SecureRandom().nextBytes(random);
+        return "rmq_" + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
     }
 
     /** Removes a token; false if none has that name. */
