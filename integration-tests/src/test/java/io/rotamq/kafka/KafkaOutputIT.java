@@ -133,7 +133,8 @@ class KafkaOutputIT {
         Map<String, String> headers = new HashMap<>();
         record.headers().forEach(each -> headers.put(each.key(), new String(each.value(), UTF_8)));
         assertThat(List.of(record.key(), record.value())).containsExactly("m1", "1.5");
-        assertThat(record.timestamp()).isBetween(before, published);
+        assertThat(Instant.parse(headers.remove("rotamq-time")).toEpochMilli())
+                .isBetween(before, published);
         assertThat(headers.remove("rotamq-id")).matches("\\d+-\\d+-0");
         assertThat(headers)
                 .isEqualTo(
@@ -189,7 +190,8 @@ class KafkaOutputIT {
         create("failover", Map.of("message.timestamp.before.max.ms", "0"));
         pool.publishInTurn(1, Pool.jobs(0, 3));
 
-        assertThat(pool.drain(to(kafka))).contains("0 done, 0 retried, 3 dead");
+        assertThat(pool.drain(to(kafka), "--kafka-timestamp=stored"))
+                .contains("0 done, 0 retried, 3 dead");
 
         pool.awaitDeadLetter("imestamp");
     }
@@ -216,12 +218,12 @@ class KafkaOutputIT {
     }
 
     @Test
-    void aRecordThatIsStampedWhenSentHasTheJobsTimeInAHeader() throws Exception {
+    void aRecordHasTheTimeOfSendingAndAHeaderHasTheJobsTime() throws Exception {
         create("failover", Map.of());
         pool.publishInTurn(1, Pool.jobs(0, 1));
         long published = System.currentTimeMillis();
 
-        pool.drain(to(kafka), "--kafka-timestamp=sent");
+        pool.drain(to(kafka));
 
         ConsumerRecord<String, String> record = kafka.read(topic).getFirst();
         String stored = new String(record.headers().lastHeader("rotamq-time").value(), UTF_8);

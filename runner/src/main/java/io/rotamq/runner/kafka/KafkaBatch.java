@@ -28,7 +28,7 @@ final class KafkaBatch {
     private static final String PREFIX = "rotamq-";
 
     private static final List<String> HEADERS =
-            List.of("topic", "id", "publisher", "content-type", "after-dead-letter");
+            List.of("topic", "id", "time", "publisher", "content-type", "after-dead-letter");
     private static final List<String> HEADER_NAMES =
             HEADERS.stream().map(name -> PREFIX + name).toList();
 
@@ -120,10 +120,6 @@ final class KafkaBatch {
             if (value != null) {
                 headers.add(HEADER_NAMES.get(i), value.getBytes(UTF_8));
             }
-        }
-        String stored = stampsWhenSent ? job.metadata().get("time") : null;
-        if (stored != null) {
-            headers.add(PREFIX + "time", stored.getBytes(UTF_8));
         }
         if (job.metadata().containsKey("properties")) {
             for (Map.Entry<String, JsonNode> each :

@@ -35,8 +35,8 @@ public final class KafkaOptions implements OutputOptions {
             names = "--kafka-timestamp",
             paramLabel = "WHEN",
             description =
-                    "A record's timestamp, from which Kafka counts its retention: stored, when the"
-                            + " broker stored the job, or sent (default: stored).")
+                    "A record's timestamp, from which Kafka counts its retention: sent, or stored,"
+                            + " when the broker stored the job (default: sent).")
     private @Nullable Timestamp timestamp;
 
     /** Which time a record gets. */
@@ -63,7 +63,7 @@ public final class KafkaOptions implements OutputOptions {
                         .map(KafkaOptions::address)
                         .collect(Collectors.joining(","));
         return new KafkaOutput(
-                new ProducerSettings(addresses, config), name, timestamp == Timestamp.SENT, log);
+                new ProducerSettings(addresses, config), name, timestamp != Timestamp.STORED, log);
     }
 
     private static String address(String text) {

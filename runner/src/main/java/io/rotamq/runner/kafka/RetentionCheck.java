@@ -70,7 +70,7 @@ final class RetentionCheck {
                                 Durations.rough(age),
                                 assumed ? "by default a topic" : "the topic " + topic,
                                 Durations.exact(retentionMillis))
-                + " may delete them before they are read; give --kafka-timestamp sent";
+                + " may delete them before they are read; leave out --kafka-timestamp stored";
     }
 
     private void lookUp() throws InterruptedException {
